@@ -36,8 +36,7 @@ pub(crate) use files::{
 };
 pub(crate) use focus::{
     blur_button, focus_element, focus_selector, handle_menu_arrow_key, install_focus_recovery,
-    is_check_box, is_form_field, is_keyboard_focused_button, is_scrollable, is_text_input,
-    nothing_has_focus, select_text_area, use_focus,
+    key_target, nothing_has_focus, select_text_area, use_focus,
 };
 pub(crate) use folders::{dropped_with_folders, file_of, list_files};
 pub(crate) use paint::{paint, paint_area};
@@ -46,8 +45,8 @@ pub(crate) use python::{
     NonBlockingGuard, allow_unfinished_program, install_python, load_recording, on_python_resume,
     take_stopped_load,
 };
-pub(crate) use regex_worker::RegexWorker;
-pub(crate) use site::{fetch_text, point_link_at_full_page, post_to_parent, query_param};
+pub(crate) use regex_worker::start_regex_worker;
+pub(crate) use site::{point_link_at_full_page, post_to_parent, query_param};
 pub(crate) use storage::WebStorage;
 pub(crate) use window::{
     FrameScheduler, ResizeWatcher, add_window_listener, app_root, base_url, clear_loading_screen,

@@ -105,7 +105,43 @@ pub enum Command {
     DismissNotice,
 }
 
+/// Lets a feature's command stand for the page's.
+macro_rules! impl_from {
+    ($($variant:ident($feature:ty)),* $(,)?) => {$(
+        impl From<$feature> for Command {
+            fn from(command: $feature) -> Command {
+                Command::$variant(command)
+            }
+        }
+    )*};
+}
+
+impl_from!(
+    Branch(branches::BranchCommand),
+    Draw(session::DrawCommand),
+    Exercise(documents::ExerciseCommand),
+    ExportDialog(export::ExportCommand),
+    Guide(guide::GuideCommand),
+    History(history_check::HistoryCommand),
+    Imported(imported::ImportedCommand),
+    Layout(LayoutCommand),
+    LoadTest(load_test::LoadTestCommand),
+    Log(log_viewer::LogCommand),
+    Program(program::ProgramCommand),
+    Screen(ScreenCommand),
+    Script(ScriptCommand),
+    Session(SessionCommand),
+    View(ViewCommand)
+);
+
 impl Command {
+    pub fn open_menu(target: MenuTarget, position_px: (i32, i32)) -> Command {
+        Command::Menu(Some(MenuRequest {
+            target,
+            position_px,
+        }))
+    }
+
     /// Whether it only changes the view and may arrive many times per second.
     pub(crate) fn is_frequent_view_change(&self) -> bool {
         use SessionCommand::{Hover, Pan, Seek, Zoom, ZoomAtCursor};

@@ -8,6 +8,7 @@ mod tests;
 
 use crate::Store;
 use crate::jobs::{FailingRunSummary, Job, RUNS_MAX, ShrinkProgress, WorkerMessage};
+use crate::lists::toggle;
 use crate::session::Session;
 use lightcone_engine::explore::{Condition, Fault, Limits};
 use lightcone_scenario::Scenario;
@@ -131,20 +132,12 @@ impl RunningSearch {
 /// The result of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SearchOutcome {
-    pub runs_tried: u64,
-    pub coverage: u64,
-    /// Runs per second.
-    pub runs_per_second: Option<f64>,
-    /// The failing run before shrinking.
-    pub original: Option<FailingRunSummary>,
+    /// How far the search got.
+    pub search: RunningSearch,
     /// The shrunk run and the result of each pass.
     pub shrunk: Option<(FailingRunSummary, Vec<ShrinkProgress>)>,
-    /// Whether the search tried all orders of one run.
-    pub is_systematic: bool,
     /// Describes which orders were covered.
     pub coverage_description: Option<String>,
-    /// Describes the run to find.
-    pub goal_description: &'static str,
     /// Whether the user cancelled.
     pub was_cancelled: bool,
     pub error: Option<String>,
@@ -201,14 +194,6 @@ impl Default for Explorer {
             switches: None,
             ignored_rules: None,
         }
-    }
-}
-
-/// Toggles membership in a list.
-fn toggle<T: PartialEq>(list: &mut Vec<T>, item: T) {
-    match list.iter().position(|t| *t == item) {
-        Some(index) => drop(list.remove(index)),
-        None => list.push(item),
     }
 }
 
@@ -430,7 +415,7 @@ impl Explorer {
         };
         let failing_run = match version {
             RunVersion::Shrunk => outcome.shrunk.as_ref().map(|(failing_run, _)| failing_run),
-            RunVersion::Original => outcome.original.as_ref(),
+            RunVersion::Original => outcome.search.failing_run.as_ref(),
         };
         failing_run.cloned().map(Box::new)
     }
@@ -494,26 +479,10 @@ impl Explorer {
         let SearchStatus::Running(running) = &self.status else {
             return;
         };
-        let (tried, coverage, rate) = (
-            running.runs_tried,
-            running.coverage,
-            running.runs_per_second(),
-        );
-        let (original, is_systematic, goal_description, covered) = (
-            running.failing_run.clone(),
-            running.is_systematic,
-            running.goal_description,
-            None,
-        );
         let outcome = SearchOutcome {
-            runs_tried: tried,
-            coverage,
-            runs_per_second: rate,
-            original,
+            search: (**running).clone(),
             shrunk,
-            is_systematic,
-            coverage_description: covered,
-            goal_description,
+            coverage_description: None,
             was_cancelled,
             error,
         };

@@ -488,61 +488,36 @@ pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramV
 pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
     let source = ExportedRun::new(s, options.range);
     let (run, index) = source.run_and_index(s);
-    let (trace, nothing_hidden) = (run.trace(), Vec::new());
-    let (from_us, to_us) = options.range_us;
-    match options.range {
+    let (trace, (from_us, to_us)) = (run.trace(), options.range_us);
+    let mut selection = RecordSelection::default();
+    let records = match options.range {
         ExportRange::Visible => {
-            let bound = |units: f64| {
-                s.index()
-                    .first_record_after(s.viewport.axis(), trace, units)
-            };
-            let (from, to) = s.viewport.window();
-            // Include records exactly on the edge.
-            let first = bound(from - 1.0);
-            let hidden = s
+            selection.hidden = s
                 .detail
                 .hidden_kinds()
                 .iter()
-                .map(|kind| (*kind).to_string())
+                .map(ToString::to_string)
                 .collect();
-            RecordSelection {
-                first,
-                end: bound(to).max(first),
-                hidden,
-                past_of: Vec::new(),
-            }
+            s.visible_records()
         }
         ExportRange::Highlights => {
             let view = figure_view(run, index, s.viewport.axis(), FigurePreset::Page, None);
             let (first, end) = visible_records(trace, index, &view);
-            RecordSelection {
-                first,
-                end,
-                hidden: nothing_hidden,
-                past_of: Vec::new(),
-            }
+            first..end
         }
-        ExportRange::WholeRun => RecordSelection {
-            first: 0,
-            end: trace.len(),
-            hidden: nothing_hidden,
-            past_of: Vec::new(),
-        },
+        ExportRange::WholeRun => 0..trace.len(),
         ExportRange::TimeRange | ExportRange::TrimmedHighlights => {
-            let first = trace.first_at(from_us);
-            RecordSelection {
-                first,
-                end: trace.count_until(to_us).max(first),
-                hidden: nothing_hidden,
-                past_of: Vec::new(),
-            }
+            trace.first_at(from_us)..trace.count_until(to_us)
         }
-        ExportRange::CausalPast => RecordSelection {
-            first: 0,
-            end: trace.len(),
-            hidden: nothing_hidden,
-            past_of: selected_events(s),
-        },
+        ExportRange::CausalPast => {
+            selection.past_of = selected_events(s);
+            0..trace.len()
+        }
+    };
+    RecordSelection {
+        first: records.start,
+        end: records.end.max(records.start),
+        ..selection
     }
 }
 

@@ -21,10 +21,6 @@ fn nodes(s: &Session) -> impl Iterator<Item = NodeId> + use<> {
     0..s.run().names().len() as NodeId
 }
 
-fn name(s: &Session, node: NodeId) -> &str {
-    &s.run().display_names()[usize::from(node)]
-}
-
 fn option_for_process(s: &Session, verb: &str, node: NodeId, action: Action) -> FaultOption {
     let band = s
         .index()
@@ -34,7 +30,7 @@ fn option_for_process(s: &Session, verb: &str, node: NodeId, action: Action) -> 
         .filter(|_| s.process_status(node.into()) == Status::Up)
         .map_or("", |(words, _)| words);
     FaultOption {
-        label: format!("{verb} {}", name(s, node)),
+        label: format!("{verb} {}", s.process_name(node)),
         note: note.into(),
         command: Command::Action(action),
     }
@@ -140,7 +136,7 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
         label: label.into(),
         note: side
             .iter()
-            .map(|node| name(s, *node))
+            .map(|node| s.process_name(*node))
             .collect::<Vec<_>>()
             .join(", "),
         command: Command::Action(separate(s, &side)),
@@ -162,7 +158,7 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
 pub fn timeout_options(s: &Session) -> Vec<FaultOption> {
     let of_process = |node: NodeId| {
         let option = move |(_, timer)| FaultOption {
-            label: format!("{}: {timer} timer", name(s, node)),
+            label: format!("{}: {timer} timer", s.process_name(node)),
             ..option_for_process(s, "", node, Action::Timeout { node, timer })
         };
         s.run().running_timers(node).into_iter().map(option)

@@ -117,18 +117,11 @@ impl FailingRunSummary {
     pub(crate) fn from_scenario(scenario: Scenario) -> Option<FailingRunSummary> {
         let run = lightcone_engine::run(scenario);
         let violation = run.violations().into_iter().next()?;
-        let at_us = run.trace().record(violation.id).at_us;
-        let size = RunSize {
-            acts: run.scenario().acts.len(),
-            processes: run.names().len(),
-            events: violation.id + 1,
-        };
         Some(runner::summarise_failure(
             run.scenario(),
-            (violation.rule, violation.explain.as_str(), violation.id),
+            &run,
+            &violation,
             false,
-            size,
-            at_us,
         ))
     }
 }

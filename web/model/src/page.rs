@@ -32,7 +32,7 @@ pub use notices::Notices;
 pub(crate) use notices::SAVE_FILE_BUTTON;
 pub use recent_runs::{RecentRun, recent_runs};
 pub use run_identity::RunIdentity;
-pub(crate) use saved_files::RestoredFile;
+
 pub(crate) use url_sync::{RunStorage, has_stored_session};
 pub use visibility::{PaneHeight, Progress, SECTIONS};
 pub(crate) use workers::NO_WORKERS_MESSAGE;

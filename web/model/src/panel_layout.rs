@@ -1,6 +1,7 @@
 //! The screen layout: sizes, closed panels and the largest area. Stored per lab, since labs need
 //! different layouts.
 
+use crate::lists::toggle;
 use crate::screen::Section;
 
 /// A part of the screen that can be closed.
@@ -131,10 +132,7 @@ impl PanelLayout {
     }
 
     pub fn toggle(&mut self, slot: PanelSlot) {
-        match self.closed.iter().position(|s| *s == slot) {
-            Some(i) => drop(self.closed.remove(i)),
-            None => self.closed.push(slot),
-        }
+        toggle(&mut self.closed, slot);
     }
 
     /// The stored form. Older versions have the width of a left column in the first place.

@@ -178,7 +178,10 @@ pub fn situation_for(s: &Session, operation: &Operation) -> Option<usize> {
 fn common_options(s: &Session, node: NodeId) -> Vec<RequestOption> {
     let mut options = options_for_node(s, node);
     options.truncate(COMMON_REQUESTS_MAX);
-    options.retain(|option| !matches!(&option.action, Action::Request(r) if situation_for(s, r.operation).is_some()));
+    options.retain(|option| match &option.action {
+        Action::Request(request) => situation_for(s, request.operation).is_none(),
+        _ => true,
+    });
     options
 }
 
@@ -353,7 +356,7 @@ pub(crate) fn first_recipient(s: &Session, from: NodeId, action: &Action) -> Opt
 
 /// A copy of the run in which an action has had its immediate effects.
 fn dry_run(s: &Session, action: &Action) -> Run {
-    let (mut simulated, now_us) = (s.run().fork(), s.playback.view_us() as u64);
+    let (mut simulated, now_us) = (s.run().fork(), s.playback.now_us());
     simulated.apply_action(action.clone(), now_us);
     simulated.seek_time(now_us, DRY_RUN_RECORDS_MAX);
     simulated

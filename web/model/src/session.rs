@@ -73,6 +73,7 @@ use lightcone_program::examples;
 use lightcone_protocol::Lab;
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::{BuiltinScenario, ClockLabels, Program};
+use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Frame, Panel, Status};
 use overview::OverviewState;
 use rebuild::Rebuild;
@@ -232,6 +233,10 @@ impl Session {
         self.branch_end_us().max(self.playback.view_us())
     }
 
+    pub fn process_name(&self, node: NodeId) -> &str {
+        &self.run.display_names()[usize::from(node)]
+    }
+
     pub fn process_status(&self, node: usize) -> Status {
         self.frame.processes[node].status
     }
@@ -334,7 +339,7 @@ impl Session {
         self.run
             .scenario()
             .setup
-            .is_holding_at(self.playback.view_us() as u64)
+            .is_holding_at(self.playback.now_us())
     }
 
     /// What a built-in scenario is about, or how any other run ends.

@@ -44,6 +44,16 @@ impl<T: 'static> Store<T> {
     }
 }
 
+impl<T: Default> Default for Store<T> {
+    fn default() -> Self {
+        Store {
+            inner: RefCell::default(),
+            version: Cell::new(0),
+            on_change: Box::new(|_| {}),
+        }
+    }
+}
+
 /// A store as a property. A component renders again only if the version differs.
 pub struct Model<T = Session> {
     store: Rc<Store<T>>,

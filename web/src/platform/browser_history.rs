@@ -40,12 +40,12 @@ pub(crate) fn replace_fragment(fragment: &str) {
 
 /// Removes the query string from the current entry's address.
 pub(crate) fn remove_query_string() {
+    replace_url(&url_without_query());
+}
+
+pub(super) fn url_without_query() -> String {
     let location = window().location();
-    replace_url(&format!(
-        "{}{}",
-        location.pathname().unwrap_or_default(),
-        location.hash().unwrap_or_default()
-    ));
+    location.pathname().unwrap_or_default() + &location.hash().unwrap_or_default()
 }
 
 fn replace_url(url: &str) {

@@ -113,11 +113,7 @@ pub(super) async fn response_bytes(response: Promise) -> Option<Vec<u8>> {
 
 /// Downloads a text with the media type `mime_type`.
 pub(crate) fn download_text(text: &str, name: &str, mime_type: &str) {
-    let options = BlobPropertyBag::new();
-    options.set_type(mime_type);
-    if let Ok(blob) = Blob::new_with_str_sequence_and_options(&Array::of1(&text.into()), &options) {
-        download_blob(&blob, name);
-    }
+    download_bytes(text.as_bytes(), name, mime_type);
 }
 
 pub(super) fn download_blob(blob: &Blob, name: &str) {

@@ -1,11 +1,13 @@
 //! The keyboard focus: which element has it, moving it, and passing it to a neighbour when a key
 //! press removes the focused element.
 
-use super::window::{document, window};
+use super::window::{add_window_listener, document, window};
 use gloo_timers::callback::Timeout;
+use lightcone_model::page::KeyTarget;
 use std::cell::{Cell, RefCell};
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, Event, EventTarget, FocusEvent, HtmlElement, KeyboardEvent};
+use web_sys::{Element, Event, FocusEvent, HtmlElement, KeyboardEvent};
+use yew::TargetCast;
 
 /// Focusable elements.
 const FOCUSABLE_SELECTOR: &str = "button:not(:disabled), summary, a[href], [tabindex], \
@@ -35,13 +37,6 @@ thread_local! {
     /// pointer.
     static IS_POINTER_DOWN: Cell<bool> = const { Cell::new(false) };
     static FOCUSED_BY_POINTER: Cell<bool> = const { Cell::new(false) };
-}
-
-/// Whether the target handles Space and Enter itself. A button focused by a click does not count.
-pub(crate) fn is_keyboard_focused_button(target: Option<EventTarget>) -> bool {
-    let element = target.and_then(|target| target.dyn_into::<Element>().ok());
-    !FOCUSED_BY_POINTER.get()
-        && element.is_some_and(|element| element.matches("button, summary, a").unwrap_or(false))
 }
 
 /// Unfocuses a clicked button. Some browsers activate it when Space is released, even if keydown
@@ -81,21 +76,16 @@ fn centre_of(element: &Element) -> (f64, f64) {
 /// Checks the focus after every key that may close something.
 pub(crate) fn install_focus_recovery() {
     track_pointer_focus();
-    let last_focus = Closure::<dyn FnMut(FocusEvent)>::new(|e: FocusEvent| {
+    add_window_listener("focusin", |e: FocusEvent| {
         FOCUSED_BY_POINTER.set(IS_POINTER_DOWN.get());
         let element = e
             .target()
             .and_then(|target| target.dyn_into::<Element>().ok());
-        LAST_FOCUS.with(|last_focus| {
-            *last_focus.borrow_mut() = element.map(|element| capture_focus(&element))
-        });
+        LAST_FOCUS.set(element.as_ref().map(capture_focus));
     });
-    let _ =
-        window().add_event_listener_with_callback("focusin", last_focus.as_ref().unchecked_ref());
-    last_focus.forget();
     let on_key = Closure::<dyn FnMut(KeyboardEvent)>::new(|e: KeyboardEvent| {
         if let (Some(element), "Enter" | " " | "Escape") = (focused_element(), e.key().as_str()) {
-            LAST_FOCUS.with(|last_focus| *last_focus.borrow_mut() = Some(capture_focus(&element)));
+            LAST_FOCUS.set(Some(capture_focus(&element)));
             CHECK_DELAYS_MS
                 .into_iter()
                 .for_each(|ms| drop(Timeout::new(ms, recover_lost_focus).forget()));
@@ -133,7 +123,7 @@ fn focused_element() -> Option<Element> {
 /// If the focus was lost, gives it to the nearest neighbour.
 fn recover_lost_focus() {
     let last_focus = LAST_FOCUS
-        .with(|last_focus| last_focus.borrow().clone())
+        .with_borrow(Clone::clone)
         .filter(|_| focused_element().is_none());
     let Some(LastFocus { ancestry, centre }) = last_focus else {
         return;
@@ -187,45 +177,6 @@ pub(crate) fn select_text_area(selector: &str) {
     }
 }
 
-/// Whether the target is a form field of any kind.
-pub(crate) fn is_form_field(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
-        return false;
-    };
-    matches!(element.tag_name().as_str(), "INPUT" | "SELECT" | "TEXTAREA")
-}
-
-/// Whether the target takes typed text.
-pub(crate) fn is_text_input(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
-        return false;
-    };
-    element.is_content_editable()
-        || element
-            .matches("textarea, select, input:not([type=range]):not([type=checkbox])")
-            .unwrap_or(false)
-}
-
-pub(crate) fn is_check_box(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
-        return false;
-    };
-    element.matches("input[type=checkbox]").unwrap_or(false)
-}
-
-/// Whether the target overflows, so that the arrow keys scroll it.
-pub(crate) fn is_scrollable(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
-        return false;
-    };
-    // Measuring forces a layout, so it comes last.
-    let overflows = || {
-        element.scroll_width() > element.client_width() + 1
-            || element.scroll_height() > element.client_height() + 1
-    };
-    element.matches(".scroll").unwrap_or(false) && overflows()
-}
-
 /// Focuses `selector` inside `container` on mount, and restores the focus on unmount.
 #[yew::hook]
 pub(crate) fn use_focus(container: yew::NodeRef, selector: &'static str) {
@@ -236,7 +187,7 @@ pub(crate) fn use_focus(container: yew::NodeRef, selector: &'static str) {
             .as_ref()
             .and_then(|e| e.parent_element()?.closest("[tabindex]").ok()?);
         let initial = container
-            .cast::<web_sys::Element>()
+            .cast::<Element>()
             .and_then(|e| e.query_selector(selector).ok().flatten());
         focus_element(initial.as_ref());
         move || {
@@ -256,16 +207,14 @@ pub(super) fn focus_without_scrolling(element: &HtmlElement) {
 }
 
 /// Also works for SVG elements.
-pub(crate) fn focus_element(element: Option<&web_sys::Element>) {
+pub(crate) fn focus_element(element: Option<&Element>) {
     if let Some(element) = element {
         let _ = element.unchecked_ref::<HtmlElement>().focus();
     }
 }
 
 pub(crate) fn nothing_has_focus() -> bool {
-    document()
-        .active_element()
-        .is_none_or(|e| e.tag_name() == "BODY")
+    focused_element().is_none()
 }
 
 /// Arrow keys go from one entry of a menu to the next.
@@ -290,5 +239,25 @@ pub(crate) fn handle_menu_arrow_key(e: &web_sys::KeyboardEvent) {
             let _ = next.unchecked_ref::<HtmlElement>().focus();
             return;
         }
+    }
+}
+
+/// The properties of an event's target that decide which keys it needs for itself.
+pub(crate) fn key_target(e: &Event) -> KeyTarget {
+    let Some(element) = e.target_dyn_into::<HtmlElement>() else {
+        return KeyTarget::default();
+    };
+    let matches = |selector| element.matches(selector).unwrap_or(false);
+    let overflows = || {
+        element.scroll_width() > element.client_width() + 1
+            || element.scroll_height() > element.client_height() + 1
+    };
+    KeyTarget {
+        is_text_input: element.is_content_editable()
+            || matches("textarea, select, input:not([type=range]):not([type=checkbox])"),
+        is_form_field: matches("input, select, textarea"),
+        is_check_box: matches("input[type=checkbox]"),
+        is_scrollable: matches(".scroll") && overflows(),
+        is_keyboard_focused_button: !FOCUSED_BY_POINTER.get() && matches("button, summary, a"),
     }
 }

@@ -1,25 +1,8 @@
 //! The site's files, the query string and the parent page.
 
+use super::browser_history::url_without_query;
 use super::window::window;
 use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::JsFuture;
-
-/// Fetches a text file of this site; `None` on failure.
-pub(crate) fn fetch_text(path: &str, on_done: impl FnOnce(Option<String>) + 'static) {
-    let response = window().fetch_with_str(path);
-    wasm_bindgen_futures::spawn_local(async move { on_done(response_text(response).await) });
-}
-
-async fn response_text(response: js_sys::Promise) -> Option<String> {
-    let response: web_sys::Response = JsFuture::from(response).await.ok()?.dyn_into().ok()?;
-    if !response.ok() {
-        return None;
-    }
-    JsFuture::from(response.text().ok()?)
-        .await
-        .ok()?
-        .as_string()
-}
 
 /// The value of a query parameter.
 pub(crate) fn query_param(name: &str) -> Option<String> {
@@ -50,11 +33,6 @@ pub(crate) fn point_link_at_full_page(event: &web_sys::MouseEvent) {
         .target()
         .and_then(|t| t.dyn_into::<web_sys::HtmlAnchorElement>().ok());
     if let Some(link) = link {
-        let location = window().location();
-        link.set_href(&format!(
-            "{}{}",
-            location.pathname().unwrap_or_default(),
-            location.hash().unwrap_or_default()
-        ));
+        link.set_href(&url_without_query());
     }
 }

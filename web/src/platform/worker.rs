@@ -38,18 +38,16 @@ impl WorkerHandle {
         options.set_type(WorkerType::Module);
         let worker = Worker::new_with_options(&absolute_url("worker.js")?, &options).ok()?;
         let callback = on_report.clone();
-        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |e: MessageEvent| {
+        let on_data = move |data: JsValue| {
             callback(WorkerMessage::from_json(
-                &e.data().as_string().unwrap_or_default(),
-            ));
-        });
-        let on_error = Closure::<dyn FnMut(JsValue)>::new(move |_: JsValue| {
+                &data.as_string().unwrap_or_default(),
+            ))
+        };
+        let on_error = move || {
             on_report(WorkerMessage::Error(
                 "the background worker could not be started".into(),
-            ));
-        });
-        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+            ))
+        };
         let message = Object::new();
         for (key, value) in [
             ("program", preload_url("modulepreload")?),
@@ -58,7 +56,21 @@ impl WorkerHandle {
         ] {
             Reflect::set(&message, &key.into(), &value.into()).ok()?;
         }
-        worker.post_message(&message).ok()?;
+        WorkerHandle::connect(worker, &message, on_data, on_error)
+    }
+
+    /// Listens to a new worker, and sends it its first message.
+    pub(super) fn connect(
+        worker: Worker,
+        message: &Object,
+        on_data: impl Fn(JsValue) + 'static,
+        on_error: impl Fn() + 'static,
+    ) -> Option<WorkerHandle> {
+        let on_message = Closure::new(move |e: MessageEvent| on_data(e.data()));
+        let on_error = Closure::new(move |_| on_error());
+        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+        worker.post_message(message).ok()?;
         Some(WorkerHandle {
             worker,
             _on_message: on_message,

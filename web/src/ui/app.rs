@@ -84,7 +84,7 @@ impl Component for App {
                     <StartScreen
                         recent_runs={recent_runs(&*page.platform)}
                         theme={page.theme}
-                        on_command={on_command.clone()}
+                        on_command={&on_command}
                     />
                     { self.dialogs_view(&on_command) }
                     { notice_view(page, &on_command) }
@@ -108,13 +108,13 @@ impl Component for App {
                     ondrop={open_files::drop_handler(page)}
                 >
                     { workspace::skip_link() }
-                    <ScreenReaderStatus model={model.clone()} on_command={on_command.clone()} />
+                    <ScreenReaderStatus model={model.clone()} on_command={&on_command} />
                     <Header
                         model={model.clone()}
                         theme={page.theme}
                         guide_open={page.guide.player.is_some()}
                         code_open={shows_editor(page)}
-                        on_command={on_command.clone()}
+                        on_command={&on_command}
                     />
                     if shows_editor(page) {
                         { program::view(page, &model, &on_command) }
@@ -131,7 +131,7 @@ impl Component for App {
                     <PlaybackBar
                         model={model.clone()}
                         shows_steps={page.guide.player.is_none()}
-                        on_command={on_command.clone()}
+                        on_command={&on_command}
                     />
                     { self.exit_control_view(&on_command) }
                     { self.dialogs_view(&on_command) }

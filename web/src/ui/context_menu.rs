@@ -2,6 +2,7 @@
 
 use crate::platform;
 use crate::ui::cluster::LinkForm;
+use crate::ui::controls::send;
 use crate::ui::script::NameForm;
 use lightcone_core::base::format::capitalised;
 use lightcone_core::base::json::millis_text;
@@ -42,16 +43,27 @@ struct MenuEntry {
 }
 
 impl MenuEntry {
+    fn new(text: impl Into<String>, command: impl Into<Command>) -> Self {
+        Self {
+            text: text.into(),
+            command: command.into(),
+            disabled_reason: None,
+        }
+    }
+
+    fn disabled(self, disabled_reason: Option<&'static str>) -> Self {
+        Self {
+            disabled_reason,
+            ..self
+        }
+    }
+
     fn from_action(
         text: impl Into<String>,
         action: Action,
         disabled: Option<&'static str>,
-    ) -> MenuEntry {
-        MenuEntry {
-            text: text.into(),
-            command: Command::Action(action),
-            disabled_reason: disabled,
-        }
+    ) -> Self {
+        Self::new(text, Command::Action(action)).disabled(disabled)
     }
 }
 
@@ -71,7 +83,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     // Show the time, since a user who clicks a lane's past might expect to act there.
     let is_link = matches!(props.menu.target, MenuTarget::Link(..));
     let is_node = matches!(props.menu.target, MenuTarget::Node(_));
-    let now = is_node.then(|| format!("now, at {} ms", millis_text(s.playback.view_us() as u64)));
+    let now = is_node.then(|| format!("now, at {} ms", millis_text(s.playback.now_us())));
     let height_px = if is_link {
         LINK_FORM_HEIGHT_PX
     } else {
@@ -81,31 +93,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
         "left:max(6px, min({x}px - 5px, 100vw - 246px));top:max(6px, min({y}px - 5px, 100vh - \
          {height_px}px))"
     );
-    let item = |entry: MenuEntry| {
-        let (reason, command) = (entry.disabled_reason, entry.command);
-        let (on_command, pressed) = (props.on_command.clone(), pressed.clone());
-        let onclick = Callback::from(move |e: MouseEvent| {
-            // Also ignore the second half of a double click that opened the menu.
-            let is_single_click = e.detail() == 1 && *pressed.borrow();
-            let by_key = e.detail() == 0;
-            if by_key || is_single_click {
-                on_command.emit(command.clone());
-            }
-        });
-        html! {
-            <button
-                role="menuitem"
-                disabled={reason.is_some()}
-                title={reason.unwrap_or("")}
-                {onclick}
-            >
-                { capitalised(&entry.text) }
-                if let Some(reason) = reason {
-                    <small>{ reason }</small>
-                }
-            </button>
-        }
-    };
+    let item = |entry| render_entry(entry, pressed.clone(), props.on_command.clone());
     let press = {
         let pressed = pressed.clone();
         move |e: PointerEvent| {
@@ -113,51 +101,40 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
             pressed.replace(true);
         }
     };
-    let content = match props.menu.target {
-        MenuTarget::Link(from, to) => html! {
+    let (model, on_command) = (props.model.clone(), &props.on_command);
+    let (role, content) = match props.menu.target {
+        MenuTarget::Link(from, to) => (
+            "dialog",
+            html! {
+                <LinkForm {model} link={(from, to)} {on_command} />
+            },
+        ),
+        MenuTarget::Name(target) => (
+            "dialog",
+            html! {
+                <NameForm {model} {target} {on_command} />
+            },
+        ),
+        _ => ("menu", entries.into_iter().map(item).collect()),
+    };
+    let onkeydown =
+        (role == "menu").then_some(|e: KeyboardEvent| platform::handle_menu_arrow_key(&e));
+    html! {
+        // Close on press, because the end of a long press also counts as a click.
+        <div
+            class="veil"
+            onpointerdown={send(&props.on_command, Command::Menu(None))}
+            oncontextmenu={|e: MouseEvent| e.prevent_default()}
+        >
             <div
-                class="context link-form"
-                role="dialog"
-                aria-label={title.clone()}
-                {style}
-                ref={menu_ref}
-                onpointerdown={|e: PointerEvent| e.stop_propagation()}
-            >
-                <b>{ title }</b>
-                <LinkForm
-                    model={props.model.clone()}
-                    link={(from, to)}
-                    on_command={props.on_command.clone()}
-                />
-            </div>
-        },
-        MenuTarget::Name(target) => html! {
-            <div
-                class="context"
-                role="dialog"
-                aria-label={title.clone()}
-                {style}
-                ref={menu_ref}
-                onpointerdown={press}
-            >
-                <b>{ title }</b>
-                <NameForm
-                    model={props.model.clone()}
-                    {target}
-                    on_command={props.on_command.clone()}
-                />
-            </div>
-        },
-        _ => html! {
-            <div
-                class="context"
-                role="menu"
+                class={classes!("context", is_link.then_some("link-form"))}
+                {role}
                 aria-label={title.clone()}
                 {style}
                 ref={menu_ref}
                 onpointerdown={press}
-                ondblclick={rename_on_double_click(props, pressed.clone())}
-                onkeydown={|e: KeyboardEvent| platform::handle_menu_arrow_key(&e)}
+                ondblclick={rename_on_double_click(props, pressed)}
+                {onkeydown}
             >
                 <b>
                     { title }
@@ -165,18 +142,8 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
                         <small>{ format!(" {now}") }</small>
                     }
                 </b>
-                { for entries.into_iter().map(item) }
+                { content }
             </div>
-        },
-    };
-    html! {
-        // Close on press, because the end of a long press also counts as a click.
-        <div
-            class="veil"
-            onpointerdown={props.on_command.reform(|_| Command::Menu(None))}
-            oncontextmenu={|e: MouseEvent| e.prevent_default()}
-        >
-            { content }
         </div>
     }
 }
@@ -215,7 +182,7 @@ fn rename_command(menu: MenuRequest) -> Option<Command> {
 
 fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuEntry>) {
     let process = &s.frame().processes[usize::from(node)];
-    let name = &s.run().display_names()[usize::from(node)];
+    let name = s.process_name(node);
     let entry = |action: Action| {
         MenuEntry::from_action(
             action.kind(),
@@ -258,22 +225,15 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
     }
     if entries.len() == before && !s.lab().spec().timers.is_empty() {
         let command = Command::Menu(None);
-        entries.push(MenuEntry {
-            text: "fire a timer".into(),
-            command,
-            disabled_reason: Some("No timer is running."),
-        });
+        entries
+            .push(MenuEntry::new("fire a timer", command).disabled(Some("No timer is running.")));
     }
     let text = if s.lane_settings.collapsed().contains(&node) {
         "expand this lane"
     } else {
         "collapse this lane"
     };
-    entries.push(MenuEntry {
-        text: text.into(),
-        command: Command::View(ViewCommand::ToggleLane(node)),
-        disabled_reason: None,
-    });
+    entries.push(MenuEntry::new(text, ViewCommand::ToggleLane(node)));
     let is_vertical = s.lane_settings.orientation() == Orientation::Down;
     let lanes = s.lanes();
     for (forward, text) in [
@@ -281,29 +241,17 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         (true, ["move lane down", "move lane right"]),
     ] {
         let (command, disabled) = move_lane_command(&lanes, node, forward);
-        entries.push(MenuEntry {
-            text: text[usize::from(is_vertical)].into(),
-            command: Command::View(command),
-            disabled_reason: disabled,
-        });
+        entries.push(MenuEntry::new(text[usize::from(is_vertical)], command).disabled(disabled));
     }
     let count = s.frame().processes.len() as u16;
-    let link = MenuRequest {
-        target: MenuTarget::Link(node, (node + 1) % count.max(1)),
-        position_px: menu.position_px,
-    };
+    let link = MenuTarget::Link(node, (node + 1) % count.max(1));
     let link_disabled = (count < 2).then_some("There is no other process.");
-    entries.push(MenuEntry {
-        text: "link settings…".into(),
-        command: Command::Menu(Some(link)),
-        disabled_reason: link_disabled,
-    });
-    entries.extend(rename_command(menu).map(|command| MenuEntry {
-        text: "rename…".into(),
-        command,
-        disabled_reason: None,
-    }));
-    (name.clone(), entries)
+    entries.push(
+        MenuEntry::new("link settings…", Command::open_menu(link, menu.position_px))
+            .disabled(link_disabled),
+    );
+    entries.extend(rename_command(menu).map(|command| MenuEntry::new("rename…", command)));
+    (name.into(), entries)
 }
 
 fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<MenuEntry>) {
@@ -363,11 +311,7 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<MenuEntry>) 
 fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
     let message = s.run().trace().message(id);
     let transit_us = message.due_us.saturating_sub(message.sent_us);
-    let entry = |text: String, change| MenuEntry {
-        text,
-        command: Command::ChangeSentMessage(id, change),
-        disabled_reason: None,
-    };
+    let entry = |text: String, change| MenuEntry::new(text, Command::ChangeSentMessage(id, change));
     let mut entries = vec![entry("go back and drop it".into(), MessageChange::Drop)];
     for ms in DELAYS_MS
         .into_iter()
@@ -381,11 +325,7 @@ fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
         MessageChange::Duplicate,
     ));
     let command = Command::Session(SessionCommand::SeekEvent(message.send));
-    entries.push(MenuEntry {
-        text: "go to its send event".into(),
-        command,
-        disabled_reason: None,
-    });
+    entries.push(MenuEntry::new("go to its send event", command));
     (
         format!(
             "Message {} {}",
@@ -399,12 +339,11 @@ fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
 /// The requests that fit a drawn arrow.
 fn arrow_request_entries(s: &Session, arrow: DrawnArrow) -> (String, Vec<MenuEntry>) {
     let DrawnArrow { from, to, .. } = arrow;
-    let name = |node: u16| &s.run().display_names()[usize::from(node)];
+    let name = |node: u16| s.process_name(node);
     let request_disabled = disabled_reason(s.process_status(usize::from(from)), "request");
-    let entry = |offer: requests::RequestOption| MenuEntry {
-        text: offer.label,
-        command: Command::SendAlongArrow(offer.action, arrow),
-        disabled_reason: request_disabled,
+    let entry = |offer: requests::RequestOption| {
+        MenuEntry::new(offer.label, Command::SendAlongArrow(offer.action, arrow))
+            .disabled(request_disabled)
     };
     (
         format!("{} → {}", name(from), name(to)),
@@ -413,4 +352,29 @@ fn arrow_request_entries(s: &Session, arrow: DrawnArrow) -> (String, Vec<MenuEnt
             .map(entry)
             .collect(),
     )
+}
+
+fn render_entry(
+    entry: MenuEntry,
+    pressed: Rc<RefCell<bool>>,
+    on_command: Callback<Command>,
+) -> Html {
+    let (reason, command) = (entry.disabled_reason, entry.command);
+
+    let onclick = Callback::from(move |e: MouseEvent| {
+        // Also ignore the second half of a double click that opened the menu.
+        let is_single_click = e.detail() == 1 && *pressed.borrow();
+        let by_key = e.detail() == 0;
+        if by_key || is_single_click {
+            on_command.emit(command.clone());
+        }
+    });
+    html! {
+        <button role="menuitem" disabled={reason.is_some()} title={reason.unwrap_or("")} {onclick}>
+            { capitalised(&entry.text) }
+            if let Some(reason) = reason {
+                <small>{ reason }</small>
+            }
+        </button>
+    }
 }

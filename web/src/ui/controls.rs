@@ -3,6 +3,7 @@
 mod drawing;
 mod dropdown;
 mod help;
+mod markup;
 mod playback_bar;
 pub(super) mod scroll_into_view;
 mod scrubber;
@@ -13,21 +14,29 @@ mod undo;
 pub(crate) use drawing::{FittedDrawing, render_shapes};
 pub(crate) use dropdown::{Dropdown, close_and_send, close_dropdown, menu_choice, menu_item};
 pub(crate) use help::HelpDialog;
+pub(crate) use markup::{
+    checkbox, definition, labelled_row, matrix_head, select_row, svg_circle, svg_line, svg_text,
+    table_head,
+};
 pub(crate) use playback_bar::{BACK_ICON, FORWARD_ICON, PlaybackBar, icon};
 pub(crate) use splitter::Splitter;
 pub(crate) use text_input::TextInput;
 pub(crate) use undo::UndoButtons;
 
 use crate::platform;
+use js_sys::Reflect;
 use lightcone_core::diagram::scene::Point;
 use lightcone_core::trace::RecordId;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::memory_trace::FileId;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlDialogElement;
+use web_sys::{Element, HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 use yew::virtual_dom::VTag;
+
+/// A shorter movement counts as a click.
+pub(crate) const DRAG_THRESHOLD_PX: f32 = 5.0;
+pub(crate) const LONG_PRESS_MS: u32 = 550;
 
 /// The properties of most controls.
 #[derive(Properties, PartialEq)]
@@ -49,7 +58,7 @@ pub(crate) fn select_command(id: RecordId, e: &MouseEvent) -> Command {
 #[hook]
 pub(crate) fn use_scroll_to_current_row(area: NodeRef, current: Option<usize>) {
     use_effect_with(current, move |_| {
-        let Some(area) = area.cast::<web_sys::Element>() else {
+        let Some(area) = area.cast::<Element>() else {
             return;
         };
         let Ok(Some(row)) = area.query_selector("tr.current, [aria-current=step]") else {
@@ -99,17 +108,37 @@ pub(crate) fn choice_row<T: Copy + PartialEq + 'static>(
     current: T,
     on_select: Callback<T>,
 ) -> Html {
-    html! {
-        <div class="row">
-            <span>{ name }</span>
-            { segmented_buttons(name, choices, current, on_select) }
-        </div>
-    }
+    labelled_row(name, segmented_buttons(name, choices, current, on_select))
 }
 
-/// A click handler that sends a command.
-pub(crate) fn send(on_command: &Callback<Command>, command: Command) -> Callback<MouseEvent> {
+/// An event handler that sends a command.
+pub(crate) fn send<C: Clone + 'static, E>(
+    on_command: &Callback<C>,
+    command: impl Into<C>,
+) -> Callback<E> {
+    let command = command.into();
     on_command.reform(move |_| command.clone())
+}
+
+/// An event handler that replaces a component's state.
+pub(crate) fn set_state<T: 'static, E>(
+    state: &UseStateHandle<T>,
+    value: impl Fn(E) -> T + 'static,
+) -> Callback<E> {
+    Callback::from(state.setter()).reform(value)
+}
+
+/// An event handler that changes a copy of a component's state.
+pub(crate) fn edit_state<T: Clone + 'static, E>(
+    state: &UseStateHandle<T>,
+    edit: impl Fn(&mut T, E) + 'static,
+) -> Callback<E> {
+    let current = state.clone();
+    set_state(state, move |event| {
+        let mut next = (*current).clone();
+        edit(&mut next, event);
+        next
+    })
 }
 
 /// An `<option>`. Sets `selected` as a property, because browsers ignore the attribute once the
@@ -124,32 +153,31 @@ pub(crate) fn select_option(value: impl ToString, selected: bool, text: impl ToS
 
 /// The value of the field that an event came from.
 pub(crate) fn event_value(e: &Event) -> String {
-    let target = e.target();
-    if let Some(input) = target
-        .clone()
-        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok())
-    {
-        return input.value();
-    }
-    target
-        .and_then(|t| t.dyn_into::<web_sys::HtmlSelectElement>().ok())
-        .map(|s| s.value())
-        .unwrap_or_default()
+    let value = e
+        .target()
+        .and_then(|field| Reflect::get(&field, &"value".into()).ok()?.as_string());
+    value.unwrap_or_default()
 }
 
-pub(crate) fn input_value(e: &InputEvent) -> String {
-    e.target()
-        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok())
-        .map(|i| i.value())
-        .unwrap_or_default()
+/// The choice in a list whose values are indices.
+pub(crate) fn selected_index(e: Event) -> usize {
+    event_value(&e).parse().unwrap_or(0)
+}
+
+/// Keeps a pointer's events coming to their target after it has left that.
+pub(crate) fn capture_pointer(e: &PointerEvent) {
+    let _ = e
+        .target_unchecked_into::<Element>()
+        .set_pointer_capture(e.pointer_id());
+}
+
+pub(crate) fn client_position(e: &MouseEvent) -> (i32, i32) {
+    (e.client_x(), e.client_y())
 }
 
 /// The picked files, sorted by name because browsers differ in their order.
 pub(crate) fn picked_files(e: &Event) -> Vec<FileId> {
-    let Some(input) = e
-        .target()
-        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok())
-    else {
+    let Some(input) = e.target_dyn_into::<HtmlInputElement>() else {
         return Vec::new();
     };
     let selected = input.files();
@@ -164,17 +192,13 @@ pub(crate) fn picked_files(e: &Event) -> Vec<FileId> {
 }
 
 pub(crate) fn is_checked(e: &Event) -> bool {
-    let input = e
-        .target()
-        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
+    let input = e.target_dyn_into::<HtmlInputElement>();
     input.is_some_and(|i| i.checked())
 }
 
 /// A slider's value; 0 if it has none.
 pub(crate) fn input_number(e: &InputEvent) -> f64 {
-    let input = e
-        .target()
-        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
+    let input = e.target_dyn_into::<HtmlInputElement>();
     input
         .map(|i| i.value_as_number())
         .filter(|n| n.is_finite())
@@ -183,8 +207,9 @@ pub(crate) fn input_number(e: &InputEvent) -> f64 {
 
 /// Opens a dialog as modal and restores the focus afterwards.
 #[hook]
-pub(crate) fn use_modal(dialog_ref: NodeRef) {
-    use_effect_with((), move |()| {
+pub(crate) fn use_modal() -> NodeRef {
+    let dialog_ref = use_node_ref();
+    use_effect_with(dialog_ref.clone(), |dialog_ref| {
         let dialog = dialog_ref.cast::<HtmlDialogElement>();
         if let Some(dialog) = &dialog {
             let _ = dialog.show_modal();
@@ -195,6 +220,7 @@ pub(crate) fn use_modal(dialog_ref: NodeRef) {
             }
         }
     });
+    dialog_ref
 }
 
 /// The pointer's position within the event's target.

@@ -8,13 +8,12 @@ pub(crate) use exercise::ExerciseDialog;
 pub(crate) use report::ReportDialog;
 pub(crate) use sheet::SheetDialog;
 
-use crate::ui::controls::{event_value, input_value, manual_link, select_option, use_modal};
+use crate::ui::controls::{event_value, manual_link, select_option, selected_index, use_modal};
 use lightcone_core::diagram::svg::write_plain;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::export::picture;
 use lightcone_model::command::Command;
 use lightcone_model::page::Page;
-use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 /// Typing must pause this long before the preview is updated.
@@ -38,8 +37,7 @@ struct DocumentEditorProps {
 /// A dialog with a form beside the preview of a document.
 #[component]
 fn DocumentEditor(props: &DocumentEditorProps) -> Html {
-    let dialog_ref = use_node_ref();
-    use_modal(dialog_ref.clone());
+    let dialog_ref = use_modal();
     html! {
         <dialog
             class="dialog document"
@@ -85,7 +83,7 @@ fn text_input_field(
     placeholder: &str,
     on_change: &Callback<String>,
 ) -> Html {
-    let oninput = on_change.reform(|e: InputEvent| input_value(&e));
+    let oninput = on_change.reform(|e: InputEvent| event_value(&e));
     html! {
         <label>
             { label }
@@ -106,8 +104,7 @@ fn text_area_field(
     placeholder: &'static str,
     on_change: &Callback<String>,
 ) -> Html {
-    let oninput =
-        on_change.reform(|e: InputEvent| e.target_unchecked_into::<HtmlTextAreaElement>().value());
+    let oninput = on_change.reform(|e: InputEvent| event_value(&e));
     html! {
         <label>
             { label }
@@ -129,7 +126,7 @@ fn select_field(
     selected: usize,
     on_change: &Callback<usize>,
 ) -> Html {
-    let onchange = on_change.reform(|e: Event| event_value(&e).parse().unwrap_or(0));
+    let onchange = on_change.reform(selected_index);
     let options = options
         .iter()
         .enumerate()
@@ -165,29 +162,25 @@ pub(crate) fn view(page: &Page, on_command: &Callback<Command>) -> Html {
         // The key starts a new report if a link or a dropped file replaces the run.
         let key = page.store.read().scenario_cache_key().run_generation;
         return html! {
-            <ReportDialog {key} model={page.store.model()} on_command={on_command.clone()} />
+            <ReportDialog {key} model={page.store.model()} {on_command} />
         };
     }
     if page.documents.sheets_open {
         return html! {
-            <SheetDialog model={page.store.model()} on_command={on_command.clone()} />
+            <SheetDialog model={page.store.model()} {on_command} />
         };
     }
     let Some(exercise_id) = page.documents.exercise_id else {
         return html! {};
     };
-    let (model, theme, opened_from_link) = (
-        page.store.model(),
-        page.theme,
-        page.documents.opened_from_link,
-    );
+
     html! {
         <ExerciseDialog
-            {model}
+            model={page.store.model()}
             {exercise_id}
-            {opened_from_link}
-            {theme}
-            on_command={on_command.clone()}
+            opened_from_link={page.documents.opened_from_link}
+            theme={page.theme}
+            {on_command}
         />
     }
 }

@@ -11,7 +11,7 @@ mod switches;
 
 pub(crate) use argument::{ArgumentInput, ArgumentValues};
 pub(crate) use network::NetworkSection;
-pub(crate) use request::{LoadTestProps, RequestSection};
+pub(crate) use request::{LoadTestProps, RequestSection, operation_row};
 pub(crate) use run_dialog::{CompareDialog, NewRunDialog};
 pub(crate) use setup::SettingsSection;
 pub(crate) use switches::SwitchesPanel;

@@ -24,12 +24,8 @@ pub(crate) struct GlossaryContext {
 impl PartialEq for GlossaryContext {
     // Compares glossaries by identity.
     fn eq(&self, other: &Self) -> bool {
-        let same = match (&self.glossary, &other.glossary) {
-            (Some(a), Some(b)) => Rc::ptr_eq(a, b),
-            (None, None) => true,
-            _ => false,
-        };
-        same && self.lab == other.lab
+        self.glossary.as_ref().map(Rc::as_ptr) == other.glossary.as_ref().map(Rc::as_ptr)
+            && self.lab == other.lab
     }
 }
 

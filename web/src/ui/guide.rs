@@ -35,7 +35,7 @@ pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -
                     model={model.clone()}
                     player={player.clone()}
                     is_presentation={present}
-                    on_command={on_command.clone()}
+                    {on_command}
                 />
             }
         }

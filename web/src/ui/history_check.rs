@@ -30,7 +30,7 @@ pub(crate) fn render_diagram(
             Gesture::Wheel(down, _) => HistoryCommand::Pan(down, 0.0),
             Gesture::Hover(_) | Gesture::Pinch(..) | Gesture::MoveCut(..) => return,
         };
-        on_command.emit(Command::History(command));
+        on_command.emit(command.into());
     };
     let label = format!(
         "Diagram of {}. {}",

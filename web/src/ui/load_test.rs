@@ -14,6 +14,6 @@ use yew::prelude::*;
 #[split_point("tools")]
 pub(crate) fn view(model: &Model, on_command: &Callback<Command>) -> Html {
     html! {
-        <LoadTestCard model={model.clone()} on_command={on_command.clone()} />
+        <LoadTestCard model={model.clone()} {on_command} />
     }
 }

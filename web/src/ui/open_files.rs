@@ -15,10 +15,13 @@ use yew::prelude::*;
 const NO_TEST: &str = "This folder has no Maelstrom test (node-logs or history.edn). To open \
                        other logs, drop their files.";
 
+const UNREADABLE: &str =
+    "The browser cannot read this folder. If it is a link, drop the folder that contains it.";
+
 /// Opens what is pasted outside a text field.
 pub(crate) fn install_paste_listener(on_message: Callback<Message>) {
     platform::add_window_listener("paste", move |e: ClipboardEvent| {
-        if e.default_prevented() || platform::is_text_input(e.target()) {
+        if e.default_prevented() || platform::key_target(&e).is_text_input {
             return;
         }
         let text = e
@@ -56,10 +59,7 @@ fn open_folders(browser: Rc<dyn Platform>, entries: Vec<FileSystemEntry>) {
     wasm_bindgen_futures::spawn_local(async move {
         match find_test(entries).await {
             Ok((test, files)) => open_test(&browser, &test, files),
-            Err(text) => browser.send(Message::Notice {
-                text: text.into(),
-                is_error: true,
-            }),
+            Err(text) => browser.send(Message::error(text)),
         }
     });
 }
@@ -67,7 +67,7 @@ fn open_folders(browser: Rc<dyn Platform>, entries: Vec<FileSystemEntry>) {
 async fn find_test(
     entries: Vec<FileSystemEntry>,
 ) -> Result<(MaelstromTest, Vec<FileId>), &'static str> {
-    let unreadable = |_| "The browser cannot read this folder. If it is a link, drop the folder that contains it.";
+    let unreadable = |_| UNREADABLE;
     let listed = platform::list_files(entries, MaelstromTest::may_be_in)
         .await
         .map_err(unreadable)?;

@@ -9,7 +9,7 @@ mod rules;
 
 pub(crate) use clocks::{ClockTable, RelationView};
 pub(crate) use events::EventTable;
-pub(crate) use inspector::{ScreenReaderStatus, WhySection};
+pub(crate) use inspector::{ScreenReaderStatus, WhySection, compare_clocks};
 pub(crate) use lab::{LabPanel, hue_class};
 pub(crate) use metrics::MetricsPanel;
 pub(crate) use rules::{RulesSection, rules_summary};

@@ -11,7 +11,6 @@ pub(crate) use text_fit::{TextFit, scroll_to_first_page, scroll_to_next_page};
 use lightcone_model::command::Command;
 use lightcone_model::guide::{GuideCommand, SlideTarget};
 use lightcone_model::page::{Page, PageMode};
-use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 /// In a presentation, a click outside the controls advances.
@@ -22,13 +21,11 @@ pub(crate) fn click_handler(
     let on_command = on_command.clone();
     (page.mode == PageMode::Presentation).then(|| {
         Callback::from(move |e: MouseEvent| {
-            let element = e
-                .target()
-                .and_then(|t| t.dyn_into::<web_sys::Element>().ok());
+            let element = e.target_dyn_into::<web_sys::Element>();
             let is_on_control =
                 element.is_some_and(|e| e.closest("button, input, a").ok().flatten().is_some());
             if !is_on_control {
-                on_command.emit(Command::Guide(GuideCommand::Slide(SlideTarget::Next)));
+                on_command.emit(GuideCommand::Slide(SlideTarget::Next).into());
             }
         })
     })

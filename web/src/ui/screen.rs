@@ -14,4 +14,4 @@ pub(crate) use header::{
 pub(crate) use panes::{PaneFrame, Panes, ToolPane, copy_menu, pane_menu, tool_frame};
 pub(crate) use section::{SectionFrame, SectionProps};
 pub(crate) use title_bar::{TitleBar, title_frame};
-pub(crate) use view_menu::{checkbox, fold, layout_items, view_menu_frame, zoom_row};
+pub(crate) use view_menu::{fold, layout_items, view_menu_frame, zoom_row};

@@ -5,7 +5,7 @@ mod thumbnail;
 pub(crate) use thumbnail::Thumbnail;
 
 use crate::platform::{self, WebStorage};
-use crate::ui::controls::Dropdown;
+use crate::ui::controls::{Dropdown, send};
 use crate::ui::screen::{
     OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, logo, open_file_button, page_menu_items,
 };
@@ -40,11 +40,9 @@ pub(crate) fn StartScreen(
     let steps = use_state(BTreeMap::<String, usize>::new);
     use_effect_with(steps.setter(), |set| {
         let set = set.clone();
-        platform::fetch_text("guides/index.json", move |text| {
-            set.set(
-                text.and_then(|text| serde_json::from_str(&text).ok())
-                    .unwrap_or_default(),
-            );
+        platform::fetch_files(["guides/index.json"], move |files| {
+            let counts = files.and_then(|[json]| serde_json::from_slice(&json).ok());
+            set.set(counts.unwrap_or_default());
         });
     });
     html! {
@@ -67,7 +65,7 @@ pub(crate) fn StartScreen(
                     </p>
                     <nav aria-label="Ways to start">
                         <button
-                            onclick={on_command.reform(|_| OPEN_NEW_RUN_DIALOG)}
+                            onclick={send(on_command, OPEN_NEW_RUN_DIALOG)}
                             title="Draw your own diagram"
                         >
                             { "New run…" }
@@ -159,8 +157,7 @@ fn guide_link(spec: &LabSpec, steps: usize) -> Html {
 }
 
 fn render_program_card(on_command: &Callback<Command>) -> Html {
-    let open =
-        |command: ProgramCommand| on_command.reform(move |_| Command::Program(command.clone()));
+    let open = |command: ProgramCommand| send(on_command, command);
     let code = "def throw(self, to):\n    send(to, \"ball\")\n    self.state = \"waiting\"\n\ndef \
                 on_ball(self, sender):\n    self.state = \"has ball\"";
     html! {
@@ -193,9 +190,7 @@ fn render_gallery_card(on_command: &Callback<Command>) -> Html {
                     { "Classic algorithms to run and edit: Paxos, two-phase commit, \
                      Chandy–Lamport, Ricart–Agrawala, Bully and more." }
                 </p>
-                <button onclick={on_command.reform(|_| OPEN_GALLERY)}>
-                    { "Browse the gallery" }
-                </button>
+                <button onclick={send(on_command, OPEN_GALLERY)}>{ "Browse the gallery" }</button>
             </div>
             // A real thumbnail would have to download the Python interpreter.
             <img class="sketch" src="paxos.svg" alt="" width="300" height="140" />

@@ -1,5 +1,6 @@
 //! The notice and the progress bar.
 
+use crate::ui::controls::send;
 use lightcone_model::command::Command;
 use lightcone_model::page::{Page, Progress};
 use lightcone_model::parts::Part;
@@ -39,11 +40,11 @@ fn render_notice(page: &Page, on_command: &Callback<Command>) -> Html {
         >
             <span>{ text }</span>
             if let Some((label, command)) = page.notices.button() {
-                <button onclick={on_command.reform(move |_| command.clone())}>{ label }</button>
+                <button onclick={send(on_command, command)}>{ label }</button>
             }
             <button
                 class="plain"
-                onclick={on_command.reform(|_| Command::DismissNotice)}
+                onclick={send(on_command, Command::DismissNotice)}
                 aria-label="Dismiss"
             >
                 { "×" }
@@ -71,7 +72,7 @@ pub(crate) fn progress_view(page: &Page, on_command: &Callback<Command>) -> Html
                 aria-label={description}
             />
             <output>{ text }</output>
-            <button onclick={on_command.reform(|_| Command::CancelJob)}>{ "Stop" }</button>
+            <button onclick={send(on_command, Command::CancelJob)}>{ "Stop" }</button>
         </div>
     }
 }

@@ -1,13 +1,12 @@
 //! "What happens": the list of steps, its editor, and the card with the current step.
 
-use crate::ui::controls::use_scroll_to_current_row;
+use crate::ui::controls::{event_value, send, use_scroll_to_current_row};
 use crate::ui::screen::SectionProps;
 use lightcone_core::scenario::{Step, TITLE_BYTES_MAX};
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Section, Sheet};
 use lightcone_model::session::{Session, StepEdit, StoryStep};
-use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 #[component]
@@ -24,9 +23,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
             <li {class}>
                 <button
                     aria-current={(current == Some(index)).then_some("step")}
-                    onclick={on_command.reform(move |_| {
-                        Command::Session(SessionCommand::GoToStep(index))
-                    })}
+                    onclick={send(on_command, SessionCommand::GoToStep(index))}
                 >
                     <i class="number">{ index + 1 }</i>
                     { " " }
@@ -71,10 +68,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
 
 pub(crate) fn add_step_button(on_command: &Callback<Command>) -> Html {
     html! {
-        <button
-            class="add-step"
-            onclick={on_command.reform(|_| Command::EditSteps(StepEdit::Add))}
-        >
+        <button class="add-step" onclick={send(on_command, Command::EditSteps(StepEdit::Add))}>
             { "Add step here" }
         </button>
     }
@@ -112,24 +106,21 @@ fn render_editor(
 ) -> Html {
     let (number, on_edit) = (index + 1, on_command.reform(Command::EditSteps));
     let button = |text: &'static str, name: String, edit: Option<StepEdit>| {
-        let onclick = edit.map(|edit| on_edit.reform(move |_| edit.clone()));
+        let onclick = edit.map(|edit| send(&on_edit, edit));
         html! {
             <button class="quiet more" aria-label={name} disabled={onclick.is_none()} {onclick}>
                 { text }
             </button>
         }
     };
+    let is_current = s.story.current_step(s.run()) == Some(index);
     let later = (number < s.story.steps().len()).then_some(StepEdit::SwapWithNext(index));
     html! {
-        <li
-            class={classes!("step-editor", (s.story.current_step(s.run()) == Some(index)).then_some("current"))}
-            key={step.event.id}
-        >
+        <li class={classes!("step-editor", is_current.then_some("current"))} key={step.event.id}>
             <button
                 class="number"
                 aria-label={format!("Go to step {number}")}
-                onclick={on_command
-                    .reform(move |_| Command::Session(SessionCommand::GoToStep(index)))}
+                onclick={send(on_command, SessionCommand::GoToStep(index))}
             >
                 { number }
             </button>
@@ -191,10 +182,10 @@ fn TextArea(
     }: &TextAreaProps,
 ) -> Html {
     let draft = use_state(|| None::<String>);
-    let value_of = |e: &Event| e.target_unchecked_into::<HtmlTextAreaElement>().value();
+
     let (set_draft, clear_draft) = (draft.setter(), draft.setter());
     let onchange = on_commit.reform(move |e: Event| {
-        let value = value_of(&e);
+        let value = event_value(&e);
         clear_draft.set(None);
         value
     });
@@ -205,7 +196,7 @@ fn TextArea(
             placeholder={*placeholder}
             maxlength={chars_max.to_string()}
             value={(*draft).clone().unwrap_or_else(|| text.clone())}
-            oninput={move |e: InputEvent| set_draft.set(Some(value_of(&e)))}
+            oninput={move |e: InputEvent| set_draft.set(Some(event_value(&e)))}
             {onchange}
         />
     }
@@ -229,8 +220,10 @@ pub(crate) fn CurrentStep(
     }: &CurrentStepProps,
 ) -> Html {
     let s = model.get();
-    let why = on_command
-        .reform(|_| Command::Screen(ScreenCommand::ShowSheet(Sheet::Section(Section::Why))));
+    let why = send(
+        on_command,
+        ScreenCommand::ShowSheet(Sheet::Section(Section::Why)),
+    );
     html! {
         <section class="current-step" aria-label="Current step" tabindex="0">
             if let Some(index) = s.story.current_step(s.run()) {

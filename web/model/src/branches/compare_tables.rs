@@ -1,7 +1,7 @@
 //! Reduces a lab's view to a plain table, so that two runs can be compared cell by cell.
 
 use lightcone_split::split_point;
-use lightcone_trace::frame::{Cell, Chip, Panel};
+use lightcone_trace::frame::{Cell, Chip, ChipRow, Panel};
 use std::collections::BTreeMap;
 
 /// A row's heading, and how many earlier rows have the same.
@@ -88,8 +88,10 @@ fn find_or_push<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
         })
 }
 
-/// Each row's heading, and its cells as column and content.
-fn panel_rows(panel: &Panel) -> Vec<(String, Vec<(String, CellContent)>)> {
+/// A row's heading, and its cells as column and content.
+type Row = (String, Vec<(String, CellContent)>);
+
+fn panel_rows(panel: &Panel) -> Vec<Row> {
     let with_columns = |columns: &[String], cells: &[Cell]| {
         columns
             .iter()
@@ -106,35 +108,7 @@ fn panel_rows(panel: &Panel) -> Vec<(String, Vec<(String, CellContent)>)> {
             .iter()
             .map(|row| (row.name.clone(), with_columns(columns, &row.cells)))
             .collect(),
-        Panel::Chips { columns, rows, .. } => {
-            Vec::from_iter(rows.iter().enumerate().map(|(number, row)| {
-                let text = |chips: &Vec<Chip>| {
-                    chips
-                        .iter()
-                        .map(|chip| chip.text.as_str())
-                        .collect::<Vec<_>>()
-                        .join(" ")
-                };
-                let heading = row.cells.first().map(text).unwrap_or_default();
-                // Rows are matched by their headings, which may repeat here.
-                let earlier = rows[..number]
-                    .iter()
-                    .filter(|other| other.cells.first().map(text).as_ref() == Some(&heading));
-                let heading = match earlier.count() {
-                    0 => heading,
-                    count => format!("{heading} ({})", count + 1),
-                };
-                (
-                    heading,
-                    columns
-                        .iter()
-                        .cloned()
-                        .zip(row.cells.iter().map(|cell| text(cell).into()))
-                        .skip(1)
-                        .collect(),
-                )
-            }))
-        }
+        Panel::Chips { columns, rows, .. } => chip_rows(columns, rows),
         Panel::Lists { lists, .. } => {
             let numbered = |items: &[Cell]| {
                 (1..)
@@ -215,6 +189,28 @@ fn panel_rows(panel: &Panel) -> Vec<(String, Vec<(String, CellContent)>)> {
                 .collect()
         }
     }
+}
+
+fn chip_rows(columns: &[String], rows: &[ChipRow]) -> Vec<Row> {
+    let text =
+        |chips: &Vec<Chip>| Vec::from_iter(chips.iter().map(|chip| chip.text.as_str())).join(" ");
+    let to_row = |(number, row): (usize, &ChipRow)| {
+        let heading = row.cells.first().map(text).unwrap_or_default();
+        // Rows are matched by their headings, which may repeat here.
+        let earlier = rows[..number]
+            .iter()
+            .filter(|other| other.cells.first().map(text).as_ref() == Some(&heading));
+        let heading = match earlier.count() {
+            0 => heading,
+            count => format!("{heading} ({})", count + 1),
+        };
+        let cells = row.cells.iter().map(|cell| text(cell).into());
+        (
+            heading,
+            columns.iter().cloned().zip(cells).skip(1).collect(),
+        )
+    };
+    rows.iter().enumerate().map(to_row).collect()
 }
 
 #[cfg(test)]

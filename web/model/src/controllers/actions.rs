@@ -98,7 +98,7 @@ pub(crate) fn request_from_arrow(
         reason.map(|reason| {
             format!(
                 "{} cannot take a request at that time. {reason}",
-                s.run().display_names()[usize::from(from)]
+                s.process_name(from)
             )
         })
     };
@@ -114,7 +114,7 @@ pub(crate) fn request_from_arrow(
         0 => {
             let text = {
                 let s = page.store.read();
-                let name = |node: NodeId| &s.run().display_names()[usize::from(node)];
+                let name = |node: NodeId| s.process_name(node);
                 let nothing = format!(
                     "No request makes {} send a message to {} right now",
                     name(from),

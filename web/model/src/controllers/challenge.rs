@@ -41,15 +41,11 @@ impl Challenges {
 
 #[split_point("tools")]
 pub(crate) fn handle(page: &mut Page, command: ChallengeCommand) {
-    let effect = {
-        let session = page.store.read();
-        page.challenge.state.change(|c| c.handle(command, &session))
-    };
-    page.platform.storage().write(
-        StorageArea::Local,
-        SOLVED_STORAGE_KEY,
-        &page.challenge.state.read().to_text(),
-    );
+    let effect = page
+        .challenge
+        .state
+        .change(|c| c.handle(command, &page.store.read()));
+    save(page);
     let awaits_shrinker = page
         .challenge
         .state
@@ -100,18 +96,21 @@ pub(crate) fn check_solved(page: &mut Page) -> bool {
     {
         return false;
     }
-    let message = {
-        let session = page.store.read();
-        page.challenge.state.change(|c| c.record_solution(&session))
-    };
-    page.platform.storage().write(
-        StorageArea::Local,
-        SOLVED_STORAGE_KEY,
-        &page.challenge.state.read().to_text(),
-    );
+    let message = page
+        .challenge
+        .state
+        .change(|c| c.record_solution(&page.store.read()));
+    save(page);
     page.store.change(|s| s.playback.pause());
     if let Some(message) = message {
         page.notices.info(message);
     }
     true
+}
+
+fn save(page: &Page) {
+    let text = page.challenge.state.read().to_text();
+    page.platform
+        .storage()
+        .write(StorageArea::Local, SOLVED_STORAGE_KEY, &text);
 }

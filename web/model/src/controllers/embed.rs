@@ -67,10 +67,7 @@ pub(crate) fn apply_query(page: &mut Page) -> Option<ParentPage> {
             "Cannot embed “{name}”: the available parts are diagram, {}.",
             EMBED_PARTS.join(", ")
         );
-        page.platform.send(Message::Notice {
-            text,
-            is_error: true,
-        });
+        page.platform.send(Message::error(text));
         vec!["transport"]
     });
     page.layout = PanelLayout::default();
@@ -100,10 +97,9 @@ fn seek_to_query_time(page: &mut Page) {
                 s.start_long_seek(at_us as f64);
             });
         }
-        Err(e) => page.platform.send(Message::Notice {
-            text: format!("The embed's start time is invalid. {e}"),
-            is_error: true,
-        }),
+        Err(e) => page.platform.send(Message::error(format!(
+            "The embed's start time is invalid. {e}"
+        ))),
     }
 }
 

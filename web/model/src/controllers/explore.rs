@@ -1,5 +1,6 @@
 //! Runs the search for a violation in a worker and opens its result.
 
+use crate::Model;
 use crate::branches::{BranchCommand, CompareTarget};
 use crate::controllers::branches;
 use crate::explore::{ExploreCommand, ExploreEffect, Explorer, ExplorerStore};
@@ -8,13 +9,13 @@ use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
 use crate::platform::Worker;
 use crate::screen::Tool;
 use crate::session::Session;
-use crate::{Model, Store};
 use lightcone_diagram::Axis;
 use lightcone_scenario::Scenario;
 use lightcone_split::split_point;
 use lightcone_trace::Action;
 
 /// The search and its worker.
+#[derive(Default)]
 pub struct Exploration {
     state: ExplorerStore,
     /// Dropping it terminates the worker.
@@ -22,13 +23,6 @@ pub struct Exploration {
 }
 
 impl Exploration {
-    pub(crate) fn new() -> Exploration {
-        Exploration {
-            state: Store::new(Explorer::default(), |_| {}),
-            worker: None,
-        }
-    }
-
     pub fn model(&self) -> Model<Explorer> {
         self.state.model()
     }
@@ -36,10 +30,10 @@ impl Exploration {
 
 #[split_point("tools")]
 pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
-    let effect = {
-        let session = page.store.read();
-        page.explore.state.change(|e| e.handle(command, &session))
-    };
+    let effect = page
+        .explore
+        .state
+        .change(|e| e.handle(command, &page.store.read()));
     if matches!(
         effect,
         ExploreEffect::Open(_) | ExploreEffect::HighlightStep(..) | ExploreEffect::Compare(_)

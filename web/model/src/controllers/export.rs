@@ -4,23 +4,21 @@ mod download;
 mod figures;
 mod print;
 
-pub(crate) use download::{clipboard_notice, save_pdf, save_png, save_source};
+pub(crate) use download::{clipboard_notice, save_pdf};
 pub use print::printable_figure_html;
 
 use crate::command::Command;
 use crate::embed::embed_html;
 use crate::export::{
-    EmbedKind, ExportCommand, ExportOptions, ExportPicture, ExportRange, QuickExport, caption_link,
-    is_summarised, lay_out_picture, records_text, select_records,
+    Destination, EmbedKind, ExportCommand, ExportOptions, ExportRange, QuickExport, is_summarised,
+    records_text, select_records,
 };
 use crate::imported::{ImportedFile, ImportedKind};
 use crate::jobs::{Job, WorkerMessage};
 use crate::page::{NO_WORKERS_MESSAGE, Page, Progress, RunStorage, SAVE_FILE_BUTTON, WorkerRole};
 use crate::platform::Worker;
 use crate::session::Session;
-use download::{copy_png, copy_source};
 use lightcone_diagram::time_series;
-use lightcone_export::ExportFormat;
 use lightcone_split::split_point;
 
 /// An export in progress.
@@ -85,32 +83,27 @@ impl ExportState {
 pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
     page.export.dialog_options = None;
     match command {
-        ExportCommand::Open => return open_dialog(page, page.imported_file()),
+        ExportCommand::Open => open_dialog(page, page.imported_file()),
         ExportCommand::OpenForHistory => {
-            return open_dialog(page, Some(page.file_of_kind(ImportedKind::History)));
+            open_dialog(page, Some(page.file_of_kind(ImportedKind::History)))
         }
-        ExportCommand::Close => return,
+        ExportCommand::Close => {}
         ExportCommand::File(options, destination) => {
-            return figures::export_file(page, &options, destination);
+            figures::export_file(page, &options, destination)
         }
-        ExportCommand::Save(options) => save_export(page, &options),
-        ExportCommand::CopyPicture(options) => copy_picture(page, &options),
-        ExportCommand::CopyText(options) => copy_export_text(page, &options),
+        ExportCommand::Save(options) => export_run(page, &options, Destination::File),
+        ExportCommand::CopyPicture(options) => {
+            export_run(page, &options, Destination::ClipboardImage)
+        }
+        ExportCommand::CopyText(options) => export_run(page, &options, Destination::ClipboardText),
         ExportCommand::View(options, choice, destination) => {
-            return figures::export_view(page, &options, &choice, destination);
+            figures::export_view(page, &options, &choice, destination)
         }
         ExportCommand::Slides(format, theme, view) => {
-            return figures::save_slides(page, format, theme, &view);
+            figures::save_slides(page, format, theme, &view)
         }
         ExportCommand::CopyEmbedCode(snippet) => copy_embed_code(page, snippet),
     }
-    let (ExportCommand::Save(options)
-    | ExportCommand::CopyPicture(options)
-    | ExportCommand::CopyText(options)) = command
-    else {
-        return;
-    };
-    page.export.last_options = Some(options);
 }
 
 fn open_dialog(page: &mut Page, file: Option<ImportedFile>) {
@@ -169,39 +162,20 @@ pub(crate) fn quick_export(page: &mut Page, format: QuickExport) {
     }
 }
 
-fn save_export(page: &mut Page, options: &ExportOptions) {
-    let name = export_file_name(page, options);
-    if !options.is_picture() {
-        save_records(page, options, name);
-        return;
-    }
-    let figure = build_picture(page, options);
-    match options.format {
-        ExportFormat::Png => save_png(
-            page,
-            &figure.scene,
-            options.theme,
-            options.png_scale(&figure.scene),
-            name,
-        ),
-        ExportFormat::Pdf => save_pdf(
-            page,
-            figure.scene,
-            options.theme,
-            page.store.read().title(),
-            name,
-        ),
-        _ => {
-            let text = figure
-                .to_text(&page.store.read(), options)
-                .unwrap_or_default();
-            save_source(page, &figure.scene, options.format, &text, &name);
+fn export_run(page: &mut Page, options: &ExportOptions, destination: Destination) {
+    page.export.last_options = Some(*options);
+    match destination {
+        Destination::File if !options.is_picture() => save_records(page, options),
+        Destination::ClipboardText if !options.is_picture() => {
+            page.copy_text("text", &records_text(&page.store.read(), options))
         }
+        _ => figures::export_diagram(page, options, destination),
     }
 }
 
-fn save_records(page: &mut Page, options: &ExportOptions, name: String) {
+fn save_records(page: &mut Page, options: &ExportOptions) {
     let format = options.format;
+    let name = format!("{}.{}", file_stem(&page.store.read()), format.extension());
     let (selection, scenario, record_count) = {
         let s = page.store.read();
         (
@@ -270,32 +244,6 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     }
 }
 
-fn build_picture(page: &Page, options: &ExportOptions) -> ExportPicture {
-    let s = page.store.read();
-    lay_out_picture(
-        &s,
-        options,
-        page.canvases.diagram_size(),
-        caption_link(&s, &page.platform.base_url()).as_deref(),
-    )
-}
-
-fn export_file_name(page: &Page, options: &ExportOptions) -> String {
-    let s = page.store.read();
-    let name = file_stem(&s);
-    let size = options
-        .size
-        .filter(|_| options.is_picture())
-        .map(|p| format!("-{}", p.name()))
-        .unwrap_or_default();
-    format!("{name}{size}.{}", options.format.extension())
-}
-
-fn copy_picture(page: &Page, options: &ExportOptions) {
-    let scene = build_picture(page, options).scene;
-    copy_png(page, &scene, options.theme, options.png_scale(&scene));
-}
-
 fn copy_embed_code(page: &mut Page, snippet: EmbedKind) {
     if page.write_url_and_save() != RunStorage::InLink {
         page.notices
@@ -305,17 +253,6 @@ fn copy_embed_code(page: &mut Page, snippet: EmbedKind) {
     }
     let text = embed_html(&page.store.read(), &page.platform.base_url(), snippet);
     page.copy_text("embed code", &text);
-}
-
-fn copy_export_text(page: &Page, options: &ExportOptions) {
-    if !options.is_picture() {
-        return page.copy_text("text", &records_text(&page.store.read(), options));
-    }
-    let figure = build_picture(page, options);
-    let text = figure
-        .to_text(&page.store.read(), options)
-        .unwrap_or_default();
-    copy_source(page, &figure.scene, options.format, &text);
 }
 
 /// The scenario's id. All labs call their introduction the same, so that gets the lab's id.

@@ -1,13 +1,12 @@
 //! Executes the commands for a history, from a file or from the open run.
 
-use crate::Store;
 use crate::controllers::{imported, log_viewer};
 use crate::history_check::{
     HistoryCheckModel, HistoryCheckState, HistoryCheckStore, HistoryCommand,
 };
 use crate::jobs::WorkerMessage;
 use crate::log_viewer::LogCommand;
-use crate::page::{Page, RestoredFile, WorkerRole};
+use crate::page::{Page, WorkerRole};
 use crate::platform::{CanvasId, Worker};
 use crate::screen::Tool;
 use lightcone_diagram::scene::Scene;
@@ -20,6 +19,7 @@ pub(crate) const HISTORY_STORAGE_KEY: &str = "lightcone.history";
 const MAIN_THREAD_BUDGET_MS: f64 = 40.0;
 
 /// The history being checked, and the worker of a slow check.
+#[derive(Default)]
 pub struct HistoryCheck {
     pub(crate) state: HistoryCheckStore,
     /// Dropping it terminates the worker.
@@ -28,20 +28,11 @@ pub struct HistoryCheck {
 
 pub(super) fn close(page: &mut Page) {
     page.history_check.worker = None;
-    page.history_check
-        .state
-        .change(|checker| *checker = HistoryCheckState::default());
+    change(page, |checker| *checker = HistoryCheckState::default());
     page.save_opened_file(HISTORY_STORAGE_KEY, None);
 }
 
 impl HistoryCheck {
-    pub(crate) fn new() -> HistoryCheck {
-        HistoryCheck {
-            state: Store::new(HistoryCheckState::default(), |_| {}),
-            worker: None,
-        }
-    }
-
     pub fn model(&self) -> HistoryCheckModel {
         self.state.model()
     }
@@ -63,15 +54,11 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
                 let s = page.store.read();
                 ClientHistory::of(s.run(), s.run().trace().len())
             };
-            page.history_check
-                .state
-                .change(|checker| checker.load_run_operations(operations));
+            change(page, |checker| checker.load_run_operations(operations));
         }
         HistoryCommand::Open(name, text) => {
             log_viewer::close(page);
-            page.history_check
-                .state
-                .change(|checker| checker.open(name, text));
+            change(page, |checker| checker.open(name, text));
             imported::show(page);
         }
         HistoryCommand::OpenTest { node_logs, history } => {
@@ -81,48 +68,34 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
             } else {
                 log_viewer::close(page);
             }
-            page.history_check
-                .state
-                .change(|checker| checker.open_test(history, has_diagram));
+            change(page, |checker| checker.open_test(history, has_diagram));
             imported::show(page);
         }
         HistoryCommand::ShowDiagram { shown } => {
             log_viewer::set_shown(page, shown);
             return imported::show(page);
         }
-        HistoryCommand::SetModel(model) => page
-            .history_check
-            .state
-            .change(|checker| checker.set_model(model)),
-        HistoryCommand::ShowConsistency(consistency) => page
-            .history_check
-            .state
-            .change(|checker| checker.show_consistency(consistency)),
-        HistoryCommand::ShowPart(part) => page
-            .history_check
-            .state
-            .change(|checker| checker.show_part(part)),
+        HistoryCommand::SetModel(model) => change(page, |checker| checker.set_model(model)),
+        HistoryCommand::ShowConsistency(consistency) => {
+            change(page, |checker| checker.show_consistency(consistency))
+        }
+        HistoryCommand::ShowPart(part) => change(page, |checker| checker.show_part(part)),
         HistoryCommand::Select(operation) => {
             select_operation(page, operation);
             return page.follow_selection_on_phone();
         }
         HistoryCommand::GoToOperation(operation) => {
-            page.history_check
-                .state
-                .change(|checker| checker.scroll_target = Some(operation));
+            change(page, |checker| checker.scroll_target = Some(operation));
             return select_operation(page, Some(operation));
         }
         HistoryCommand::Pan(right, down) => {
-            return page
-                .history_check
-                .state
-                .change(|checker| checker.pan(right, down));
+            return change(page, |checker| checker.pan(right, down));
         }
         HistoryCommand::Stop => {
             page.history_check.worker = None;
-            page.history_check
-                .state
-                .change(|checker| checker.fail("The check was stopped.".into()));
+            change(page, |checker| {
+                checker.fail("The check was stopped.".into())
+            });
             return;
         }
     }
@@ -138,15 +111,10 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
 /// Reopens the history that was stored before a reload.
 #[split_point("tools")]
 pub(crate) fn restore(page: &mut Page, saved: Option<String>) {
-    if let Some(RestoredFile {
-        name,
-        settings,
-        text,
-    }) = page.parse_saved_file(saved)
-    {
+    if let Some(file) = page.parse_saved_file(saved) {
         let has_log = page.log_viewer.is_open();
-        page.history_check.state.change(|checker| {
-            checker.restore(name, &settings, text);
+        change(page, |checker| {
+            checker.restore(file.name, &file.settings, file.text);
             checker.has_diagram &= has_log;
         });
         page.save_opened_file(
@@ -164,14 +132,13 @@ fn run_check(page: &mut Page) {
         page.history_check.worker = None;
     }
     let deadline_ms = page.platform.now_ms() + MAIN_THREAD_BUDGET_MS;
-    let job = page
-        .history_check
-        .state
-        .change(|checker| checker.check_or_delegate(|| page.platform.now_ms() >= deadline_ms));
+    let job = change(page, |checker| {
+        checker.check_or_delegate(|| page.platform.now_ms() >= deadline_ms)
+    });
     if let Some(job) = job {
         page.history_check.worker = WorkerRole::HistoryCheck.spawn(page, &job);
         if page.history_check.worker.is_none() {
-            page.history_check.state.change(|checker| {
+            change(page, |checker| {
                 checker
                     .fail("Checking a history needs web workers, which this browser lacks.".into())
             });
@@ -181,10 +148,7 @@ fn run_check(page: &mut Page) {
 
 /// Selects an operation, and its event if the history is the open run's.
 fn select_operation(page: &mut Page, operation: Option<usize>) {
-    let records = page
-        .history_check
-        .state
-        .change(|checker| checker.select(operation));
+    let records = change(page, |checker| checker.select(operation));
     if let Some((call, reply)) = records {
         page.store.change(|s| {
             s.seek_event(reply.unwrap_or(call));
@@ -198,7 +162,7 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     if report.is_final() {
         page.history_check.worker = None;
     }
-    page.history_check.state.change(|checker| match report {
+    change(page, |checker| match report {
         WorkerMessage::Progress(done, total) => checker.worker_progress = Some((done, total)),
         WorkerMessage::Text(text) => checker.handle_worker_result(&text),
         WorkerMessage::Error(error) => checker.fail(format!("The check failed. {error}")),
@@ -227,4 +191,8 @@ pub(crate) fn paint_tool(page: &Page) {
     {
         page.canvases.paint(CanvasId::History, scene, page.theme);
     }
+}
+
+fn change<T>(page: &Page, change: impl FnOnce(&mut HistoryCheckState) -> T) -> T {
+    page.history_check.state.change(change)
 }

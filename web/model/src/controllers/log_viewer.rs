@@ -1,12 +1,12 @@
 //! Opens, parses and lays out a log of the user's own program.
 
+use crate::Model;
 use crate::command::Command;
 use crate::controllers::{history_check, imported};
 use crate::log_viewer::{LogCommand, LogViewerState, LogViewerStore, SavedLog};
 use crate::page::{Message, Page};
 use crate::platform::{CanvasId, Guard};
 use crate::screen::Sheet;
-use crate::{Model, Store};
 use lightcone_diagram::scene::Scene;
 use lightcone_split::split_point;
 use std::rc::Rc;
@@ -14,6 +14,7 @@ use std::rc::Rc;
 pub(super) const LOG_STORAGE_KEY: &str = "lightcone.log";
 
 /// The open log and its worker.
+#[derive(Default)]
 pub struct LogViewer {
     state: LogViewerStore,
     /// Runs a regular expression over the log.
@@ -21,13 +22,6 @@ pub struct LogViewer {
 }
 
 impl LogViewer {
-    pub(crate) fn new() -> LogViewer {
-        LogViewer {
-            state: Store::new(LogViewerState::default(), |_| {}),
-            regex_worker: None,
-        }
-    }
-
     pub fn model(&self) -> Model<LogViewerState> {
         self.state.model()
     }

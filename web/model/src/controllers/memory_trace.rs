@@ -1,13 +1,12 @@
 //! Reads, simulates and exports memory traces.
 
-use crate::Store;
 use crate::command::Command;
 use crate::controllers::imported;
 use crate::memory_trace::{
     CHUNK_BYTES, FileChunk, FileId, MemoryTraceCommand, MemoryTraceModel, MemoryTraceState,
     MemoryTraceStore, NextRead,
 };
-use crate::page::{Message, Page, RestoredFile};
+use crate::page::{Message, Page};
 use crate::platform::Guard;
 use crate::screen::Tool;
 use lightcone_protocol::Lab;
@@ -19,19 +18,13 @@ pub(crate) const MEMORY_TRACE_STORAGE_KEY: &str = "lightcone.trace";
 const SLICE_MS: f64 = 8.0;
 
 /// The open memory trace.
+#[derive(Default)]
 pub struct MemoryTraceViewer {
     state: MemoryTraceStore,
     slice_timer: Option<Guard>,
 }
 
 impl MemoryTraceViewer {
-    pub(crate) fn new() -> MemoryTraceViewer {
-        MemoryTraceViewer {
-            state: Store::new(MemoryTraceState::default(), |_| {}),
-            slice_timer: None,
-        }
-    }
-
     pub fn model(&self) -> MemoryTraceModel {
         self.state.model()
     }
@@ -45,18 +38,14 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
             show_panel(page);
             let read_id = if files.len() == 1 {
                 let (name, size) = page.platform.file_name_and_size(first);
-                page.memory_trace
-                    .state
-                    .change(|viewer| viewer.open(name, size))
+                change(page, |viewer| viewer.open(name, size))
             } else {
                 let describe = |file: FileId| {
                     let (name, size) = page.platform.file_name_and_size(file);
                     (file, name, size)
                 };
                 let files = files.into_iter().map(describe).collect();
-                page.memory_trace
-                    .state
-                    .change(|viewer| viewer.open_per_processor(files))
+                change(page, |viewer| viewer.open_per_processor(files))
             };
             page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, None);
             read_chunk(page, first, read_id, 0.0);
@@ -67,10 +56,9 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
             offset,
             bytes,
         }) => {
-            let next_read = page
-                .memory_trace
-                .state
-                .change(|viewer| viewer.consume_chunk(read_id, bytes.as_deref()));
+            let next_read = change(page, |viewer| {
+                viewer.consume_chunk(read_id, bytes.as_deref())
+            });
             if next_read == NextRead::SameFile {
                 let bytes_read = bytes.map_or(0, |bytes| bytes.len());
                 read_chunk(page, file, read_id, offset + bytes_read as f64);
@@ -96,10 +84,7 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
                 .platform
                 .download_text(&text, "memory-trace.csv", "text/csv");
         }
-        other => page
-            .memory_trace
-            .state
-            .change(|viewer| viewer.handle(&other)),
+        other => change(page, |viewer| viewer.handle(&other)),
     }
     continue_analysis(page);
 }
@@ -107,15 +92,10 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
 /// Reopens the trace that was stored before a reload.
 #[split_point("tools")]
 pub(crate) fn restore(page: &mut Page, saved: Option<String>) {
-    if let Some(RestoredFile {
-        name,
-        settings,
-        text,
-    }) = page.parse_saved_file(saved)
-    {
-        page.memory_trace
-            .state
-            .change(|viewer| viewer.restore(name, &settings, &text));
+    if let Some(file) = page.parse_saved_file(saved) {
+        change(page, |viewer| {
+            viewer.restore(file.name, &file.settings, &file.text)
+        });
         continue_analysis(page);
     }
 }
@@ -127,11 +107,9 @@ fn continue_analysis(page: &mut Page) {
         page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, saved);
     }
     let deadline_ms = page.platform.now_ms() + SLICE_MS;
-    if page
-        .memory_trace
-        .state
-        .change(|viewer| viewer.simulate_slice(|| page.platform.now_ms() >= deadline_ms))
-    {
+    if change(page, |viewer| {
+        viewer.simulate_slice(|| page.platform.now_ms() >= deadline_ms)
+    }) {
         let next_slice = Command::MemoryTrace(MemoryTraceCommand::RunSlice);
         page.memory_trace.slice_timer =
             Some(page.platform.set_timeout(0, Message::Command(next_slice)));
@@ -200,4 +178,8 @@ fn read_chunk(page: &Page, file: FileId, read_id: u32, offset: f64) {
     });
     page.platform
         .read_chunk(file, offset, offset + CHUNK_BYTES, on_done);
+}
+
+fn change<T>(page: &Page, change: impl FnOnce(&mut MemoryTraceState) -> T) -> T {
+    page.memory_trace.state.change(change)
 }

@@ -80,10 +80,7 @@ fn has_extension(name: &str, wanted: &str) -> bool {
 }
 
 fn refusal(sentence: String) -> Message {
-    Message::Notice {
-        text: format!("The file cannot be opened. {sentence}"),
-        is_error: true,
-    }
+    Message::error(format!("The file cannot be opened. {sentence}"))
 }
 
 /// Opens one file as whatever it contains, or several as a program with its tests or as one log.

@@ -34,7 +34,7 @@ impl ParentNotifier {
             self.scenario_key = run;
         }
         let (at_us, playing, position) = (
-            s.playback.view_us() as u64,
+            s.playback.now_us(),
             s.playback.is_playing(),
             s.run().position(),
         );

@@ -12,7 +12,7 @@ const HEIGHT_PX: u32 = 480;
 pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
     let (link, at_ms, title) = (
         short_link(s),
-        millis_text(s.playback.view_us() as u64),
+        millis_text(s.playback.now_us()),
         escape(&s.title()),
     );
     match kind {

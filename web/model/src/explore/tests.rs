@@ -50,12 +50,12 @@ fn a_search_finds_and_shrinks_a_run_that_opens_at_its_violation() {
         panic!("it is over")
     };
     let (shrunk, steps) = outcome.shrunk.clone().expect("the failing run was shrunk");
-    let original = outcome.original.clone().expect("one was found");
+    let original = outcome.search.failing_run.clone().expect("one was found");
     assert!(
         notice.starts_with("The search found a run. The rule “total order” is violated."),
         "{notice}"
     );
-    assert!(outcome.runs_tried > 0 && outcome.coverage > 0 && !steps.is_empty());
+    assert!(outcome.search.runs_tried > 0 && outcome.search.coverage > 0 && !steps.is_empty());
     assert!(shrunk.events < original.events);
     for (version, failing_run) in [
         (RunVersion::Shrunk, shrunk),
@@ -120,7 +120,11 @@ fn a_search_pauses_resumes_and_stops_and_its_rate_excludes_pauses() {
     let SearchStatus::Finished(outcome) = &explorer.status else {
         panic!("it is over")
     };
-    assert!(outcome.was_cancelled && outcome.original.is_none() && outcome.runs_tried == 50);
+    assert!(
+        outcome.was_cancelled
+            && outcome.search.failing_run.is_none()
+            && outcome.search.runs_tried == 50
+    );
     // Late messages from a stopped worker are ignored.
     let before = explorer.clone();
     assert_eq!(

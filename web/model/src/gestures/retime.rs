@@ -4,7 +4,7 @@ use crate::command::{Command, MenuTarget};
 use crate::session::Session;
 use lightcone_diagram::Axis;
 use lightcone_diagram::scene::{ArrowHitbox, Point, Scene};
-use lightcone_figures::geometry::distance;
+use lightcone_figures::geometry::{distance, distance_to_segment};
 use lightcone_trace::{Action, MessageChange, MessageSelector};
 
 /// Hit radius of an arrowhead, in pixels.
@@ -84,14 +84,7 @@ pub fn in_flight_arrows(s: &Session, scene: &Scene) -> Vec<InFlightArrow> {
 impl InFlightArrow {
     /// Whether a point is near the remaining path.
     pub fn is_near(&self, at: Point) -> bool {
-        let (dx, dy) = (
-            self.destination.0 - self.tip.0,
-            self.destination.1 - self.tip.1,
-        );
-        let fraction =
-            ((at.0 - self.tip.0) * dx + (at.1 - self.tip.1) * dy) / (dx * dx + dy * dy).max(0.001);
-        let fraction = fraction.clamp(0.0, 1.0);
-        distance(at, (self.tip.0 + dx * fraction, self.tip.1 + dy * fraction)) <= HIT_RADIUS_PX
+        distance_to_segment(at, self.tip, self.destination) <= HIT_RADIUS_PX
     }
 }
 

@@ -165,6 +165,11 @@ impl GuidePlayer {
         }
     }
 
+    /// The current step.
+    pub fn step(&self) -> &GuideStep {
+        &self.guide.steps[self.current_step]
+    }
+
     /// The lab of the last scenario loaded up to `step`.
     pub fn lab_at_step(&self, step: usize) -> Option<&'static dyn Lab> {
         let steps = &self.guide.steps[..=step.min(self.guide.steps.len() - 1)];
@@ -176,22 +181,19 @@ impl GuidePlayer {
 
     /// Whether the user has deviated from the step, which pauses the guide.
     pub fn has_deviated(&self, session: &Session) -> bool {
-        let has_task = self.guide.steps[self.current_step].check.is_some();
+        let has_task = self.step().check.is_some();
         let differs = |expected: &Scenario| !has_task && expected != session.run().scenario();
         self.is_other_scenario_open(session) || self.expected_scenario.as_ref().is_some_and(differs)
     }
 
     /// Whether the open lab or scenario is not the step's.
     pub fn is_other_scenario_open(&self, session: &Session) -> bool {
-        if self.guide.steps[self.current_step]
-            .programming_task()
-            .is_some()
-        {
+        if self.step().programming_task().is_some() {
             return self.open_task_program(session).is_none();
         }
         let open_scenario = session.run().scenario();
         // A task may be solved in another scenario of the same lab.
-        let has_task = self.guide.steps[self.current_step].check.is_some();
+        let has_task = self.step().check.is_some();
         let in_other_lab = self
             .expected_scenario
             .as_ref()
@@ -314,7 +316,7 @@ impl GuidePlayer {
             {
                 let position = Some(scratch.run().position());
                 PlaybackTarget {
-                    at_us: scratch.playback.view_us() as u64,
+                    at_us: scratch.playback.now_us(),
                     position,
                     select: [None; 2],
                 }
@@ -525,11 +527,7 @@ impl GuidePlayer {
                 .iter()
                 .all(|c| matches!(c.command, StepCommand::Play(_)))
         };
-        if !self.guide.steps[self.current_step]
-            .check
-            .as_ref()
-            .is_some_and(only_plays)
-        {
+        if !self.step().check.as_ref().is_some_and(only_plays) {
             self.record_outcome(self.current_step, StepOutcome::Missed);
         }
         if let Some(answer) = &self.correct_answer {
@@ -549,7 +547,8 @@ impl GuidePlayer {
         s: &mut Session,
         animate: bool,
     ) -> Result<Option<PlaybackTarget>, String> {
-        let commands = self.guide.steps[self.current_step]
+        let commands = self
+            .step()
             .check
             .as_ref()
             .map(|c| c.solution_commands.clone())
@@ -585,16 +584,13 @@ impl GuidePlayer {
     /// Checks whether the user has completed the task, and otherwise remembers their attempt.
     #[split_point("tools", GuidePlayer)]
     pub(crate) fn check_progress(&mut self, s: &Session) {
-        if self.guide.steps[self.current_step]
-            .programming_task()
-            .is_some()
-        {
+        if self.step().programming_task().is_some() {
             return self.check_program_progress(s);
         }
         if self.progress[self.current_step].is_task_done {
             return;
         }
-        match &self.guide.steps[self.current_step].check {
+        match &self.step().check {
             Some(check) if self.check_task(s) == TaskVerdict::Solved => self.record_solution(
                 self.current_step,
                 Solution::new(check, s.run(), current_marks(s)),
@@ -650,10 +646,7 @@ impl GuidePlayer {
 
     /// Whether the open run solves the step's task.
     pub fn check_task(&self, s: &Session) -> TaskVerdict {
-        match (
-            &self.guide.steps[self.current_step].check,
-            &self.expected_scenario,
-        ) {
+        match (&self.step().check, &self.expected_scenario) {
             (Some(check), Some(start)) if !self.is_other_scenario_open(s) => {
                 check.evaluate(start, s.run(), &current_marks(s))
             }
@@ -753,10 +746,7 @@ impl GuidePlayer {
 
     /// Whether the step has an answer or a solution that is still to be shown.
     pub(crate) fn has_unrevealed_solution(&self) -> bool {
-        let (step, progress) = (
-            &self.guide.steps[self.current_step],
-            &self.progress[self.current_step],
-        );
+        let (step, progress) = (self.step(), &self.progress[self.current_step]);
         (step.question.is_some() && !progress.status.is_resolved())
             || (step
                 .check

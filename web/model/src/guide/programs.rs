@@ -56,7 +56,7 @@ impl GuidePlayer {
 
     /// The open program, if it belongs to the current step's programming task.
     pub(super) fn open_task_program(&self, s: &Session) -> Option<Program> {
-        let task = self.guide.steps[self.current_step].programming_task()?;
+        let task = self.step().programming_task()?;
         s.program()
             .filter(|program| task.shares_tests_with(*program))
     }

@@ -4,12 +4,12 @@ use super::{FailingRunSummary, Job, ShrinkProgress, TestJob, WorkerMessage};
 use crate::export::RecordSelection;
 use crate::history_check::MultiLevelCheck;
 use lightcone_diagram::violation_summary;
-use lightcone_engine::Run;
 use lightcone_engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
 use lightcone_engine::explore::{
     BATCH_SIZE, FailingRun, Limits, RunResult, Search, run_and_settle,
 };
-use lightcone_engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Pass, RunSize, Shrinker};
+use lightcone_engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Pass, Shrinker};
+use lightcone_engine::{Run, ViolationReport};
 use lightcone_export::ExportFormat;
 use lightcone_grading::{InputError, TestRunner};
 use lightcone_scenario::{Labs, Scenario};
@@ -264,24 +264,11 @@ fn report_failing_run(
     limits: Limits,
 ) -> (JobState, WorkerMessage) {
     let run = run_and_settle(failing_run.scenario.clone());
-    let id = failing_run.violation.id;
-    let size = RunSize {
-        acts: failing_run.scenario.acts.len(),
-        processes: run.names().len(),
-        events: id.saturating_add(1),
-    };
-    let at_us = run.trace().record(id).at_us;
-    let violation = (
-        failing_run.violation.rule,
-        failing_run.violation.explain.as_str(),
-        id,
-    );
     let summary = summarise_failure(
         &failing_run.scenario,
-        violation,
+        &run,
+        &failing_run.violation,
         failing_run.liveness,
-        size,
-        at_us,
     );
     (
         JobState::ReadyToShrink(failing_run.scenario, limits),
@@ -301,24 +288,15 @@ fn report_shrink_progress(shrinker: Box<Shrinker>) -> (JobState, WorkerMessage) 
 
 fn report_minimised_run(minimised: &MinimisedRun) -> WorkerMessage {
     let run = minimised.replay();
-    let id = minimised.violation.id;
-    let at_us = if id < run.trace().len() {
-        run.trace().record(id).at_us
-    } else {
-        run.now_us()
-    };
-    let violation = (
-        minimised.violation.rule,
-        minimised.violation.explain.as_str(),
-        id,
-    );
     let mut summary = summarise_failure(
         &minimised.scenario,
-        violation,
+        &run,
+        &minimised.violation,
         minimised.settle,
-        minimised.after,
-        at_us,
     );
+    summary.acts = minimised.after.acts as u32;
+    summary.processes = minimised.after.processes as u32;
+    summary.events = minimised.after.events;
     summary.steps = violation_summary::summary_steps(&run, &minimised.violation).into();
     let steps = minimised
         .stages
@@ -330,22 +308,25 @@ fn report_minimised_run(minimised: &MinimisedRun) -> WorkerMessage {
 
 pub(super) fn summarise_failure(
     scenario: &Scenario,
-    violation: (&str, &str, u32),
+    run: &Run,
+    violation: &ViolationReport,
     settle: bool,
-    size: RunSize,
-    at_us: u64,
 ) -> FailingRunSummary {
-    let (rule, explanation, record) = violation;
-    let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
+    let record = violation.id;
+    let at_us = if record < run.trace().len() {
+        run.trace().record(record).at_us
+    } else {
+        run.now_us()
+    };
     FailingRunSummary {
         scenario: scenario.to_json(),
-        rule: rule.into(),
-        explain: explanation.into(),
+        rule: violation.rule.into(),
+        explain: violation.explain.clone(),
         record,
         settle,
-        acts: count(size.acts),
-        processes: count(size.processes),
-        events: size.events,
+        acts: scenario.acts.len() as u32,
+        processes: run.names().len() as u32,
+        events: record.saturating_add(1),
         at_us,
         broken: !scenario.setup.broken.is_empty(),
         steps: Vec::new(),

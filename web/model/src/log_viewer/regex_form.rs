@@ -61,10 +61,7 @@ impl RegexFormState {
     /// The matcher job for the preview, if the expression is usable.
     pub(super) fn preview_job(&mut self, text: &str) -> Option<MatchJob> {
         let text = &text[self.log_start_offset(text)..];
-        let end = (0..=PREVIEW_BYTES.min(text.len()))
-            .rev()
-            .find(|at| text.is_char_boundary(*at))
-            .unwrap_or(0);
+        let end = text.floor_char_boundary(PREVIEW_BYTES);
         let end = if end < text.len() {
             text[..end].rfind('\n').map_or(end, |at| at + 1)
         } else {

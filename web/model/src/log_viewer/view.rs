@@ -2,6 +2,7 @@
 
 use super::LogCommand;
 use crate::imported::MORE_LANES;
+use crate::lists::toggle;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{LogCut, LogCutReport, LogGeometry, LogViewport};
 use lightcone_log_import::{ClockKind, Execution};
@@ -197,10 +198,6 @@ impl ExecutionView {
         )
     }
 
-    #[expect(
-        clippy::too_many_lines,
-        reason = "it names every command, so that a new one needs a handler"
-    )]
     pub(super) fn handle(&mut self, execution: &Execution, command: LogCommand) {
         match command {
             LogCommand::Select(event) => {
@@ -230,13 +227,7 @@ impl ExecutionView {
                     .clamp(STEP_RANGE_PX.0, STEP_RANGE_PX.1);
                 (self.scroll, self.is_zoomed) = ((0.0, 0.0), true);
             }
-            LogCommand::Collapse(host) => {
-                let count = self.collapsed.len();
-                self.collapsed.retain(|other| *other != host);
-                if self.collapsed.len() == count {
-                    self.collapsed.push(host);
-                }
-            }
+            LogCommand::Collapse(host) => toggle(&mut self.collapsed, host),
             LogCommand::FoldGaps { folded: folds_gaps } => {
                 self.set_folding(execution, folds_gaps, Vec::new())
             }
@@ -249,10 +240,7 @@ impl ExecutionView {
             }
             LogCommand::ToggleGap(step) => {
                 let mut expanded_gaps = std::mem::take(&mut self.expanded_gaps);
-                match expanded_gaps.iter().position(|other| *other == step) {
-                    Some(index) => drop(expanded_gaps.remove(index)),
-                    None => expanded_gaps.push(step),
-                }
+                toggle(&mut expanded_gaps, step);
                 self.set_folding(execution, self.folds_gaps, expanded_gaps);
             }
             LogCommand::ToggleCut | LogCommand::MoveCut(..) | LogCommand::MoveCutToSelection => {
@@ -370,27 +358,12 @@ impl ExecutionView {
 
     /// Goes to the next or previous hit, wrapping around.
     fn go_to_next_hit(&mut self, execution: &Execution, forward: bool) {
-        let Some(selected) = self.selected[0] else {
-            let first = if forward {
-                self.hits.first()
-            } else {
-                self.hits.last()
-            };
-            return first
-                .copied()
-                .into_iter()
-                .for_each(|event| self.go_to_event(execution, event));
-        };
+        let (selected, mut hits) = (self.selected[0], self.hits.iter());
         let next = if forward {
-            self.hits
-                .iter()
-                .find(|n| **n > selected)
+            hits.find(|hit| Some(**hit) > selected)
                 .or(self.hits.first())
         } else {
-            self.hits
-                .iter()
-                .rev()
-                .find(|n| **n < selected)
+            hits.rfind(|hit| Some(**hit) < selected)
                 .or(self.hits.last())
         };
         if let Some(event) = next.copied() {

@@ -125,18 +125,6 @@ impl Page {
     fn global_shortcut(&self, press: &KeyPress) -> Option<Command> {
         let key = press.key.as_str();
         Some(match key {
-            " " | "k" if !press.target.is_keyboard_focused_button => {
-                Command::Session(SessionCommand::TogglePlay)
-            }
-            "," => Command::Session(SessionCommand::Step { forward: false }),
-            "." => Command::Session(SessionCommand::Step { forward: true }),
-            "ArrowLeft" if press.shift => Command::Session(SessionCommand::Pan(-0.1)),
-            "ArrowRight" if press.shift => Command::Session(SessionCommand::Pan(0.1)),
-            "ArrowLeft" => Command::Session(SessionCommand::Skip(-0.02)),
-            "ArrowRight" => Command::Session(SessionCommand::Skip(0.02)),
-            "PageUp" | "PageDown" => Command::Session(SessionCommand::SeekStep {
-                forward: key == "PageDown",
-            }),
             "1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9" => {
                 let index = usize::from(key.as_bytes()[0] - b'1');
                 if index >= self.store.read().run().situations().len() {
@@ -144,22 +132,6 @@ impl Page {
                 }
                 Command::Situation(index)
             }
-            "Home" => Command::Session(SessionCommand::SeekEdge { end: false }),
-            "End" => Command::Session(SessionCommand::SeekEdge { end: true }),
-            "+" | "=" => Command::Session(SessionCommand::ZoomAtCursor(0.8)),
-            "-" => Command::Session(SessionCommand::ZoomAtCursor(1.25)),
-            "0" => Command::Session(SessionCommand::Fit),
-            "f" => Command::Session(SessionCommand::FollowCursor),
-            "<" => Command::Session(SessionCommand::Speed { faster: false }),
-            ">" => Command::Session(SessionCommand::Speed { faster: true }),
-            "n" | "N" => Command::Session(SessionCommand::SelectNext {
-                forward: true,
-                extend: press.shift,
-            }),
-            "p" | "P" => Command::Session(SessionCommand::SelectNext {
-                forward: false,
-                extend: press.shift,
-            }),
             "b" => Command::Branch(BranchCommand::ToggleCompareWithOriginal),
             "c" => Command::ToggleCut,
             "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected_command()?),
@@ -167,9 +139,42 @@ impl Page {
             "o" => Command::View(ViewCommand::ToggleGap(None)),
             "/" => Command::Screen(ScreenCommand::Search { open: true }),
             "`" | ":" => Command::Script(ScriptCommand::Show { open: true }),
-            _ => return screen_shortcut(key),
+            _ => {
+                return session_shortcut(press)
+                    .map(Command::Session)
+                    .or_else(|| screen_shortcut(key));
+            }
         })
     }
+}
+
+/// The shortcuts for playback, zoom and selection.
+fn session_shortcut(press: &KeyPress) -> Option<SessionCommand> {
+    let key = press.key.as_str();
+    Some(match key {
+        " " | "k" if !press.target.is_keyboard_focused_button => SessionCommand::TogglePlay,
+        "," | "." => SessionCommand::Step {
+            forward: key == ".",
+        },
+        "ArrowLeft" if press.shift => SessionCommand::Pan(-0.1),
+        "ArrowRight" if press.shift => SessionCommand::Pan(0.1),
+        "ArrowLeft" => SessionCommand::Skip(-0.02),
+        "ArrowRight" => SessionCommand::Skip(0.02),
+        "PageUp" | "PageDown" => SessionCommand::SeekStep {
+            forward: key == "PageDown",
+        },
+        "Home" | "End" => SessionCommand::SeekEdge { end: key == "End" },
+        "+" | "=" => SessionCommand::ZoomAtCursor(0.8),
+        "-" => SessionCommand::ZoomAtCursor(1.25),
+        "0" => SessionCommand::Fit,
+        "f" => SessionCommand::FollowCursor,
+        "<" | ">" => SessionCommand::Speed { faster: key == ">" },
+        "n" | "N" | "p" | "P" => SessionCommand::SelectNext {
+            forward: key.eq_ignore_ascii_case("n"),
+            extend: press.shift,
+        },
+        _ => return None,
+    })
 }
 
 /// The shortcuts that need no run.

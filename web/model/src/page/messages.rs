@@ -54,6 +54,22 @@ pub enum Message {
     },
 }
 
+impl Message {
+    pub fn info(text: impl Into<String>) -> Self {
+        Self::Notice {
+            text: text.into(),
+            is_error: false,
+        }
+    }
+
+    pub fn error(text: impl Into<String>) -> Self {
+        Self::Notice {
+            text: text.into(),
+            is_error: true,
+        }
+    }
+}
+
 impl Page {
     /// Returns whether the panels must render again.
     pub fn update(&mut self, message: Message) -> bool {

@@ -30,10 +30,7 @@ impl Page {
         let mut page = Page::new(platform, session);
         let is_explained = page.finish_startup();
         if let Some(text) = error.filter(|_| !is_explained) {
-            page.platform.send(Message::Notice {
-                text,
-                is_error: true,
-            });
+            page.platform.send(Message::error(text));
         }
         page
     }
@@ -62,13 +59,13 @@ impl Page {
             challenge: challenge::Challenges::new(platform.labs(), platform.storage()),
             script: script::ScriptPanel::new(platform.storage()),
             documents: documents::DocumentDialogs::default(),
-            explore: explore::Exploration::new(),
+            explore: explore::Exploration::default(),
             export: export::ExportState::default(),
             guide: guide::GuideState::default(),
-            history_check: history_check::HistoryCheck::new(),
+            history_check: history_check::HistoryCheck::default(),
             imported: ImportedScreen::default(),
-            log_viewer: log_viewer::LogViewer::new(),
-            memory_trace: memory_trace::MemoryTraceViewer::new(),
+            log_viewer: log_viewer::LogViewer::default(),
+            memory_trace: memory_trace::MemoryTraceViewer::default(),
             presentation: presentation::PresentationState::default(),
             program: program::ProgramState::default(),
             platform,

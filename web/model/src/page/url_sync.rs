@@ -250,7 +250,7 @@ impl Page {
             return RunStorage::InLink;
         }
         let session = self.store.read();
-        let mut params = vec![("t", (session.playback.view_us() as u64).to_string())];
+        let mut params = vec![("t", (session.playback.now_us()).to_string())];
         let pairs = session.link_fields();
         params.extend(
             pairs
@@ -323,10 +323,7 @@ impl Page {
             } else {
                 "Copy the link from the address bar."
             };
-            Message::Notice {
-                text: text.into(),
-                is_error: false,
-            }
+            Message::info(text)
         });
         self.platform
             .copy_to_clipboard(&self.platform.current_url(), on_done);

@@ -33,7 +33,7 @@ impl Session {
     /// Extends the run by the lab's typical time span.
     fn extend_run(&mut self) {
         self.run
-            .extend(self.playback.view_us() as u64 + self.lab().spec().diagram.span_us);
+            .extend(self.playback.now_us() + self.lab().spec().diagram.span_us);
     }
 
     /// Clears all faults and plays until the system is idle.
@@ -78,15 +78,15 @@ impl Session {
         for (i, action) in actions.iter().enumerate() {
             if i > 0 && matches!(action, Action::Message { .. }) {
                 // The action before this one may still have to send the message.
-                self.run.seek_time(self.playback.view_us() as u64, u32::MAX);
+                self.run.seek_time(self.playback.now_us(), u32::MAX);
             }
             self.run
-                .apply_action(action.clone(), self.playback.view_us() as u64);
+                .apply_action(action.clone(), self.playback.now_us());
         }
         // Finish the step, so that the action's effect is visible.
         if self.run.frame().mid_step {
             // Go no further: the user has not seen later events yet.
-            self.run.seek_time(self.playback.view_us() as u64, u32::MAX);
+            self.run.seek_time(self.playback.now_us(), u32::MAX);
         }
         if let Some(before) = run_without_actions
             .as_ref()
@@ -114,7 +114,7 @@ impl Session {
             self.extend_run();
         }
         self.switch_axis_if_marks_overlap();
-        let now_us = self.playback.view_us() as u64;
+        let now_us = self.playback.now_us();
         let effect = run_without_actions
             .and_then(|without| FirstEffect::find(&self.run, without, &actions, first, now_us));
         self.playback.await_effect(effect);
@@ -208,7 +208,7 @@ impl Session {
                 .iter()
                 .all(|action| matches!(action, Action::Message { .. }))
         {
-            let now_us = self.playback.view_us() as u64;
+            let now_us = self.playback.now_us();
             let acts = with_stable_references_where(&self.run, |when, at_us| {
                 is_after_cursor(when) || (is_by_user && at_us > now_us)
             });
@@ -287,7 +287,7 @@ impl Session {
     pub(crate) fn play_consequences(&mut self) -> Option<String> {
         let effect = self.playback.take_awaited_effect();
         if !self.is_ended_by_script() {
-            self.extend_past_consequences(self.playback.view_us() as u64);
+            self.extend_past_consequences(self.playback.now_us());
         }
         if !self.is_holding() {
             self.play_story();
@@ -339,7 +339,7 @@ impl Session {
 
     /// Plays on until the run has played out, and for at least its longest timeout.
     pub(super) fn keep_running(&mut self) {
-        let now_us = self.playback.view_us() as u64;
+        let now_us = self.playback.now_us();
         self.push_undo_step("keep running".into());
         let duration_us = self
             .running_timeouts_us()
@@ -418,7 +418,7 @@ impl Session {
             ),
         };
         let before = self.run.position();
-        let from_us = self.playback.view_us() as u64;
+        let from_us = self.playback.now_us();
         self.apply_actions(actions, &label);
         let is_start = |id: &u32| starts_workload(&self.run, *id, &workloads[0]);
         let first = (before..self.run.position())
@@ -522,8 +522,7 @@ impl Session {
     /// Makes an action at the cursor get a step, although the scenario has steps of its own.
     pub(super) fn continue_own_steps(&mut self) {
         if !self.run.scenario().own_steps().is_empty() {
-            let (mut scenario, now_us) =
-                (self.run.scenario().clone(), self.playback.view_us() as u64);
+            let (mut scenario, now_us) = (self.run.scenario().clone(), self.playback.now_us());
             scenario.set_automatic_steps_from_us(Some(
                 scenario
                     .automatic_steps_from_us()

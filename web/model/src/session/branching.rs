@@ -147,7 +147,7 @@ impl Session {
 
     /// Pushes an undo step, and forks if settling would discard known events or planned actions.
     pub(super) fn before_settling(&mut self, description: &str) {
-        let now_us = self.playback.view_us() as u64;
+        let now_us = self.playback.now_us();
         let is_after_cursor = |when: ActionTime| matches!(when, ActionTime::At(us) if us > now_us);
         let discards_future = self.is_in_the_past()
             || self
@@ -162,7 +162,7 @@ impl Session {
     pub(super) fn before_change(&mut self, description: &str, discards_future: bool) {
         let label = format!(
             "{description} at {} ms",
-            millis_text(self.playback.view_us() as u64)
+            millis_text(self.playback.now_us())
         );
         self.push_undo_step(label);
         if discards_future {
@@ -170,7 +170,7 @@ impl Session {
             let short = shorten(description.split(", ").next().unwrap_or(description), 40);
             self.fork(&format!(
                 "{short} at {} ms",
-                millis_text(self.playback.view_us() as u64)
+                millis_text(self.playback.now_us())
             ));
         }
         self.overview.set_latest_action(Some(self.run.position()));
@@ -182,7 +182,7 @@ impl Session {
         self.run_cache
             .insert(self.tree.current().id, self.run.fork());
         self.tree
-            .fork(name, self.playback.view_us() as u64, self.run.position());
+            .fork(name, self.playback.now_us(), self.run.position());
         self.shown_branch = self.tree.current().id;
     }
 
@@ -211,7 +211,7 @@ impl Session {
                 .as_ref()
                 .map(|c| (c.branch, c.unlinked_time_us)),
         );
-        let current_us = self.playback.view_us() as u64;
+        let current_us = self.playback.now_us();
         let (at_us, unlinked_us) = match compared {
             // When the sides swap, each keeps its time.
             Some((other, Some(unlinked_us))) if other == id => {
@@ -307,8 +307,8 @@ impl Session {
             let fork = run.fork();
             self.run_cache.insert(branch.id, run);
             let mut comparison =
-                Comparison::new(&self.run, branch.id, fork, self.playback.view_us() as u64);
-            comparison.seek(self.playback.view_us() as u64);
+                Comparison::new(&self.run, branch.id, fork, self.playback.now_us());
+            comparison.seek(self.playback.now_us());
             comparison
         });
         self.unfit_axis_for_comparison();
@@ -454,7 +454,7 @@ impl Session {
     }
 
     pub(crate) fn set_compared_clock(&mut self, clock: ComparedClockCommand) {
-        let current_us = self.playback.view_us() as u64;
+        let current_us = self.playback.now_us();
         if let Some(comparison) = &mut self.comparison {
             comparison.set_clock(clock, current_us);
         }
@@ -463,7 +463,7 @@ impl Session {
 
     /// Keeps the compared run's cursor in step.
     pub(crate) fn sync_compared_cursor(&mut self) {
-        let at_us = self.playback.view_us() as u64;
+        let at_us = self.playback.now_us();
         let Some(comparison) = &mut self.comparison else {
             return;
         };

@@ -84,7 +84,7 @@ impl Session {
             comparison.seek(
                 comparison
                     .unlinked_time_us
-                    .unwrap_or(self.playback.view_us() as u64),
+                    .unwrap_or(self.playback.now_us()),
             );
         }
     }
@@ -212,7 +212,7 @@ impl Session {
             Some(scale) => self.viewport.fraction_of_px(scale.px_of_cursor(
                 self.run.trace(),
                 self.frame.event,
-                self.playback.view_us() as u64,
+                self.playback.now_us(),
             )),
             None => self.viewport.fraction_of_units(self.cursor_units()),
         }
@@ -454,7 +454,7 @@ impl Session {
         self.update_framing();
         let target = self
             .story
-            .adjacent_step(&self.run, self.playback.view_us() as u64, forward);
+            .adjacent_step(&self.run, self.playback.now_us(), forward);
         match target {
             Some(index) => self.go_to_step(index),
             None => {

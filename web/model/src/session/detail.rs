@@ -1,5 +1,6 @@
 //! What the diagram shows of a run: its clocks, kinds of messages and lanes.
 
+use crate::lists::toggle;
 use lightcone_diagram::{
     DetailLevel, DiagramIndex, LINK_LAYER, Orientation, message_kind_of_record,
 };
@@ -160,12 +161,5 @@ impl LaneSettings {
             orientation: self.orientation,
             ..LaneSettings::default()
         };
-    }
-}
-
-fn toggle<T: PartialEq>(list: &mut Vec<T>, item: T) {
-    match list.iter().position(|other| *other == item) {
-        Some(index) => drop(list.remove(index)),
-        None => list.push(item),
     }
 }

@@ -343,7 +343,7 @@ impl Session {
             .iter()
             .filter_map(|action| self.command_for(action))
             .collect();
-        let (now_us, position) = (self.playback.view_us() as u64, self.run.position());
+        let (now_us, position) = (self.playback.now_us(), self.run.position());
         let is_within_instant =
             position < self.run.trace().count_until(now_us) || self.frame.mid_step;
         let is_anchored = is_within_instant
@@ -389,7 +389,7 @@ impl Session {
     /// `in_the_past` applies unless the cursor is at the end.
     #[split_point("script", Session)]
     fn insert_command(&mut self, command: &str, label: &str, in_the_past: Insertion) {
-        let is_at_end = self.playback.view_us() as u64 >= self.run.scenario().until_us;
+        let is_at_end = self.playback.now_us() >= self.run.scenario().until_us;
         let insertion = if is_at_end {
             Insertion::AtEnd
         } else {
@@ -450,9 +450,9 @@ impl Session {
         };
         let placement = placement_at(&script, offset);
         let at_us = placement.and_then(|placement| placement.at_us(&self.run));
-        if let Some(at_us) = at_us.filter(|us| {
-            (self.playback.view_us() as u64..=self.run.scenario().until_us).contains(us)
-        }) {
+        if let Some(at_us) =
+            at_us.filter(|us| (self.playback.now_us()..=self.run.scenario().until_us).contains(us))
+        {
             self.start_long_seek(at_us as f64);
         }
         let event = placement.and_then(|placement| placement.event(&self.run));
@@ -470,7 +470,7 @@ impl Session {
             self.shown_script()?,
             self.selection.selected()[0].filter(|id| *id < self.run.trace().len()),
         );
-        let now_us = selected.map_or(self.playback.view_us() as u64, |id| {
+        let now_us = selected.map_or(self.playback.now_us(), |id| {
             self.run.trace().record(id).at_us
         });
         let passed = script.placements.iter().filter_map(|placement| {
@@ -506,7 +506,7 @@ impl Session {
     }
 
     pub(crate) fn set_holding(&mut self, holds: bool) {
-        let now_us = self.playback.view_us() as u64;
+        let now_us = self.playback.now_us();
         match (self.is_holding(), holds) {
             // Later actions would move by themselves.
             (false, true) => {
@@ -672,7 +672,7 @@ impl Session {
         let mut run = rebuild.finish(&mut self.tree);
         let (position, until_us) = (self.run.position(), self.run.scenario().until_us);
         run.extend(until_us);
-        run.seek_time(self.playback.view_us() as u64, u32::MAX);
+        run.seek_time(self.playback.now_us(), u32::MAX);
         if run.position() != position {
             run.seek(position);
         }

@@ -176,7 +176,7 @@ impl Session {
         {
             put("b", builtin.to_string());
         }
-        if self.run.trace().count_until(self.playback.view_us() as u64) != self.run.position() {
+        if self.run.trace().count_until(self.playback.now_us()) != self.run.position() {
             put("e", self.run.position().to_string());
         }
         let branch = self.tree.current();

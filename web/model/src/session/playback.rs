@@ -126,6 +126,11 @@ impl Playback {
         self.view_us
     }
 
+    /// The time in view, in whole microseconds.
+    pub fn now_us(&self) -> u64 {
+        self.view_us as u64
+    }
+
     pub fn pause(&mut self) {
         self.playing = false;
     }

@@ -17,6 +17,7 @@ use lightcone_trace::causality::{is_event, receive_or_drop_record};
 use lightcone_trace::debugger::Handler;
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
+use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -97,11 +98,7 @@ impl Session {
     fn nearest_gap_us(&self) -> Option<u64> {
         let (from, to) = self.viewport.window();
         let now = self.cursor_units();
-        let known_us = self
-            .run
-            .trace()
-            .last_us()
-            .max(self.playback.view_us() as u64);
+        let known_us = self.run.trace().last_us().max(self.playback.now_us());
         let distance = |gap: &IdleGap| (f64::midpoint(gap.from, gap.to) - now).abs();
         let gaps = self.index.gaps(from, to, known_us).into_iter();
         let nearest = gaps.min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
@@ -164,9 +161,15 @@ impl Session {
     }
 
     /// The first record after a position on the axis.
-    pub fn record_bound_at(&self, units: f64) -> RecordId {
+    pub(crate) fn record_bound_at(&self, units: f64) -> RecordId {
         self.index
             .first_record_after(self.viewport.axis(), self.run.trace(), units)
+    }
+
+    /// Includes the records exactly on the left edge.
+    pub fn visible_records(&self) -> Range<RecordId> {
+        let (from, to) = self.viewport.window();
+        self.record_bound_at(from - 1.0)..self.record_bound_at(to)
     }
 
     /// The last visible event before the cursor.
@@ -218,9 +221,9 @@ impl Session {
             labels: self.detail.clock_labels(),
             focus,
             chosen: self.selection.selected(),
-            now_us: Some(self.playback.view_us() as u64),
+            now_us: Some(self.playback.now_us()),
             hides_cursor: self.is_at_end() && !self.playback.is_playing(),
-            seen_us: Some(self.playback.view_us() as u64),
+            seen_us: Some(self.playback.now_us()),
             folded: self.detail.is_summary(),
             hidden: self.detail.hidden_kinds().to_vec(),
             lit: violating_events,
@@ -598,7 +601,7 @@ impl Session {
             .filter(|step| {
                 let is_end_of_instant =
                     self.run.trace().count_until(step.at_us) == self.run.position();
-                let is_there = step.at_us == self.playback.view_us() as u64 && is_end_of_instant;
+                let is_there = step.at_us == self.playback.now_us() && is_end_of_instant;
                 self.selection.inspected().is_none()
                     && (is_there || self.playback.is_playing() || self.is_at_end())
             });

@@ -145,7 +145,7 @@ fn every_built_in_scenario_round_trips_through_a_link() {
 
 /// The link that the page would write.
 fn link_to(s: &Session) -> String {
-    let mut extra_fields = vec![("t", (s.playback.view_us() as u64).to_string())];
+    let mut extra_fields = vec![("t", (s.playback.now_us()).to_string())];
     let pairs = s.link_fields();
     extra_fields.extend(
         pairs

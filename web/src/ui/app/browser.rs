@@ -1,7 +1,7 @@
 //! The model's [`Platform`] in a real browser.
 
 use crate::platform::{
-    self, FrameScheduler, NonBlockingGuard, RegexWorker, ResizeWatcher, WebStorage, WorkerHandle,
+    self, FrameScheduler, NonBlockingGuard, ResizeWatcher, WebStorage, WorkerHandle,
 };
 use crate::ui::cluster::MessageAnimation;
 use crate::ui::controls::scroll_into_view::PendingScrolls;
@@ -406,9 +406,7 @@ impl Platform for Browser {
         job: &MatchJob,
         on_result: Listener<Result<Utf16Matches, String>>,
     ) -> Option<Guard> {
-        Some(Box::new(RegexWorker::start(job, move |result| {
-            on_result(result)
-        })?))
+        platform::start_regex_worker(job, on_result)
     }
 
     fn has_part(&self, part: Part) -> bool {

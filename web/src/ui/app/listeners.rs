@@ -7,7 +7,7 @@ use gloo_timers::callback::Interval;
 use lightcone_core::trace::RecordId;
 use lightcone_model::command::Command;
 use lightcone_model::controllers::export::printable_figure_html;
-use lightcone_model::page::{KeyPress, KeyTarget, Message, Page};
+use lightcone_model::page::{KeyPress, Message, Page};
 use lightcone_model::program::ProgramCommand;
 use std::rc::Rc;
 use web_sys::{Element, Event, KeyboardEvent};
@@ -73,13 +73,7 @@ fn key_press(e: &KeyboardEvent) -> KeyPress {
         control: e.ctrl_key() || e.meta_key(),
         alt: e.alt_key(),
         is_repeat: e.repeat(),
-        target: KeyTarget {
-            is_text_input: platform::is_text_input(e.target()),
-            is_form_field: platform::is_form_field(e.target()),
-            is_check_box: platform::is_check_box(e.target()),
-            is_scrollable: platform::is_scrollable(e.target()),
-            is_keyboard_focused_button: platform::is_keyboard_focused_button(e.target()),
-        },
+        target: platform::key_target(e),
     }
 }
 

@@ -4,7 +4,7 @@ use super::App;
 use crate::platform;
 use crate::ui::branches::{BranchesPanel, CompareBar};
 use crate::ui::context_menu::ContextMenu;
-use crate::ui::controls::{HelpDialog, Splitter};
+use crate::ui::controls::{HelpDialog, Splitter, send};
 use crate::ui::diagram::{CutBar, Diagram, DrawingBar, EventTooltip, Legend};
 use crate::ui::explore::ExplorePanel;
 use crate::ui::export::ExportDialog;
@@ -110,6 +110,7 @@ impl App {
             .map(|(tool, ..)| tool)
             .filter(|tool| page.has_tool(*tool))
             .collect();
+        let has_why_link = page.is_phone();
         let has_step_card =
             (page.is_phone() || page.mode.is_embedded()) && page.guide.player.is_none();
         html! {
@@ -144,7 +145,7 @@ impl App {
                     }
                 </section>
                 if has_step_card {
-                    <CurrentStep model={model.clone()} has_why_link={page.is_phone()} {on_command} />
+                    <CurrentStep model={model.clone()} {has_why_link} {on_command} />
                 }
                 { self.lower_area(
                     page.screen.tool.is_some(),
@@ -324,7 +325,7 @@ impl App {
             Sheet::Section(Section::Rules) => ScreenCommand::Expand(Section::Rules, true),
             _ => ScreenCommand::ShowSheet(sheet),
         };
-        let onclick = on_command.reform(move |_| Command::Screen(command.clone()));
+        let onclick = send(on_command, command);
         html! {
             <button aria-expanded={is_open.to_string()} {onclick}>{ text }</button>
         }
@@ -360,7 +361,7 @@ impl App {
     pub(super) fn exit_control_view(&self, on_command: &Callback<Command>) -> Html {
         if self.page.diagram_only {
             return html! {
-                <button class="alone-end" onclick={on_command.reform(|_| Command::DiagramOnly)}>
+                <button class="alone-end" onclick={send(on_command, Command::DiagramOnly)}>
                     { "Show all panels" }
                 </button>
             };

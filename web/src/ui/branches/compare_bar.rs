@@ -1,6 +1,6 @@
 //! The comparison of two runs and their first difference.
 
-use crate::ui::controls::{input_number, pointer_position};
+use crate::ui::controls::{capture_pointer, input_number, pointer_position, send};
 use crate::ui::diagram::{EventTooltip, SceneRef, wheel_command};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
@@ -10,8 +10,6 @@ use lightcone_model::branches::{BranchCommand, ComparedClockCommand, Comparison}
 use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use std::cell::RefCell;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 /// A shorter movement counts as a click.
@@ -35,11 +33,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let (Some(compare), Some([shown, other])) = (s.comparison(), s.compared_names()) else {
         return html! {};
     };
-    let command = |command: BranchCommand| {
-        props
-            .on_command
-            .reform(move |_: MouseEvent| Command::Branch(command.clone()))
-    };
+    let command = |command: BranchCommand| send(&props.on_command, command);
     let label = format!(
         "Space-time diagram of “{other}”: {} so far, at {} milliseconds.",
         pluralize(compare.frame.position, "event", "events"),
@@ -47,19 +41,13 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     );
     let (swap, on_command) = (compare.branch, props.on_command.clone());
     let show_outcome = move |_| {
-        [
-            Command::Session(SessionCommand::SeekEdge { end: true }),
-            Command::Session(SessionCommand::Fit),
-        ]
-        .into_iter()
-        .for_each(|step| on_command.emit(step))
+        on_command.emit(SessionCommand::SeekEdge { end: true }.into());
+        on_command.emit(SessionCommand::Fit.into());
     };
     let (wheel, on_pointer_down, on_pointer_move) =
         pointer_handlers(props, &last_position, &press_position);
     let click = click_handler(props, &press_position);
-    let leave = props
-        .on_command
-        .reform(|_: PointerEvent| Command::View(ViewCommand::HoverCompared(None)));
+    let leave = send(&props.on_command, ViewCommand::HoverCompared(None));
     html! {
         <>
             <div class="compare">
@@ -132,11 +120,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
 
 /// Controls for the compared run's separate time.
 fn render_separate_time_controls(props: &Props, compare: &Comparison, shown_us: f64) -> Html {
-    let command = |clock: ComparedClockCommand| {
-        props
-            .on_command
-            .reform(move |_: MouseEvent| Command::Branch(BranchCommand::ComparedClock(clock)))
-    };
+    let command = |clock| send(&props.on_command, BranchCommand::ComparedClock(clock));
     let has_separate_time = compare.unlinked_time_us.is_some();
     let now_us = compare.now_us(shown_us) as u64;
     let slide = props.on_command.reform(|e: InputEvent| {
@@ -205,12 +189,7 @@ fn pointer_handlers(
         Callback::from(move |e: PointerEvent| {
             (*last_position.borrow_mut(), *press_position.borrow_mut()) =
                 (pointer_position(&e), pointer_position(&e));
-            if let Some(canvas) = e
-                .target()
-                .and_then(|t| t.dyn_into::<HtmlCanvasElement>().ok())
-            {
-                let _ = canvas.set_pointer_capture(e.pointer_id());
-            }
+            capture_pointer(&e);
         })
     };
     let on_pointer_move = {
@@ -225,7 +204,7 @@ fn pointer_handlers(
                 let event = scene.painted.borrow().event_at(pointer_position(&e));
                 let before = model.get().comparison().as_ref().and_then(|c| c.hover);
                 if event != before {
-                    on_command.emit(Command::View(ViewCommand::HoverCompared(event)));
+                    on_command.emit(ViewCommand::HoverCompared(event).into());
                 }
             }
             let before = last_position.replace(pointer_position(&e));
@@ -262,15 +241,12 @@ fn click_handler(props: &Props, press_position: &Rc<RefCell<Point>>) -> Callback
             })
         };
         match moment {
-            Some((at_us, true)) => on_command.emit(Command::Branch(BranchCommand::ComparedClock(
-                ComparedClockCommand::Seek(at_us),
-            ))),
-            Some((at_us, false)) => {
-                on_command.emit(Command::Session(SessionCommand::Seek(at_us as f64)))
-            }
+            Some((at_us, true)) => on_command
+                .emit(BranchCommand::ComparedClock(ComparedClockCommand::Seek(at_us)).into()),
+            Some((at_us, false)) => on_command.emit(SessionCommand::Seek(at_us as f64).into()),
             None => {}
         }
-        on_command.emit(Command::View(ViewCommand::HoverCompared(event)));
+        on_command.emit(ViewCommand::HoverCompared(event).into());
     })
 }
 

@@ -1,5 +1,6 @@
 //! One of the lab's views in both runs, with the cells that differ marked.
 
+use crate::ui::controls::matrix_head;
 use lightcone_model::Model;
 use lightcone_model::branches::compare_tables::TableComparison;
 use yew::prelude::*;
@@ -50,14 +51,7 @@ pub(crate) fn ComparedView(props: &Props) -> Html {
                 >
                     <table class="plain-table dense tight matrix">
                         <caption>{ name }</caption>
-                        <thead>
-                            <tr>
-                                <td />
-                                for column in &tables.columns {
-                                    <th scope="col">{ column }</th>
-                                }
-                            </tr>
-                        </thead>
+                        { matrix_head(&tables.columns) }
                         <tbody>
                             for (row, (head, _)) in tables.rows.iter().enumerate() {
                                 <tr>

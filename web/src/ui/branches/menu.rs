@@ -1,9 +1,8 @@
 //! The branch selector in the bottom bar.
 
-use crate::ui::controls::{ControlProps, Dropdown, close_dropdown};
+use crate::ui::controls::{ControlProps, Dropdown, close_and_send};
 use lightcone_core::base::json::millis_text;
 use lightcone_model::branches::{Branch, BranchCommand};
-use lightcone_model::command::Command;
 use lightcone_model::screen::{ScreenCommand, Tool};
 use yew::prelude::*;
 
@@ -13,10 +12,7 @@ pub(crate) fn BranchMenu(props: &ControlProps) -> Html {
     let current = s.tree().current();
     let item = |(depth, branch): (usize, &Branch)| {
         let id = branch.id;
-        let onclick = props.on_command.reform(move |e: MouseEvent| {
-            close_dropdown(&e);
-            Command::Branch(BranchCommand::Enter(id))
-        });
+        let onclick = close_and_send(&props.on_command, BranchCommand::Enter(id));
         let is_current = (id == current.id).then_some("true");
         let origin_text = match branch.parent {
             Some(_) => format!("branched at {} ms", millis_text(branch.forked_at_us)),
@@ -30,10 +26,10 @@ pub(crate) fn BranchMenu(props: &ControlProps) -> Html {
             </button>
         }
     };
-    let show_all = props.on_command.reform(|e: MouseEvent| {
-        close_dropdown(&e);
-        Command::Screen(ScreenCommand::OpenTool(Some(Tool::Branches)))
-    });
+    let show_all = close_and_send(
+        &props.on_command,
+        ScreenCommand::OpenTool(Some(Tool::Branches)),
+    );
     html! {
         <Dropdown
             class="branch-menu"

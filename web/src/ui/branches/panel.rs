@@ -1,6 +1,6 @@
 //! The tree of branches.
 
-use crate::ui::controls::{ControlProps, TextInput, UndoButtons};
+use crate::ui::controls::{ControlProps, TextInput, UndoButtons, send};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
 use lightcone_model::branches::{Branch, BranchCommand, NAME_CHARS_MAX};
@@ -16,16 +16,14 @@ const DEPTH_MAX: usize = 7;
 #[component]
 pub(crate) fn BranchesPanel(props: &ControlProps) -> Html {
     let s = props.model.get();
-    let copy = props
-        .on_command
-        .reform(|_: MouseEvent| Command::Branch(BranchCommand::ForkAtCursor));
+    let copy = send(&props.on_command, BranchCommand::ForkAtCursor);
     html! {
         <div class="branches">
             <div class="head">
                 <p class="says">
                     { "Acting at an earlier time creates a branch. The original run is kept." }
                 </p>
-                <UndoButtons model={props.model.clone()} on_command={props.on_command.clone()} />
+                <UndoButtons model={props.model.clone()} on_command={&props.on_command} />
                 <button onclick={copy} title="Create a branch at the current time">
                     { "Branch here" }
                 </button>
@@ -48,26 +46,10 @@ fn render_branch_row(
     let id = branch.id;
     let current = id == s.tree().current().id;
     let compared = s.comparison().as_ref().is_some_and(|c| c.branch == id);
-    let command = |command: BranchCommand| {
-        on_command.reform(move |_: MouseEvent| Command::Branch(command.clone()))
-    };
+    let command = |command: BranchCommand| send(on_command, command);
     let rename =
         on_command.reform(move |name: String| Command::Branch(BranchCommand::Rename(id, name)));
-    let parent = branch.parent.and_then(|p| s.tree().find(p));
-    let origin_text = match parent {
-        Some(parent) => format!(
-            "branched at {} ms from “{}”",
-            millis_text(branch.forked_at_us),
-            parent.name
-        ),
-        None => "from the start".into(),
-    };
-    let actions = if current {
-        s.run().scenario().acts.len()
-    } else {
-        branch.scenario.acts.len()
-    };
-    let actions = pluralize(actions as u64, "action", "actions");
+
     let is_only_branch = s.tree().branches().len() == 1;
     let name = &branch.name;
     let open_title = if current {
@@ -109,7 +91,7 @@ fn render_branch_row(
                 name={format!("Name of {name}")}
                 title="Rename this branch"
             />
-            <span class="since">{ format!("{actions} · {origin_text}") }</span>
+            <span class="since">{ describe_branch(s, branch) }</span>
             <div class="group">
                 <button
                     onclick={command(BranchCommand::Enter(id))}
@@ -147,4 +129,23 @@ fn render_branch_row(
             </div>
         </li>
     }
+}
+
+fn describe_branch(s: &Session, branch: &Branch) -> String {
+    let parent = branch.parent.and_then(|p| s.tree().find(p));
+    let origin_text = match parent {
+        Some(parent) => format!(
+            "branched at {} ms from “{}”",
+            millis_text(branch.forked_at_us),
+            parent.name
+        ),
+        None => "from the start".into(),
+    };
+    let actions = if branch.id == s.tree().current().id {
+        s.run().scenario().acts.len()
+    } else {
+        branch.scenario.acts.len()
+    };
+    let actions = pluralize(actions as u64, "action", "actions");
+    format!("{actions} · {origin_text}")
 }

@@ -1,5 +1,6 @@
 //! The challenge cards.
 
+use crate::ui::controls::send;
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_core::base::format::{identifier_to_words, pluralize};
 use lightcone_core::labs;
@@ -47,17 +48,13 @@ pub(crate) fn ChallengeCards(props: &Props) -> Html {
                 <p>{ with_glossary_terms(switch.says) }</p>
                 { active.map(render_status_and_hints).unwrap_or_default() }
                 <div class="group wrap">
-                    <button
-                        onclick={on_command
-                            .reform(move |_: MouseEvent| ChallengeCommand::Start(name))}
-                    >
+                    <button onclick={send(&on_command, ChallengeCommand::Start(name))}>
                         { if active.is_some_and(|t| !t.is_reverse) { "Restart" } else { "Try it" } }
                     </button>
                     <button
-                        title="Keep the rule in force, and find a run that passes with it but fails without it."
-                        onclick={on_command.reform(move |_: MouseEvent| {
-                            ChallengeCommand::StartReverse(name)
-                        })}
+                        title="Keep the rule in force, and find a run that passes with it but \
+                               fails without it."
+                        onclick={send(&on_command, ChallengeCommand::StartReverse(name))}
                     >
                         { if active.is_some_and(|t| t.is_reverse) {
                             "Restart"
@@ -97,26 +94,23 @@ fn render_challenge_buttons(
             if active.is_reverse {
                 <button
                     class="primary"
-                    onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::ReplayWithoutRule)}
+                    onclick={send(on_command, ChallengeCommand::ReplayWithoutRule)}
                 >
                     { "Replay without the rule" }
                 </button>
             }
             if active.hints_given < HINTS_MAX {
-                <button onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::Hint)}>
+                <button onclick={send(on_command, ChallengeCommand::Hint)}>
                     { if active.hints_given == 0 { "Show hint" } else { "Next hint" } }
                 </button>
             }
             if matches!(active.reference_solution, ReferenceSolution::Ready(..)) {
-                <button
-                    onclick={on_command
-                        .reform(|_: MouseEvent| ChallengeCommand::OpenReferenceSolution)}
-                >
+                <button onclick={send(on_command, ChallengeCommand::OpenReferenceSolution)}>
                     { "Open the computer’s solution" }
                 </button>
             }
             <button
-                onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::Leave)}
+                onclick={send(on_command, ChallengeCommand::Leave)}
             >
                 { "Close" }
             </button>
@@ -130,13 +124,7 @@ fn render_status_and_hints(active: &ActiveChallenge) -> Html {
     html! {
         <>
             if let Some((rule, actions)) = &active.violation {
-                <p class="done" role="status">
-                    { if active.is_reverse {
-                    format!("Your run passes with the rule but violates “{}” without it, so the rule is needed.", identifier_to_words(rule))
-                } else {
-                    format!("You violated “{}” with {}.", identifier_to_words(rule), pluralize(*actions as u64, "action", "actions"))
-                } }
-                </p>
+                <p class="done" role="status">{ describe_success(active, rule, *actions) }</p>
             } else if active.is_reverse {
                 <p class="open">
                     { "The rule is in force in this run. Add actions that would cause a \
@@ -197,5 +185,17 @@ fn render_reference_solution(solution: &ReferenceSolution) -> Html {
                 <ol>{ for actions.iter().map(|action| html! { <li>{ action.clone() }</li> }) }</ol>
             </div>
         },
+    }
+}
+
+fn describe_success(active: &ActiveChallenge, rule: &str, actions: usize) -> String {
+    let rule = identifier_to_words(rule);
+    if active.is_reverse {
+        format!(
+            "Your run passes with the rule but violates “{rule}” without it, so the rule is needed."
+        )
+    } else {
+        let actions = pluralize(actions as u64, "action", "actions");
+        format!("You violated “{rule}” with {actions}.")
     }
 }

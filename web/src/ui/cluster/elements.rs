@@ -58,8 +58,7 @@ pub(super) fn render_message(
             <g {key} class="token layer">{ render_shapes(&marker.symbol()) }</g>
         };
     };
-    let [from, to] =
-        [flight.from, flight.to].map(|node| &s.run().display_names()[usize::from(node)]);
+    let [from, to] = [flight.from, flight.to].map(|node| s.process_name(node));
     let copy = if flight.copy > 1 {
         format!(", copy {}", flight.copy)
     } else {

@@ -7,7 +7,9 @@ use super::message_animation::{
     FlightKey, MessageAnimation, flight_key, message_markers, visible_flights,
 };
 use crate::platform;
-use crate::ui::controls::render_shapes;
+use crate::ui::controls::{
+    DRAG_THRESHOLD_PX, LONG_PRESS_MS, client_position, render_shapes, svg_line,
+};
 use gloo_timers::callback::Timeout;
 use lightcone_core::diagram::scene::Point;
 use lightcone_core::diagram::svg::format_number;
@@ -16,15 +18,12 @@ use lightcone_figures::cluster::{
 };
 use lightcone_figures::geometry::{NodeBox, distance, distance_to_segment, is_left_of_line};
 use lightcone_model::Model;
-use lightcone_model::command::{Command, MenuRequest, MenuTarget};
+use lightcone_model::command::{Command, MenuTarget};
 use lightcone_model::faults::partition_action;
 use lightcone_model::session::Session;
 use web_sys::{Element, KeyboardEvent, MouseEvent, PointerEvent};
 use yew::prelude::*;
 
-/// A shorter movement counts as a click.
-const DRAG_THRESHOLD_PX: f32 = 5.0;
-const LONG_PRESS_MS: u32 = 550;
 /// Hit radius of a message in pixels: half a fingertip.
 const MESSAGE_HIT_RADIUS_PX: f32 = 14.0;
 /// Hit distance of a link in pixels.
@@ -128,22 +127,12 @@ impl Component for Cluster {
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::Click(e) => {
                 if !std::mem::take(&mut self.suppress_click) {
-                    self.open_menu_at(
-                        ctx,
-                        self.pointer_position(&e),
-                        (e.client_x(), e.client_y()),
-                        true,
-                    );
+                    self.open_menu_at(ctx, self.pointer_position(&e), client_position(&e), true);
                 }
                 return false;
             }
             Msg::ContextMenu(e) => {
-                self.open_menu_at(
-                    ctx,
-                    self.pointer_position(&e),
-                    (e.client_x(), e.client_y()),
-                    false,
-                );
+                self.open_menu_at(ctx, self.pointer_position(&e), client_position(&e), false);
                 return false;
             }
             Msg::LongPress(at, client) => {
@@ -367,7 +356,7 @@ impl Cluster {
             && self.partition_line.is_none()
             && (node.is_some() || message.is_some())
         {
-            let (link, client) = (ctx.link().clone(), (e.client_x(), e.client_y()));
+            let (link, client) = (ctx.link().clone(), client_position(e));
             self.long_press_timer = Some(Timeout::new(LONG_PRESS_MS, move || {
                 link.send_message(Msg::LongPress(at, client))
             }));
@@ -489,10 +478,9 @@ impl Cluster {
         });
         drop(s);
         if let Some(target) = target {
-            ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
-                target,
-                position_px: client,
-            })));
+            ctx.props()
+                .on_command
+                .emit(Command::open_menu(target, client));
         }
     }
 
@@ -588,10 +576,7 @@ impl Cluster {
             .target_dyn_into::<Element>()
             .map(|e| e.get_bounding_client_rect());
         let at = rect.map_or((0, 0), |r| (r.left() as i32 + 12, r.bottom() as i32));
-        ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
-            target,
-            position_px: at,
-        })));
+        ctx.props().on_command.emit(Command::open_menu(target, at));
     }
 }
 
@@ -601,22 +586,10 @@ fn render_partition_line(a: Point, b: Point) -> Html {
         (b.0 - a.0) * LINE_EXTENSION_FACTOR,
         (b.1 - a.1) * LINE_EXTENSION_FACTOR,
     );
-    let (x1, y1, x2, y2) = (
-        format_number(a.0 - dx),
-        format_number(a.1 - dy),
-        format_number(b.0 + dx),
-        format_number(b.1 + dy),
-    );
     html! {
         <>
-            <line class="scissors-far" {x1} {y1} {x2} {y2} />
-            <line
-                class="scissors"
-                x1={format_number(a.0)}
-                y1={format_number(a.1)}
-                x2={format_number(b.0)}
-                y2={format_number(b.1)}
-            />
+            { svg_line("scissors-far", (a.0 - dx, a.1 - dy), (b.0 + dx, b.1 + dy)) }
+            { svg_line("scissors", a, b) }
         </>
     }
 }

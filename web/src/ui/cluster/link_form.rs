@@ -1,6 +1,8 @@
 //! The settings form for one direction of a link.
 
-use crate::ui::controls::{event_value, input_value, is_checked, select_option};
+use crate::ui::controls::{
+    checkbox, edit_state, event_value, is_checked, select_option, select_row, send,
+};
 use lightcone_core::base::json::{JsonObject, JsonValue, millis_text, quote};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::spec::Delay;
@@ -133,24 +135,12 @@ struct LinkFormFields<'a> {
 }
 
 impl LinkFormFields<'_> {
-    fn update_callback<T: 'static>(
-        &self,
-        change: impl Fn(&mut LinkFormValues, T) + 'static,
-    ) -> Callback<T> {
-        let values = self.values.clone();
-        Callback::from(move |value| {
-            let mut next = (*values).clone();
-            change(&mut next, value);
-            values.set(next);
-        })
-    }
-
     /// The selector for one end. Picking the other end's process swaps them.
     fn endpoint_select(&self, name: &'static str, is_sender: bool) -> Html {
         let (from, to) = self.values.link;
         let (selected, other) = if is_sender { (from, to) } else { (to, from) };
         let network = self.network.clone();
-        let onchange = self.update_callback(move |values, e: Event| {
+        let onchange = edit_state(self.values, move |values, e: Event| {
             let value = event_value(&e).parse().unwrap_or(0);
             let other = if value == other { selected } else { other };
             *values = LinkFormValues::from_network(
@@ -166,13 +156,8 @@ impl LinkFormFields<'_> {
             .names
             .iter()
             .enumerate()
-            .map(|(i, n)| select_option(i.to_string(), i == usize::from(selected), n));
-        html! {
-            <label class="row">
-                <span>{ name }</span>
-                <select aria-label={name} {onchange}>{ for options }</select>
-            </label>
-        }
+            .map(|(i, n)| select_option(i, i == usize::from(selected), n));
+        select_row(name, options, onchange)
     }
 
     fn select(
@@ -182,7 +167,9 @@ impl LinkFormFields<'_> {
         options: &[(&'static str, String)],
         set: fn(&mut LinkFormValues, String),
     ) -> Html {
-        let onchange = self.update_callback(move |values, e: Event| set(values, event_value(&e)));
+        let onchange = edit_state(self.values, move |values, e: Event| {
+            set(values, event_value(&e))
+        });
         let options = options
             .iter()
             .map(|(value, text)| select_option(*value, *value == current, text));
@@ -198,15 +185,16 @@ impl LinkFormFields<'_> {
         placeholder: String,
         set: fn(&mut LinkFormValues, String),
     ) -> Html {
-        let oninput =
-            self.update_callback(move |values, e: InputEvent| set(values, input_value(&e)));
+        let oninput = edit_state(self.values, move |values, e: InputEvent| {
+            set(values, event_value(&e))
+        });
         html! {
             <input
                 type="text"
                 inputmode="decimal"
                 aria-label={name}
                 value={value.to_string()}
-                placeholder={placeholder}
+                {placeholder}
                 {oninput}
             />
         }
@@ -275,7 +263,9 @@ impl LinkFormFields<'_> {
             ("false", "Unordered".into()),
             ("true", "FIFO".into()),
         ];
-        let onchange = self.update_callback(|values, e: Event| values.blocked = is_checked(&e));
+        let onchange = edit_state(self.values, |values, e: Event| {
+            values.blocked = is_checked(&e)
+        });
         let percent_row =
             |name: &'static str, value: &str, ppm: u32, set: fn(&mut LinkFormValues, String)| {
                 html! {
@@ -299,10 +289,7 @@ impl LinkFormFields<'_> {
                     <span>{ "Order" }</span>
                     { self.select("Order", &values.fifo, &orders, |t, v| t.fifo = v) }
                 </label>
-                <label class="switch">
-                    <input type="checkbox" checked={values.blocked} {onchange} />
-                    { "Block this link" }
-                </label>
+                { checkbox("Block this link", values.blocked, onchange) }
             </>
         }
     }
@@ -318,21 +305,17 @@ pub(crate) fn LinkForm(props: &Props) -> Html {
         names: s.run().display_names(),
         network,
     };
-    let apply = {
-        let (on_command, json) = (props.on_command.clone(), values.to_action_json(names));
-        Callback::from(move |e: SubmitEvent| {
-            e.prevent_default();
-            on_command.emit(Command::ActionJson(json.clone()));
-        })
-    };
+    let json = values.to_action_json(names);
+    let apply = props.on_command.reform(move |e: SubmitEvent| {
+        e.prevent_default();
+        Command::ActionJson(json.clone())
+    });
     let reset_json = LinkFormValues {
         link: values.link,
         ..LinkFormValues::default()
     }
     .to_action_json(names);
-    let reset = props
-        .on_command
-        .reform(move |_: MouseEvent| Command::ActionJson(reset_json.clone()));
+    let reset = send(&props.on_command, Command::ActionJson(reset_json));
     let differs = find_link_settings(network, values.link).is_some()
         || network.blocked.contains(&values.link);
     let reset_title = if differs {

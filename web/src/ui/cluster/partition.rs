@@ -1,6 +1,6 @@
 //! The form for a partition into any groups.
 
-use crate::ui::controls::{ControlProps, event_value, select_option};
+use crate::ui::controls::{ControlProps, select_option, selected_index, set_state};
 use lightcone_model::command::Command;
 use lightcone_model::faults::partition_action;
 use yew::prelude::*;
@@ -33,16 +33,16 @@ pub(crate) fn CustomPartitionForm(props: &ControlProps) -> Html {
         .collect();
     let row = |(i, name): (usize, &String)| {
         let onchange = {
-            let (selected, groups) = (selected.clone(), groups.clone());
-            Callback::from(move |e: Event| {
+            let groups = groups.clone();
+            set_state(&selected, move |e| {
                 let mut next = groups.clone();
-                next[i] = event_value(&e).parse().unwrap_or(0);
-                selected.set(next);
+                next[i] = selected_index(e);
+                next
             })
         };
         let option = |g: usize| {
             let letter = char::from(b'A' + g as u8).to_string();
-            select_option(g.to_string(), g == groups[i], letter)
+            select_option(g, g == groups[i], letter)
         };
         html! {
             <label class="row">
@@ -58,13 +58,11 @@ pub(crate) fn CustomPartitionForm(props: &ControlProps) -> Html {
         .all(|g| *g == groups[0])
         .then_some("All processes are in the same group.");
     let action = partition_action(&groups);
-    let onclick = {
-        let (selected, on_command) = (selected.clone(), props.on_command.clone());
-        Callback::from(move |_: MouseEvent| {
-            selected.set(Vec::new());
-            on_command.emit(Command::Action(action.clone()));
-        })
-    };
+    let set_selected = selected.setter();
+    let onclick = props.on_command.reform(move |_| {
+        set_selected.set(Vec::new());
+        Command::Action(action.clone())
+    });
     html! {
         <details class="fold groups">
             <summary>{ "Custom partition" }</summary>

@@ -136,9 +136,7 @@ fn handle_key(menu: &HtmlElement, e: &KeyboardEvent) {
         platform::focus_element(menu.previous_element_sibling().as_ref());
         return hide(menu);
     }
-    if platform::is_text_input(e.target())
-        || e.target_dyn_into::<web_sys::HtmlSelectElement>().is_some()
-    {
+    if platform::key_target(e).is_text_input {
         return;
     }
     e.prevent_default();
@@ -175,8 +173,9 @@ pub(crate) fn close_dropdown(e: &Event) {
 /// A click handler that closes the menu and sends a command.
 pub(crate) fn close_and_send(
     on_command: &Callback<Command>,
-    command: Command,
+    command: impl Into<Command>,
 ) -> Callback<MouseEvent> {
+    let command = command.into();
     on_command.reform(move |e: MouseEvent| {
         close_dropdown(&e);
         command.clone()
@@ -187,7 +186,7 @@ pub(crate) fn close_and_send(
 pub(crate) fn menu_item(
     text: &str,
     note: &str,
-    command: Command,
+    command: impl Into<Command>,
     on_command: &Callback<Command>,
 ) -> Html {
     html! {
@@ -204,7 +203,7 @@ pub(crate) fn menu_item(
 pub(crate) fn menu_choice(
     text: &str,
     is_current: bool,
-    command: Command,
+    command: impl Into<Command>,
     on_command: &Callback<Command>,
 ) -> Html {
     html! {

@@ -1,5 +1,6 @@
 //! The list of keys, and what the marks mean.
 
+use super::{definition, send};
 use crate::platform;
 use crate::ui::controls::{manual_link, scroll_into_view};
 use crate::ui::diagram::SymbolIcon;
@@ -137,42 +138,29 @@ const FILE_TIPS: [&str; 3] = [
 pub(crate) fn HelpDialog(props: &Props) -> Html {
     let dialog_ref = use_node_ref();
     platform::use_focus(dialog_ref.clone(), ".close");
-    let row = |(key, text): &(&str, &str)| {
-        html! {
-            <>
-                <dt>{ *key }</dt>
-                <dd>{ *text }</dd>
-            </>
-        }
-    };
+
     let (tips, shortcuts) = if props.is_for_file {
         (FILE_TIPS, &FILE_SHORTCUTS[..])
     } else {
         (TIPS, &SHORTCUTS[..])
     };
     let symbol_row = |(symbol, meaning): (LegendSymbol, &str)| {
-        html! {
-            <>
-                <dt>
-                    <SymbolIcon {symbol} theme={props.theme} />
-                </dt>
-                <dd>{ meaning }</dd>
-            </>
-        }
+        definition(
+            html! {
+                <SymbolIcon {symbol} theme={props.theme} />
+            },
+            meaning,
+        )
     };
     let glossary = use_context::<GlossaryContext>();
-    let glossary_row = |entry: &GlossaryEntry| {
-        html! {
-            <>
-                <dt>{ &entry.term }</dt>
-                <dd>{ &entry.text }</dd>
-            </>
-        }
-    };
+
     let mut entries: Vec<&GlossaryEntry> =
         glossary.iter().flat_map(GlossaryContext::entries).collect();
     entries.sort_by_key(|entry| entry.term.to_lowercase());
-    let glossary_rows: Vec<Html> = entries.into_iter().map(glossary_row).collect();
+    let glossary_rows: Vec<Html> = entries
+        .into_iter()
+        .map(|entry| definition(&entry.term, &entry.text))
+        .collect();
     let section_button = |selector: &'static str, name: &'static str| {
         html! {
             <button onclick={move |_: MouseEvent| scroll_into_view::scroll_to_top(selector)}>
@@ -180,26 +168,8 @@ pub(crate) fn HelpDialog(props: &Props) -> Html {
             </button>
         }
     };
-    let close = props
-        .on_command
-        .reform(|_: MouseEvent| Command::Help { open: false });
-    // Tab wraps around, so that the focus stays in the dialog.
-    let trap_focus = |e: KeyboardEvent| {
-        let [first, last] = [".veil .dialog .close", ".veil .licences a"];
-        let (edge, other_edge) = if e.shift_key() {
-            (first, last)
-        } else {
-            (last, first)
-        };
-        let is_at_edge = e
-            .target_unchecked_into::<web_sys::Element>()
-            .matches(&format!("{edge}, .dialog"))
-            == Ok(true);
-        if e.key() == "Tab" && is_at_edge {
-            e.prevent_default();
-            platform::focus_selector(other_edge);
-        }
-    };
+    let close = send(&props.on_command, Command::Help { open: false });
+
     html! {
         <div class="veil dim" onclick={close.clone()}>
             <div
@@ -226,7 +196,7 @@ pub(crate) fn HelpDialog(props: &Props) -> Html {
                 <div class="columns">
                     <div>
                         <h3 class="of-keys">{ "Shortcuts" }</h3>
-                        <dl>{ for shortcuts.iter().map(row) }</dl>
+                        <dl>{ for shortcuts.iter().map(|(key, text)| definition(key, text)) }</dl>
                     </div>
                     <div>
                         <h3 class="of-marks">{ "Symbols" }</h3>
@@ -248,5 +218,23 @@ pub(crate) fn HelpDialog(props: &Props) -> Html {
                 </p>
             </div>
         </div>
+    }
+}
+
+/// Tab wraps around, so that the focus stays in the dialog.
+fn trap_focus(e: KeyboardEvent) {
+    let [first, last] = [".veil .dialog .close", ".veil .licences a"];
+    let (edge, other_edge) = if e.shift_key() {
+        (first, last)
+    } else {
+        (last, first)
+    };
+    let is_at_edge = e
+        .target_unchecked_into::<web_sys::Element>()
+        .matches(&format!("{edge}, .dialog"))
+        == Ok(true);
+    if e.key() == "Tab" && is_at_edge {
+        e.prevent_default();
+        platform::focus_selector(other_edge);
     }
 }

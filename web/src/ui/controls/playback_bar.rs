@@ -1,7 +1,7 @@
 //! Back, Play, Forward, the time slider and the speed.
 
 use super::scrubber::Scrubber;
-use super::{Dropdown, menu_choice};
+use super::{Dropdown, menu_choice, send};
 use crate::ui::branches::BranchMenu;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::svg::format_number;
@@ -10,6 +10,8 @@ use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::session::{PACES, Session};
 use yew::prelude::*;
 
+const PLAY_ICON: &str = "M6 4.5 15 10l-9 5.5z";
+const PAUSE_ICON: &str = "M7 5v10M13 5v10";
 pub(crate) const BACK_ICON: &str = "M5 5v10M15 5.5 8.5 10l6.5 4.5z";
 pub(crate) const FORWARD_ICON: &str = "M15 5v10M5 5.5l6.5 4.5L5 14.5z";
 
@@ -37,17 +39,15 @@ pub(crate) fn PlaybackBar(
     };
     // Decimals would flicker during playback.
     let now = if s.playback.is_playing() {
-        (s.playback.view_us() as u64 / 1000).to_string()
+        (s.playback.now_us() / 1000).to_string()
     } else {
-        millis_text(s.playback.view_us() as u64)
+        millis_text(s.playback.now_us())
     };
     html! {
         <footer class="transport" aria-label="Playback">
             <button
                 class="quiet back"
-                onclick={on_command.reform(|_| {
-                    Command::Session(SessionCommand::SeekStep { forward: false })
-                })}
+                onclick={send(on_command, SessionCommand::SeekStep { forward: false })}
                 aria-label="Previous step"
                 title="Previous step (Page Up)"
             >
@@ -55,10 +55,10 @@ pub(crate) fn PlaybackBar(
             </button>
             <button
                 class="primary play"
-                onclick={on_command.reform(|_| Command::Session(SessionCommand::TogglePlay))}
+                onclick={send(on_command, SessionCommand::TogglePlay)}
                 title={format!("{play} (Space)")}
             >
-                { icon(if s.playback.is_playing() { "M7 5v10M13 5v10" } else { "M6 4.5 15 10l-9 5.5z" }) }
+                { icon(if s.playback.is_playing() { PAUSE_ICON } else { PLAY_ICON }) }
                 { play }
             </button>
             { forward_button(&s, on_command) }
@@ -74,13 +74,11 @@ pub(crate) fn PlaybackBar(
 
 /// At the end there is no next step, so the same button lets more time pass.
 fn forward_button(s: &Session, on_command: &Callback<Command>) -> Html {
-    let send =
-        |command: SessionCommand| on_command.reform(move |_: MouseEvent| Command::Session(command));
     if s.can_keep_running() {
         html! {
             <button
                 class="forward keep-running"
-                onclick={send(SessionCommand::KeepRunning)}
+                onclick={send(on_command, SessionCommand::KeepRunning)}
                 title="Let more time pass"
             >
                 { "Keep running" }
@@ -90,7 +88,7 @@ fn forward_button(s: &Session, on_command: &Callback<Command>) -> Html {
         html! {
             <button
                 class="quiet forward"
-                onclick={send(SessionCommand::SeekStep { forward: true })}
+                onclick={send(on_command, SessionCommand::SeekStep { forward: true })}
                 aria-label="Next step"
                 title="Next step (Page Down)"
             >
@@ -113,7 +111,7 @@ fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
         menu_choice(
             &format_pace(pace),
             pace == s.playback.pace(),
-            Command::Session(SessionCommand::SetPace(pace)),
+            SessionCommand::SetPace(pace),
             on_command,
         )
     };
@@ -121,11 +119,7 @@ fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
     let step = |forward: bool, text: &'static str, key: &'static str| {
         let disabled = !forward && s.frame().position <= s.first_position();
         html! {
-            <button
-                {disabled}
-                onclick={on_command
-                    .reform(move |_| Command::Session(SessionCommand::Step { forward }))}
-            >
+            <button {disabled} onclick={send(on_command, SessionCommand::Step { forward })}>
                 { text }
                 <span aria-hidden="true">{ key }</span>
             </button>

@@ -1,10 +1,10 @@
 //! The time slider, with the numbers of the steps.
 
-use super::input_number;
+use super::playback_bar::Props;
+use super::{input_number, send};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::{RecordId, RecordKind};
-use lightcone_model::Model;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::command::SessionCommand;
 use lightcone_model::session::{Session, StoryStep};
 use yew::prelude::*;
 
@@ -19,13 +19,6 @@ const BESIDE_SLIDER_PX: (f64, f64) = (420.0, 48.0);
 /// More marks than this would overlap.
 const MARKS_MAX: usize = 100;
 
-#[derive(Properties, PartialEq)]
-pub(super) struct Props {
-    pub model: Model,
-    pub shows_steps: bool,
-    pub on_command: Callback<Command>,
-}
-
 #[component]
 pub(super) fn Scrubber(
     Props {
@@ -36,13 +29,13 @@ pub(super) fn Scrubber(
 ) -> Html {
     let s = model.get();
     let oninput = {
-        let (model, on_command) = (model.clone(), on_command.clone());
-        move |e: InputEvent| {
+        let model = model.clone();
+        on_command.reform(move |e: InputEvent| {
             let at_us = model
                 .get()
                 .time_at_slider_fraction(input_number(&e) / RANGE);
-            on_command.emit(Command::Session(SessionCommand::Seek(at_us)));
-        }
+            SessionCommand::Seek(at_us).into()
+        })
     };
     let steps = if *shows_steps { s.story.steps() } else { &[] };
     // Where the numbers would cover each other, the list of steps has to do.
@@ -55,7 +48,7 @@ pub(super) fn Scrubber(
     let at_step = current.filter(|index| {
         steps
             .get(*index)
-            .is_some_and(|step| step.at_us == s.playback.view_us() as u64)
+            .is_some_and(|step| step.at_us == s.playback.now_us())
     });
     let fraction = at_step.map_or_else(
         || s.slider_fraction(s.playback.view_us()),
@@ -63,7 +56,7 @@ pub(super) fn Scrubber(
     );
     let number = |(index, step): (usize, &StoryStep)| {
         let class = classes!("number", (at_step == Some(index)).then_some("current"));
-        let onclick = on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)));
+        let onclick = send(on_command, SessionCommand::GoToStep(index));
         html! {
             <i
                 {class}
@@ -77,7 +70,7 @@ pub(super) fn Scrubber(
     };
     let text = format!(
         "{} of {} milliseconds",
-        millis_text(s.playback.view_us() as u64),
+        millis_text(s.playback.now_us()),
         millis_text(s.end_us() as u64)
     );
     html! {

@@ -1,5 +1,6 @@
 //! A splitter, moved by dragging or with the arrow keys.
 
+use super::{capture_pointer, send};
 use lightcone_model::command::{Command, LayoutCommand};
 use lightcone_model::panel_layout::SplitterEdge;
 use wasm_bindgen::JsCast;
@@ -32,9 +33,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     let on_pointer_down = {
         let drag_start = drag_start.clone();
         Callback::from(move |e: PointerEvent| {
-            if let Some(line) = e.target().and_then(|t| t.dyn_into::<Element>().ok()) {
-                let _ = line.set_pointer_capture(e.pointer_id());
-            }
+            capture_pointer(&e);
             e.prevent_default();
             let size = measure_bottom_panel(&e, edge).unwrap_or(f64::from(size));
             *drag_start.borrow_mut() = Some((coordinate(&e), size));
@@ -44,10 +43,9 @@ pub(crate) fn Splitter(props: &Props) -> Html {
         let (drag_start, on_command) = (drag_start.clone(), props.on_command.clone());
         Callback::from(move |e: PointerEvent| {
             if let Some((start, before)) = *drag_start.borrow() {
-                on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(
-                    edge,
-                    before - (coordinate(&e) - start),
-                )));
+                on_command.emit(
+                    LayoutCommand::MoveSplitter(edge, before - (coordinate(&e) - start)).into(),
+                );
             }
         })
     };
@@ -66,15 +64,12 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             e.prevent_default();
             e.stop_propagation();
             let size = measure_bottom_panel(&e, edge).unwrap_or(f64::from(size));
-            on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(
-                edge,
-                size - direction * ARROW_KEY_STEP_PX,
-            )));
+            on_command.emit(
+                LayoutCommand::MoveSplitter(edge, size - direction * ARROW_KEY_STEP_PX).into(),
+            );
         })
     };
-    let on_reset = props
-        .on_command
-        .reform(move |_: MouseEvent| Command::Layout(LayoutCommand::ResetSplitter(edge)));
+    let on_reset = send(&props.on_command, LayoutCommand::ResetSplitter(edge));
     let (class, name, direction) = match edge {
         SplitterEdge::Right => ("right-edge", "Width of the right column", "vertical"),
         SplitterEdge::Below => (

@@ -1,6 +1,6 @@
 //! An input that keeps the user's text across renders and reports it when editing ends.
 
-use super::{event_value, input_value};
+use super::{event_value, set_state};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -31,17 +31,11 @@ pub(crate) struct Props {
 pub(crate) fn TextInput(props: &Props) -> Html {
     let draft = use_state(|| None::<String>);
     let value = (*draft).clone().unwrap_or_else(|| props.value.clone());
-    let oninput = {
-        let draft = draft.clone();
-        Callback::from(move |e: InputEvent| draft.set(Some(input_value(&e))))
-    };
-    let onchange = {
-        let on_commit = props.on_commit.clone();
-        Callback::from(move |e: Event| {
-            draft.set(None);
-            on_commit.emit(event_value(&e));
-        })
-    };
+    let oninput = set_state(&draft, |e: InputEvent| Some(event_value(&e)));
+    let onchange = props.on_commit.reform(move |e: Event| {
+        draft.set(None);
+        event_value(&e)
+    });
     let step = (props.input_type == "number").then_some("any");
     html! {
         <input

@@ -7,7 +7,7 @@ use super::drawing::DrawingSurface;
 use super::retime::{self, InFlightArrow};
 use super::wheel::{capture_wheel, wheel_command};
 use super::{SceneRef, drag_request, lane_reorder};
-use crate::ui::controls::select_command;
+use crate::ui::controls::{DRAG_THRESHOLD_PX, LONG_PRESS_MS, client_position, select_command};
 use crate::ui::script::HeldMessages;
 use gloo_timers::callback::Timeout;
 use lightcone_core::base::format::pluralize;
@@ -15,23 +15,20 @@ use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::{NameHitbox, Point, Scene};
 use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_model::Model;
-use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand, ViewCommand};
+use lightcone_model::command::{Command, MenuTarget, SessionCommand, ViewCommand};
 use lightcone_model::cut_placement::{
     move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through,
 };
 use lightcone_model::gestures::flick::PointerVelocity;
 use lightcone_model::script::NameTarget;
 use lightcone_model::session::Session;
+use std::cell::Ref;
 use wasm_bindgen::JsCast;
 use web_sys::{
     HtmlCanvasElement, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent,
 };
 use yew::html::Scope;
 use yew::prelude::*;
-
-/// A shorter movement counts as a click.
-const DRAG_THRESHOLD_PX: f32 = 5.0;
-const LONG_PRESS_MS: u32 = 550;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct Props {
@@ -113,38 +110,32 @@ impl Component for Diagram {
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::PointerLeave => {
                 ctx.props().scene.set_pointer_position(None);
-                ctx.props()
-                    .on_command
-                    .emit(Command::Session(SessionCommand::Hover(None)));
+                emit(ctx, SessionCommand::Hover(None));
                 return self.hovered_message.take().is_some();
             }
-            Msg::Wheel(e) => ctx.props().on_command.emit(wheel_command(
-                &ctx.props().scene,
-                &e,
-                position_on_canvas(&e),
-            )),
+            Msg::Wheel(e) => emit(
+                ctx,
+                wheel_command(&ctx.props().scene, &e, position_on_canvas(&e)),
+            ),
             Msg::ContextMenu(e) => {
                 let at = position_on_canvas(&e);
                 // Some browsers report a long press in this way too.
                 let is_touch = e
                     .dyn_ref::<PointerEvent>()
                     .is_some_and(|e| e.pointer_type() == "touch");
-                if !is_touch || ctx.props().scene.painted.borrow().event_at(at).is_none() {
-                    self.open_menu_at(ctx, at, (e.client_x(), e.client_y()));
+                if !is_touch || painted(ctx).event_at(at).is_none() {
+                    self.open_menu_at(ctx, at, client_position(&e));
                 }
             }
             Msg::DoubleClick(e) => {
-                let event = event_near(&ctx.props().scene.painted.borrow(), position_on_canvas(&e));
+                let event = event_near(&painted(ctx), position_on_canvas(&e));
                 ask_for_event_name(ctx.props(), event, (e.client_x(), e.client_y() + 20));
             }
             Msg::LongPress(at, client) => {
                 self.cancel_gestures();
-                let event = ctx.props().scene.painted.borrow().event_at(at);
+                let event = painted(ctx).event_at(at);
                 match event {
-                    Some(id) => ctx
-                        .props()
-                        .on_command
-                        .emit(Command::Session(SessionCommand::CompareWith(id))),
+                    Some(id) => emit(ctx, SessionCommand::CompareWith(id)),
                     None => self.open_menu_at(ctx, at, client),
                 }
             }
@@ -170,7 +161,7 @@ impl Component for Diagram {
                 "processes"
             ),
             pluralize(session.frame().position, "event", "events"),
-            lightcone_core::base::json::millis_text(session.playback.view_us() as u64),
+            lightcone_core::base::json::millis_text(session.playback.now_us()),
         );
         let link = ctx.link();
         let vertical_class =
@@ -221,6 +212,38 @@ impl Component for Diagram {
     }
 }
 
+fn painted(ctx: &Context<Diagram>) -> Ref<'_, Scene> {
+    ctx.props().scene.painted.borrow()
+}
+
+fn emit(ctx: &Context<Diagram>, command: impl Into<Command>) {
+    ctx.props().on_command.emit(command.into());
+}
+
+/// An element over the canvas that passes pointer events on, and keeps a finger from scrolling.
+fn pointer_surface(
+    link: &Scope<Diagram>,
+    class: &'static str,
+    style: String,
+    title: Option<&'static str>,
+) -> Html {
+    html! {
+        <div
+            {class}
+            {style}
+            aria-hidden="true"
+            {title}
+            onpointerdown={link.callback(Msg::PointerDown)}
+            onpointermove={link.callback(Msg::PointerMove)}
+            onpointerup={link.callback(Msg::PointerUp)}
+            onpointercancel={link.callback(Msg::PointerUp)}
+            onpointerleave={link.callback(|_| Msg::PointerLeave)}
+            onwheel={wheel_callback(link)}
+            oncontextmenu={context_menu_callback(link)}
+        />
+    }
+}
+
 /// Prevents scrolling immediately, because Yew may handle the message too late.
 fn wheel_callback(link: &Scope<Diagram>) -> Callback<WheelEvent> {
     link.batch_callback(|e: WheelEvent| capture_wheel(&e).then_some(Msg::Wheel(e)))
@@ -252,16 +275,16 @@ fn event_near(scene: &Scene, at: Point) -> Option<RecordId> {
 fn ask_for_event_name(props: &Props, event: Option<RecordId>, position_px: (i32, i32)) {
     let event = event.filter(|id| props.model.get().run().trace().record(*id).kind.ticks());
     if let Some(id) = event {
-        props.on_command.emit(Command::Menu(Some(MenuRequest {
-            target: MenuTarget::Name(NameTarget::Event(id)),
+        props.on_command.emit(Command::open_menu(
+            MenuTarget::Name(NameTarget::Event(id)),
             position_px,
-        })));
+        ));
     }
 }
 
 /// Sets the tooltip of a lane's name.
 fn update_lane_name_tooltip(props: &Props, e: &PointerEvent, at: Point) {
-    let Some(element) = e.target().and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
+    let Some(element) = e.target_dyn_into::<HtmlElement>() else {
         return;
     };
     let name = props.scene.painted.borrow().name_at(at);
@@ -270,7 +293,7 @@ fn update_lane_name_tooltip(props: &Props, e: &PointerEvent, at: Point) {
         let effect = name_command(&s, &name).map_or("for options", |(_, effect)| effect);
         format!(
             "{}: click {effect}, drag to move it",
-            s.run().display_names()[usize::from(name.node)]
+            s.process_name(name.node)
         )
     });
     if element.title() != tip {
@@ -292,7 +315,7 @@ fn name_command(s: &Session, name: &NameHitbox) -> Option<(ViewCommand, &'static
 
 /// The pointer's position on the canvas, also for events on overlays.
 fn position_on_canvas(e: &MouseEvent) -> Point {
-    let element = e.target().and_then(|t| t.dyn_into::<HtmlElement>().ok());
+    let element = e.target_dyn_into::<HtmlElement>();
     let (left, top) = element.map_or((0, 0), |over| (over.offset_left(), over.offset_top()));
     ((left + e.offset_x()) as f32, (top + e.offset_y()) as f32)
 }
@@ -322,9 +345,7 @@ impl Diagram {
             .scene
             .begin_drag(move || link.send_message(Msg::CancelDrag))
         {
-            ctx.props()
-                .on_command
-                .emit(Command::Session(SessionCommand::Hover(None)));
+            emit(ctx, SessionCommand::Hover(None));
         }
     }
 
@@ -339,17 +360,13 @@ impl Diagram {
         ) = (None, None, None, None);
     }
 
-    fn axis_extent(ctx: &Context<Self>) -> (f32, f32) {
-        ctx.props().scene.painted.borrow().plot_span()
-    }
-
     /// Moves the cut as a pointer goes from `before` to `at`.
     fn drag_cut(&mut self, ctx: &Context<Self>, pointer_id: i32, before: Point, at: Point) {
         let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == pointer_id) else {
             return;
         };
         let commands = {
-            let (s, scene) = (ctx.props().model.get(), ctx.props().scene.painted.borrow());
+            let (s, scene) = (ctx.props().model.get(), painted(ctx));
             match pointer.cut_drag {
                 Some(Some(node)) => vec![move_cut_on_lane(&s, &scene, node, at)],
                 // Dragging across lanes draws the cut freehand.
@@ -369,7 +386,7 @@ impl Diagram {
             }
         };
         for command in commands {
-            ctx.props().on_command.emit(Command::View(command));
+            emit(ctx, command);
         }
     }
 
@@ -382,19 +399,13 @@ impl Diagram {
             let _ = canvas.set_pointer_capture(e.pointer_id());
         }
         let cut_drag = {
-            let (s, scene) = (ctx.props().model.get(), ctx.props().scene.painted.borrow());
+            let (s, scene) = (ctx.props().model.get(), painted(ctx));
             let on_plot =
                 self.pointers.is_empty() && scene.plot.is_some_and(|plot| plot.contains(at));
             (s.cut.is_some() && on_plot).then(|| scene.handle_at(at))
         };
-        let lane = ctx
-            .props()
-            .scene
-            .painted
-            .borrow()
-            .name_at(at)
-            .map(|name| name.node);
-        let start_lane = drag_request::start_lane_at(&ctx.props().scene.painted.borrow(), at)
+        let lane = painted(ctx).name_at(at).map(|name| name.node);
+        let start_lane = drag_request::start_lane_at(&painted(ctx), at)
             .filter(|_| lane.is_none() && self.pointers.is_empty());
         let (id, velocity) = (e.pointer_id(), PointerVelocity::default());
         self.pointers.push(ActivePointer {
@@ -424,7 +435,7 @@ impl Diagram {
             .map(|arrow| (arrow, None));
         if e.pointer_type() == "touch" {
             let link = ctx.link().clone();
-            let client = (e.client_x(), e.client_y());
+            let client = client_position(e);
             self.long_press_timer = Some(Timeout::new(LONG_PRESS_MS, move || {
                 link.send_message(Msg::LongPress(at, client))
             }));
@@ -442,11 +453,11 @@ impl Diagram {
             .copied()
             .collect();
         let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else {
-            let event = ctx.props().scene.painted.borrow().event_at(at);
+            let event = painted(ctx).event_at(at);
             update_lane_name_tooltip(ctx.props(), e, at);
             let before = ctx.props().model.get().selection.hover();
             if event != before {
-                on_command.emit(Command::Session(SessionCommand::Hover(event)));
+                on_command.emit(SessionCommand::Hover(event).into());
             }
             return;
         };
@@ -489,16 +500,19 @@ impl Diagram {
         match others.first() {
             None => on_command.emit(ctx.props().scene.pan_command(before, at)),
             Some(other) => {
-                let (left, width) = Self::axis_extent(ctx);
-                let along = |p: Point| ctx.props().scene.painted.borrow().along(p).0;
+                let (left, width) = painted(ctx).plot_span();
+                let along = |p: Point| painted(ctx).along(p).0;
                 let (before, at, other) = (along(before), along(at), along(other.last));
                 let old_distance = (before - other).abs().max(20.0);
                 let new_distance = (at - other).abs().max(20.0);
                 let middle = (at + other) / 2.0;
-                on_command.emit(Command::Session(SessionCommand::Zoom {
-                    factor: f64::from(old_distance / new_distance),
-                    centre: f64::from((middle - left) / width),
-                }));
+                on_command.emit(
+                    SessionCommand::Zoom {
+                        factor: f64::from(old_distance / new_distance),
+                        centre: f64::from((middle - left) / width),
+                    }
+                    .into(),
+                );
             }
         }
     }
@@ -517,14 +531,14 @@ impl Diagram {
                     retime::retime_command(
                         &s,
                         &arrow,
-                        retime::arrival_time_at(&s, Self::axis_extent(ctx), along),
+                        retime::arrival_time_at(&s, painted(ctx).plot_span(), along),
                     )
                 };
-                ctx.props().on_command.emit(command);
+                emit(ctx, command);
             }
             return true;
         }
-        let ends_on = ctx.props().scene.painted.borrow().lane_at(pointer.last);
+        let ends_on = painted(ctx).lane_at(pointer.last);
         if pointer.has_moved
             && pointer.cut_drag.is_none()
             && pointer.start_lane.is_some()
@@ -532,35 +546,28 @@ impl Diagram {
         {
             // It never left its lane, so it was a pan after all.
             self.arrow_drag = None;
-            ctx.props()
-                .on_command
-                .emit(ctx.props().scene.pan_command(pointer.start, pointer.last));
+            emit(
+                ctx,
+                ctx.props().scene.pan_command(pointer.start, pointer.last),
+            );
             return true;
         }
         if let Some(line) = self.arrow_drag.take() {
-            let client = (e.client_x(), e.client_y());
+            let client = client_position(e);
             let is_drop = e.type_() == "pointerup"
                 && !(e.pointer_type() == "touch" && pointer.velocity.is_flick(e.time_stamp()));
-            let command = drag_request::drop_command(
-                &ctx.props().model.get(),
-                &ctx.props().scene.painted.borrow(),
-                &line,
-                client,
-            );
+            let command =
+                drag_request::drop_command(&ctx.props().model.get(), &painted(ctx), &line, client);
             if let Some(command) = command.filter(|_| is_drop) {
-                ctx.props().on_command.emit(command);
+                emit(ctx, command);
             }
             return true;
         }
         if let Some((node, at)) = self.lane_drag.take() {
             if e.type_() == "pointerup" {
-                let command = lane_reorder::drop_command(
-                    &ctx.props().model.get(),
-                    &ctx.props().scene.painted.borrow(),
-                    node,
-                    at,
-                );
-                ctx.props().on_command.emit(Command::View(command));
+                let command =
+                    lane_reorder::drop_command(&ctx.props().model.get(), &painted(ctx), node, at);
+                emit(ctx, command);
             }
             return true;
         }
@@ -577,42 +584,33 @@ impl Diagram {
     /// A press and release without movement: opens a menu, toggles a lane or gap, or selects an
     /// event.
     fn on_click(ctx: &Context<Self>, e: &PointerEvent, pointer: &ActivePointer) {
-        let name = ctx.props().scene.painted.borrow().name_at(pointer.start);
-        let client = (e.client_x(), e.client_y());
+        let name = painted(ctx).name_at(pointer.start);
+        let client = client_position(e);
         if let Some(name) = name {
             let command = name_command(&ctx.props().model.get(), &name)
                 .map(|(command, _)| Command::View(command));
-            let menu = Command::Menu(Some(MenuRequest {
-                target: MenuTarget::Node(name.node),
-                position_px: client,
-            }));
-            ctx.props().on_command.emit(command.unwrap_or(menu));
+            let menu = Command::open_menu(MenuTarget::Node(name.node), client);
+            emit(ctx, command.unwrap_or(menu));
             return;
         }
-        let event = ctx.props().scene.painted.borrow().event_at(pointer.start);
-        let fold = ctx.props().scene.painted.borrow().gap_at(pointer.start);
+        let event = painted(ctx).event_at(pointer.start);
+        let fold = painted(ctx).gap_at(pointer.start);
         if fold.is_some() && event.is_none() {
-            ctx.props()
-                .on_command
-                .emit(Command::View(ViewCommand::ToggleGap(fold)));
+            emit(ctx, ViewCommand::ToggleGap(fold));
             return;
         }
         let message = Self::message_at(ctx, pointer.start).filter(|_| event.is_none());
-        let ring = drag_request::ring_at(
-            &ctx.props().model.get(),
-            &ctx.props().scene.painted.borrow(),
-            pointer.start,
-        );
+        let ring = drag_request::ring_at(&ctx.props().model.get(), &painted(ctx), pointer.start);
         let node = ring.filter(|_| event.is_none()).map(MenuTarget::Node);
-        ctx.props().on_command.emit(match message.or(node) {
-            Some(target) => Command::Menu(Some(MenuRequest {
-                target,
-                position_px: client,
-            })),
-            None => event.map_or(Command::Session(SessionCommand::Select(None)), |id| {
-                select_command(id, e)
-            }),
-        });
+        emit(
+            ctx,
+            match message.or(node) {
+                Some(target) => Command::open_menu(target, client),
+                None => event.map_or(Command::Session(SessionCommand::Select(None)), |id| {
+                    select_command(id, e)
+                }),
+            },
+        );
     }
 
     /// Handles a drag that started on a lane and may become a message. False for any other drag.
@@ -627,7 +625,7 @@ impl Diagram {
             line.pointer = at;
             return true;
         }
-        let (s, scene) = (ctx.props().model.get(), ctx.props().scene.painted.borrow());
+        let (s, scene) = (ctx.props().model.get(), painted(ctx));
         let Some(gesture) =
             drag_request::classify_drag(&s, &scene, (pointer.start, at), &e.pointer_type())
         else {
@@ -635,9 +633,7 @@ impl Diagram {
         };
         if gesture == drag_request::DragKind::Pan {
             pointer.start_lane = None;
-            ctx.props()
-                .on_command
-                .emit(ctx.props().scene.pan_command(pointer.start, at));
+            emit(ctx, ctx.props().scene.pan_command(pointer.start, at));
             return true;
         }
         self.arrow_drag = Some(drag_request::begin_arrow(
@@ -651,41 +647,23 @@ impl Diagram {
         drop((s, scene));
         Self::begin_drag(ctx);
         if is_playing {
-            ctx.props()
-                .on_command
-                .emit(Command::Session(SessionCommand::TogglePlay));
+            emit(ctx, SessionCommand::TogglePlay);
         }
         true
     }
 
     /// The message whose line is at a point.
     fn message_at(ctx: &Context<Self>, at: Point) -> Option<MenuTarget> {
-        let arrow = ctx
-            .props()
-            .scene
-            .painted
-            .borrow()
-            .arrow_at(at)
-            .filter(|a| !a.link)?;
+        let arrow = painted(ctx).arrow_at(at).filter(|a| !a.link)?;
         Some(MenuTarget::Message(arrow.message, arrow.copy))
     }
 
     fn open_menu_at(&self, ctx: &Context<Self>, at: Point, client: (i32, i32)) {
-        let on_event = ctx.props().scene.painted.borrow().event_at(at).is_some();
+        let on_event = painted(ctx).event_at(at).is_some();
         let message = Self::message_at(ctx, at).filter(|_| !on_event);
-        let target = message.or_else(|| {
-            ctx.props()
-                .scene
-                .painted
-                .borrow()
-                .lane_at(at)
-                .map(MenuTarget::Node)
-        });
+        let target = message.or_else(|| painted(ctx).lane_at(at).map(MenuTarget::Node));
         if let Some(target) = target {
-            ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
-                target,
-                position_px: client,
-            })));
+            emit(ctx, Command::open_menu(target, client));
         }
     }
 }
@@ -693,21 +671,12 @@ impl Diagram {
 /// Arrowheads and keyboard handling.
 impl Diagram {
     fn in_flight_arrows(ctx: &Context<Self>) -> Vec<InFlightArrow> {
-        retime::in_flight_arrows(
-            &ctx.props().model.get(),
-            &ctx.props().scene.painted.borrow(),
-        )
+        retime::in_flight_arrows(&ctx.props().model.get(), &painted(ctx))
     }
 
     /// Updates the hovered message, including its remaining path. Returns whether it changed.
     fn update_hovered_message(&mut self, ctx: &Context<Self>, at: Point) -> bool {
-        let arrow = ctx
-            .props()
-            .scene
-            .painted
-            .borrow()
-            .arrow_at(at)
-            .filter(|a| a.in_flight && !a.link);
+        let arrow = painted(ctx).arrow_at(at).filter(|a| a.in_flight && !a.link);
         let still_hovered = || {
             Self::in_flight_arrows(ctx)
                 .into_iter()
@@ -724,7 +693,7 @@ impl Diagram {
         let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else {
             return false;
         };
-        let along = |p: Point| ctx.props().scene.painted.borrow().along(p).0;
+        let along = |p: Point| painted(ctx).along(p).0;
         let to = along(position_on_canvas(e));
         if !pointer.has_moved && (to - along(pointer.start)).abs() < DRAG_THRESHOLD_PX {
             return false;
@@ -736,16 +705,14 @@ impl Diagram {
         }
         Self::begin_drag(ctx);
         if ctx.props().model.get().playback.is_playing() {
-            ctx.props()
-                .on_command
-                .emit(Command::Session(SessionCommand::TogglePlay));
+            emit(ctx, SessionCommand::TogglePlay);
         }
         true
     }
 
     /// The overlay: handles, drag previews and the keyboard focus.
     fn render_overlay(&self, ctx: &Context<Self>, s: &Session) -> Html {
-        let scene = ctx.props().scene.painted.borrow();
+        let scene = painted(ctx);
         let arrows = if self.hovered_message.is_some() || self.keyboard_focus.is_some() {
             retime::in_flight_arrows(s, &scene)
         } else {
@@ -802,44 +769,16 @@ impl Diagram {
             Orientation::Down => (scene.width, plot.y - 4.0),
         };
         let style = format!("width:{}px;height:{}px", w as i32, h as i32);
-        let link = ctx.link();
-        html! {
-            <div
-                class="grip"
-                {style}
-                aria-hidden="true"
-                onpointerdown={link.callback(Msg::PointerDown)}
-                onpointermove={link.callback(Msg::PointerMove)}
-                onpointerup={link.callback(Msg::PointerUp)}
-                onpointercancel={link.callback(Msg::PointerUp)}
-                onpointerleave={link.callback(|_| Msg::PointerLeave)}
-                onwheel={wheel_callback(link)}
-                oncontextmenu={context_menu_callback(link)}
-            />
-        }
+        pointer_surface(ctx.link(), "grip", style, None)
     }
 
     /// The rings at the cursor from which the user can draw an arrow.
     fn drag_handles(ctx: &Context<Self>, s: &Session, scene: &Scene) -> Html {
-        let link = ctx.link();
+        let title = "Drag to another lane to send a message, or click for options";
         let handle = |((x, y), size): (Point, f32)| {
             let (left, top) = ((x - size / 2.0).round(), (y - size / 2.0).round());
             let style = format!("left:{left}px;top:{top}px;width:{size}px;height:{size}px");
-            html! {
-                <div
-                    class="hand"
-                    {style}
-                    aria-hidden="true"
-                    title="Drag to another lane to send a message, or click for options"
-                    onpointerdown={link.callback(Msg::PointerDown)}
-                    onpointermove={link.callback(Msg::PointerMove)}
-                    onpointerleave={link.callback(|_| Msg::PointerLeave)}
-                    onpointerup={link.callback(Msg::PointerUp)}
-                    onpointercancel={link.callback(Msg::PointerUp)}
-                    onwheel={wheel_callback(link)}
-                    oncontextmenu={context_menu_callback(link)}
-                />
-            }
+            pointer_surface(ctx.link(), "hand", style, Some(title))
         };
         html! {
             <>{ for drag_request::cursor_rings(s, scene).into_iter().map(handle) }</>
@@ -851,7 +790,7 @@ impl Diagram {
         let moved = lane_reorder::command_for_key(&ctx.props().model.get(), self.keyboard_focus, e);
         if let Some(command) = moved {
             e.prevent_default();
-            ctx.props().on_command.emit(Command::View(command));
+            emit(ctx, command);
             return true;
         }
         if e.ctrl_key() || e.meta_key() || e.alt_key() {
@@ -860,18 +799,12 @@ impl Diagram {
         let cut = cut_command_for_key(&ctx.props().model.get(), e);
         if let Some(command) = cut {
             e.prevent_default();
-            ctx.props().on_command.emit(Command::View(command));
+            emit(ctx, command);
             return false;
         }
-        let lanes = {
-            let s = ctx.props().model.get();
-            s.lanes()
-        };
+        let lanes = ctx.props().model.get().lanes();
         let is_drawn = |node: &NodeId| {
-            ctx.props()
-                .scene
-                .painted
-                .borrow()
+            painted(ctx)
                 .lanes
                 .get(usize::from(*node))
                 .is_none_or(|at| *at > 0.0)
@@ -881,9 +814,7 @@ impl Diagram {
             .filter(is_drawn)
             .map(MenuTarget::Node)
             .collect();
-        targets.extend(retime::visible_past_messages(
-            &ctx.props().scene.painted.borrow(),
-        ));
+        targets.extend(retime::visible_past_messages(&painted(ctx)));
         // Messages in flight come last, so that a single Up reaches them.
         targets.extend(
             Self::in_flight_arrows(ctx)
@@ -902,10 +833,8 @@ impl Diagram {
                     })],
                 )
             }
-            "Enter" | "ContextMenu" => {
-                self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0]))
-            }
-            "F10" if e.shift_key() => {
+            "F10" if !e.shift_key() => return false,
+            "Enter" | "ContextMenu" | "F10" => {
                 self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0]))
             }
             _ => return false,
@@ -921,7 +850,7 @@ impl Diagram {
         };
         let arrows = Self::in_flight_arrows(ctx);
         let (x, y) = {
-            let scene = ctx.props().scene.painted.borrow();
+            let scene = painted(ctx);
             retime::target_position(&scene, &arrows, target)
                 .unwrap_or((scene.width / 2.0, scene.height / 2.0))
         };
@@ -930,9 +859,6 @@ impl Diagram {
             (rect.left() as f32 + x) as i32,
             (rect.top() as f32 + y) as i32 + 12,
         );
-        ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
-            target,
-            position_px: at,
-        })));
+        emit(ctx, Command::open_menu(target, at));
     }
 }

@@ -1,8 +1,8 @@
 //! Reports whether the cut is consistent.
 
-use crate::ui::controls::{ControlProps, Dropdown};
+use crate::ui::controls::{ControlProps, Dropdown, send};
 use lightcone_core::diagram::tooltips::describe_message;
-use lightcone_model::command::{Command, ViewCommand};
+use lightcone_model::command::ViewCommand;
 use yew::prelude::*;
 
 /// Maximum number of messages listed.
@@ -17,9 +17,7 @@ pub(crate) fn CutBar(props: &ControlProps) -> Html {
     };
     let consistent = cut.report().is_consistent();
     let in_flight = &cut.report().in_flight;
-    let close = props
-        .on_command
-        .reform(|_: MouseEvent| Command::View(ViewCommand::RemoveCut));
+    let close = send(&props.on_command, ViewCommand::RemoveCut);
     html! {
         <div class={classes!("cut-bar", (!consistent).then_some("torn"))}>
             <p role="status">

@@ -2,9 +2,9 @@
 
 pub(super) use lightcone_model::gestures::drag_request::*;
 
+use crate::ui::controls::{svg_circle, svg_line, svg_text};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::NodeId;
 use lightcone_model::requests;
 use lightcone_model::session::Session;
@@ -54,17 +54,9 @@ pub(super) fn render_arrow_preview(s: &Session, scene: &Scene, drag: &ArrowDrag)
     };
     html! {
         <>
-            <line
-                class="moved"
-                x1={format_number(drag.start.0)}
-                y1={format_number(drag.start.1)}
-                x2={format_number(end.0)}
-                y2={format_number(end.1)}
-            />
-            <circle class="handle" cx={format_number(end.0)} cy={format_number(end.1)} r="6" />
-            <@{"text"} x={format_number(x)} y={format_number(end.1 - 10.0)} text-anchor={anchor}>
-                { caption }
-            </@>
+            { svg_line("moved", drag.start, end) }
+            { svg_circle("handle", end, 6.0) }
+            { svg_text(&caption, (x, end.1 - 10.0), Some(anchor)) }
         </>
     }
 }

@@ -6,13 +6,11 @@ mod label;
 use super::canvas::Props;
 use super::wheel::capture_wheel;
 use crate::platform;
-use crate::ui::controls::{self, pointer_position};
+use crate::ui::controls::{self, capture_pointer, pointer_position, send};
 use crate::ui::diagram::wheel_command;
 use gesture::{DrawGesture, GestureOutcome};
 use label::{MessageLabel, MessageLabelField};
-use lightcone_model::command::Command;
 use lightcone_model::session::DrawCommand;
-use web_sys::Element;
 use yew::prelude::*;
 
 /// Says what the gestures do.
@@ -26,7 +24,7 @@ pub(crate) fn DrawingBar(
     }
     let delete = s
         .delete_selected_command()
-        .map(|delete| on_command.reform(move |_| Command::Draw(delete.clone())));
+        .map(|delete| send(on_command, delete));
     let click = if platform::matches_media("(pointer: coarse)") {
         "tap"
     } else {
@@ -51,9 +49,7 @@ pub(crate) fn DrawingBar(
             >
                 { "Delete" }
             </button>
-            <button onclick={on_command.reform(|_| Command::Draw(DrawCommand::Toggle))}>
-                { "Done" }
-            </button>
+            <button onclick={send(on_command, DrawCommand::Toggle)}>{ "Done" }</button>
         </div>
     }
 }
@@ -70,9 +66,7 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
         let (drag, props) = (drag.clone(), props.clone());
         move |e: PointerEvent| {
             if e.button() == 0 && e.is_primary() {
-                let _ = e
-                    .target_unchecked_into::<Element>()
-                    .set_pointer_capture(e.pointer_id());
+                capture_pointer(&e);
                 drag.replace(Some(DrawGesture::new(
                     &props.scene.painted.borrow(),
                     pointer_position(&e),

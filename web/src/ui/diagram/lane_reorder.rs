@@ -2,9 +2,9 @@
 
 pub(super) use lightcone_model::gestures::lane_reorder::*;
 
+use crate::ui::controls::{svg_line, svg_text};
 use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::{Point, Scene};
-use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::NodeId;
 use lightcone_model::command::{MenuTarget, ViewCommand, move_lane_command};
 use lightcone_model::session::Session;
@@ -40,20 +40,9 @@ pub(super) fn render_drop_preview(s: &Session, scene: &Scene, node: NodeId, at: 
         scene.along((end, drop_position)),
     );
     let label_position = (plot.x.max(from.0) + 8.0, plot.y.max(from.1 - 6.0));
-    let name = &s.run().display_names()[usize::from(node)];
+    let name = s.process_name(node);
     html! {
-        <>
-            <line
-                class="lane-goal"
-                x1={format_number(from.0)}
-                y1={format_number(from.1)}
-                x2={format_number(to.0)}
-                y2={format_number(to.1)}
-            />
-            <@{"text"} x={format_number(label_position.0)} y={format_number(label_position.1)}>
-                { name }
-            </@>
-        </>
+        <>{ svg_line("lane-goal", from, to) }{ svg_text(name, label_position, None) }</>
     }
 }
 

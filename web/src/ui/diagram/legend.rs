@@ -2,6 +2,7 @@
 //! every event.
 
 use crate::platform;
+use crate::ui::controls::send;
 use lightcone_core::diagram::legend::LegendSymbol;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_model::command::{Command, ViewCommand};
@@ -42,7 +43,7 @@ pub(crate) fn Legend(
                             "{hidden}. Click to switch between the summary and every \
                              event."
                         )}
-                        onclick={on_command.reform(|_| Command::View(ViewCommand::ToggleRoutine))}
+                        onclick={send(on_command, ViewCommand::ToggleRoutine)}
                     >
                         { hidden }
                     </button>

@@ -2,6 +2,7 @@
 
 pub(super) use lightcone_model::gestures::retime::*;
 
+use crate::ui::controls::{svg_circle, svg_line, svg_text};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::Scene;
@@ -23,35 +24,11 @@ pub(super) fn focus_ring_and_label(
     };
     let (mark, name) = match target {
         MenuTarget::Node(node) => (
-            if scene.orientation == Orientation::Right {
-                html! {
-                    <rect
-                        class="key-mark"
-                        x="2"
-                        y={format_number(y - 13.0)}
-                        width={format_number(x - 6.0)}
-                        height="26"
-                        rx="6"
-                    />
-                }
-            } else {
-                html! {
-                    <rect
-                        class="key-mark"
-                        x={format_number(x - 34.0)}
-                        y="2"
-                        width="68"
-                        height={format_number((y - 6.0).max(8.0))}
-                        rx="6"
-                    />
-                }
-            },
-            s.run().display_names()[usize::from(node)].clone(),
+            lane_focus_ring(scene.orientation, x, y),
+            s.process_name(node).to_string(),
         ),
         MenuTarget::Message(id, _) => (
-            html! {
-                <circle class="key-mark" cx={format_number(x)} cy={format_number(y)} r="11" />
-            },
+            svg_circle("key-mark", (x, y), 11.0),
             format!("message {}", s.run().quoted_message_label(id)),
         ),
         MenuTarget::Link(..) | MenuTarget::Name(_) | MenuTarget::RequestOptions(..) => {
@@ -116,10 +93,10 @@ pub(super) fn render_remaining_path(
             )
         }
     };
-    let from = if caption.is_some() {
-        arrow.from
+    let (class, from) = if caption.is_some() {
+        ("moved", arrow.from)
     } else {
-        arrow.tip
+        ("still-to-go", arrow.tip)
     };
     // Clear of the lane, and inside the picture.
     let side = if arrow.from.1 < destination.1 {
@@ -134,30 +111,24 @@ pub(super) fn render_remaining_path(
     };
     html! {
         <>
-            <line
-                class={if caption.is_some() { "moved" } else { "still-to-go" }}
-                x1={format_number(from.0)}
-                y1={format_number(from.1)}
-                x2={format_number(destination.0)}
-                y2={format_number(destination.1)}
-            />
+            { svg_line(class, from, destination) }
             if destination.0 <= right + 6.0 {
-                <circle
-                    class="handle"
-                    cx={format_number(destination.0)}
-                    cy={format_number(destination.1)}
-                    r="6"
-                />
+                { svg_circle("handle", destination, 6.0) }
             }
             if let Some(caption) = caption {
-                <@{"text"}
-                    x={format_number(at)}
-                    y={format_number(destination.1 + side)}
-                    text-anchor={anchor}
-                >
-                    { caption }
-                </@>
+                { svg_text(&caption, (at, destination.1 + side), Some(anchor)) }
             }
         </>
+    }
+}
+
+fn lane_focus_ring(orientation: Orientation, x: f32, y: f32) -> Html {
+    let rect = match orientation {
+        Orientation::Right => [2.0, y - 13.0, x - 6.0, 26.0],
+        Orientation::Down => [x - 34.0, 2.0, 68.0, (y - 6.0).max(8.0)],
+    };
+    let [x, y, width, height] = rect.map(format_number);
+    html! {
+        <rect class="key-mark" {x} {y} {width} {height} rx="6" />
     }
 }

@@ -1,7 +1,7 @@
 //! The search field and its hits.
 
 use crate::platform;
-use crate::ui::controls::input_value;
+use crate::ui::controls::{event_value, send};
 use crate::ui::glossary::GlossaryContext;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, ViewCommand};
@@ -42,11 +42,7 @@ pub(crate) fn SearchField(props: &Props) -> Html {
                     &on_next,
                 ) }
                     if finder.is_searching() && record_count > 0 {
-                        <button
-                            onclick={on_command.reform(|_: MouseEvent| {
-                                Command::View(ViewCommand::StopSearch)
-                            })}
-                        >
+                        <button onclick={send(on_command, ViewCommand::StopSearch)}>
                             { format!(
                             "Stop at {}%",
                             u64::from(finder.results().examined_count()) * 100 / record_count
@@ -106,7 +102,7 @@ pub(crate) fn SearchBox(props: &SearchBoxProps) -> Html {
             platform::focus_selector("#search");
         }
     });
-    let oninput = props.on_search.reform(|e: InputEvent| input_value(&e));
+    let oninput = props.on_search.reform(|e: InputEvent| event_value(&e));
     let (on_next, on_command) = (props.on_next.clone(), props.on_command.clone());
     let onkeydown = move |e: KeyboardEvent| {
         match e.key().as_str() {
@@ -133,7 +129,7 @@ pub(crate) fn SearchBox(props: &SearchBoxProps) -> Html {
             <button
                 class="quiet"
                 aria-label="Close the search"
-                onclick={props.on_command.reform(|_| CLOSE)}
+                onclick={send(&props.on_command, CLOSE)}
             >
                 { "×" }
             </button>

@@ -1,6 +1,9 @@
 //! The exercise dialog, which asks questions and marks the answers.
 
-use crate::ui::controls::{input_value, is_checked, manual_link, segmented_buttons, use_modal};
+use crate::ui::controls::{
+    checkbox, choice_row, edit_state, event_value, is_checked, manual_link, segmented_buttons,
+    send, use_modal,
+};
 use crate::ui::export::paint_preview;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::exercises::{Edition, Exercise, Level, Question, RELATIONS};
@@ -9,7 +12,6 @@ use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::documents::{ExerciseCommand, ExerciseId, build};
 use std::rc::Rc;
-use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 const LEVELS: [(Level, &str); 3] = [(Level::One, "1"), (Level::Two, "2"), (Level::Three, "3")];
@@ -30,27 +32,19 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn ExerciseDialog(props: &Props) -> Html {
-    let dialog_ref = use_node_ref();
-    use_modal(dialog_ref.clone());
+    let dialog_ref = use_modal();
     let model = props.model.clone();
     let exercise = use_memo(props.exercise_id, move |exercise_id| {
         build(*exercise_id, &model.get()).map(Rc::new)
     });
-    let command = |command: ExerciseCommand| {
-        props
-            .on_command
-            .reform(move |_: MouseEvent| Command::Exercise(command))
-    };
-    let exercise_id = props.exercise_id;
+
     // The browser can also close it, for example with a phone's Back button.
-    let onclose = props
-        .on_command
-        .reform(|_: Event| Command::Exercise(ExerciseCommand::Close));
+    let onclose = send(&props.on_command, ExerciseCommand::Close);
     html! {
         <dialog class="dialog leaving exercise" aria-label="Exercise" ref={dialog_ref} {onclose}>
             <button
                 class="plain close"
-                onclick={command(ExerciseCommand::Close)}
+                onclick={send(&props.on_command, ExerciseCommand::Close)}
                 aria-label="Close"
             >
                 { "×" }
@@ -62,22 +56,7 @@ pub(crate) fn ExerciseDialog(props: &Props) -> Html {
             </details>
             { match &*exercise {
                 Err(error) => html! { <p class="wrong" role="alert">{ error }</p> },
-                Ok(generated) => html! { <>
-                    <div class="exercise-body">
-                        <div class="exercise-task" tabindex="0" role="group" aria-label="Task">
-                            <p>{ generated.task() }</p>
-                            <ExerciseDiagram exercise={Rc::clone(generated)} theme={props.theme} />
-                        </div>
-                        <QuestionForm key={exercise_id.to_link_value()} exercise={Rc::clone(generated)} />
-                    </div>
-                    <div class="group wrap does">
-                        <button onclick={command(ExerciseCommand::Print(exercise_id))}>{ "Print sheet" }</button>
-                        <button onclick={command(ExerciseCommand::Save { exercise: exercise_id, with_answers: false })}>{ "Save sheet" }</button>
-                        if !props.opened_from_link { <button onclick={command(ExerciseCommand::Save { exercise: exercise_id, with_answers: true })}>{ "Save answers" }</button> }
-                        <button onclick={command(ExerciseCommand::CopyLink(exercise_id))}>{ "Copy link" }</button>
-                        { manual_link("exercises.html") }
-                    </div>
-                </> },
+                Ok(generated) => render_exercise(props, generated),
             } }
         </dialog>
     }
@@ -109,34 +88,32 @@ fn render_options(props: &Props) -> Html {
         .offered()
         .map(|kind| (kind, kind_title(kind)))
         .collect();
+    let on_run_choice = on_select.reform(move |e: Event| ExerciseId {
+        uses_open_run: is_checked(&e),
+        ..current
+    });
     let on_number = {
         let on_select = on_select.clone();
         Callback::from(move |e: InputEvent| {
-            if let Ok(seed) = input_value(&e).parse() {
+            if let Ok(seed) = event_value(&e).parse() {
                 on_select.emit(ExerciseId { seed, ..current });
             }
         })
     };
     html! {
         <>
-            <div class="row">
-                <span>{ "Question type" }</span>
-                { segmented_buttons(
+            { choice_row(
                     "Question type",
                     &kinds,
                     current.kind,
                     on_select.reform(move |kind| ExerciseId { kind, ..current }),
                 ) }
-            </div>
-            <div class="row">
-                <span>{ "Level" }</span>
-                { segmented_buttons(
+            { choice_row(
                     "Level",
                     &LEVELS,
                     current.level,
                     on_select.reform(move |level| ExerciseId { level, ..current }),
                 ) }
-            </div>
             <div class="row">
                 <span>{ "Sheet" }</span>
                 <div class="ticks">
@@ -147,17 +124,7 @@ fn render_options(props: &Props) -> Html {
                         value={current.seed.to_string()}
                         oninput={on_number}
                     />
-                    <label class="switch">
-                        <input
-                            type="checkbox"
-                            checked={current.uses_open_run}
-                            onchange={on_select.reform(move |e: Event| ExerciseId {
-                                uses_open_run: is_checked(&e),
-                                ..current
-                            })}
-                        />
-                        { "Use the current run" }
-                    </label>
+                    { checkbox("Use the current run", current.uses_open_run, on_run_choice) }
                 </div>
             </div>
             <div class="row">
@@ -171,11 +138,9 @@ fn render_options(props: &Props) -> Html {
             ) }
                     if !props.opened_from_link {
                         <button
-                            onclick={props.on_command.reform(|_| {
-                                Command::Exercise(ExerciseCommand::ClassSheets {
+                            onclick={send(&props.on_command, ExerciseCommand::ClassSheets {
                                     open: true,
-                                })
-                            })}
+                                })}
                         >
                             { "Make sheets for a class…" }
                         </button>
@@ -196,14 +161,14 @@ struct ExerciseDiagramProps {
 #[component]
 fn ExerciseDiagram(props: &ExerciseDiagramProps) -> Html {
     let canvas = use_node_ref();
-    {
-        let (canvas, exercise, theme) = (canvas.clone(), Rc::clone(&props.exercise), props.theme);
-        use_effect_with((exercise, theme), move |(exercise, theme)| {
-            if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
+    use_effect_with(
+        (canvas.clone(), props.exercise.clone(), props.theme),
+        |(canvas, exercise, theme)| {
+            if let Some(canvas) = canvas.cast() {
                 paint_preview(&canvas, &exercise.picture(), *theme);
             }
-        });
-    }
+        },
+    );
     html! {
         <div class="scroll sketch" tabindex="0">
             <canvas ref={canvas} role="img" aria-label={props.exercise.description()} />
@@ -232,36 +197,19 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
         ..AnswerState::default()
     });
     let answer = |i: usize| {
-        let state = state.clone();
-        Callback::from(move |text: String| {
-            let mut next = AnswerState {
-                is_marked: false,
-                ..(*state).clone()
-            };
-            next.answers[i] = text;
-            state.set(next);
+        edit_state(&state, move |state, text| {
+            state.answers[i] = text;
+            state.is_marked = false;
         })
     };
-    let submit = {
-        let state = state.clone();
-        Callback::from(move |e: SubmitEvent| {
-            e.prevent_default();
-            state.set(AnswerState {
-                is_marked: true,
-                ..(*state).clone()
-            });
-        })
-    };
-    let show = {
-        let state = state.clone();
-        Callback::from(move |_: MouseEvent| {
-            state.set(AnswerState {
-                is_marked: true,
-                solutions_shown: true,
-                ..(*state).clone()
-            })
-        })
-    };
+    let submit = edit_state(&state, |state, e: SubmitEvent| {
+        e.prevent_default();
+        state.is_marked = true;
+    });
+    let show = edit_state(&state, |state, _| {
+        state.is_marked = true;
+        state.solutions_shown = true;
+    });
     let is_right = |(question, text): (&Question, &String)| question.accepts(text, exercise.kind);
     let correct_count = exercise
         .questions
@@ -269,7 +217,9 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
         .zip(&state.answers)
         .filter(|pair| is_right(*pair))
         .count();
-    let questions = exercise.questions.iter().zip(&state.answers).enumerate().map(|(i, (question, text))| {
+    let render_question = |(i, question)| {
+        let text: &String = &state.answers[i];
+        let is_attempted = state.is_marked && !text.trim().is_empty();
         let is_correct = is_right((question, text));
         html! {
             <li>
@@ -283,15 +233,15 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
                     { " " }
                     <span>{ format!("The answer is {}.", question.accept.join(" or ")) }</span>
                 }
-                if !is_correct && (state.solutions_shown || state.is_marked && !text.trim().is_empty()) {
+                if !is_correct && (state.solutions_shown || is_attempted) {
                     <p>{ exercise.explain(question, text) }</p>
                 }
             </li>
         }
-    });
+    };
     html! {
         <form onsubmit={submit}>
-            <ol>{ for questions }</ol>
+            <ol>{ for exercise.questions.iter().enumerate().map(render_question) }</ol>
             <div class="group wrap">
                 <button class="primary" type="submit">{ "Check" }</button>
                 <button type="button" onclick={show}>{ "Show answers" }</button>
@@ -312,7 +262,7 @@ fn render_answer_field(
     text: &str,
     on_answer: Callback<String>,
 ) -> Html {
-    let oninput = on_answer.reform(|e: InputEvent| input_value(&e));
+    let oninput = on_answer.reform(|e: InputEvent| event_value(&e));
     let input = html! {
         <label>
             <span>{ exercise.prompt(question) }</span>
@@ -343,5 +293,36 @@ fn render_answer_field(
                 { for RELATIONS.map(button) }
             </span>
         </div>
+    }
+}
+
+fn render_exercise(props: &Props, generated: &Rc<Exercise>) -> Html {
+    let exercise = props.exercise_id;
+    let button = |text, command: ExerciseCommand| {
+        super::button(text, false, send(&props.on_command, command))
+    };
+    let save = |with_answers| ExerciseCommand::Save {
+        exercise,
+        with_answers,
+    };
+    html! {
+        <>
+            <div class="exercise-body">
+                <div class="exercise-task" tabindex="0" role="group" aria-label="Task">
+                    <p>{ generated.task() }</p>
+                    <ExerciseDiagram exercise={generated} theme={props.theme} />
+                </div>
+                <QuestionForm key={exercise.to_link_value()} exercise={generated} />
+            </div>
+            <div class="group wrap does">
+                { button("Print sheet", ExerciseCommand::Print(exercise)) }
+                { button("Save sheet", save(false)) }
+                if !props.opened_from_link {
+                    { button("Save answers", save(true)) }
+                }
+                { button("Copy link", ExerciseCommand::CopyLink(exercise)) }
+                { manual_link("exercises.html") }
+            </div>
+        </>
     }
 }

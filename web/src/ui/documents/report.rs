@@ -222,21 +222,17 @@ impl Component for ReportDialog {
 }
 
 fn build_drawing(s: &Session, run: &Run, visible_only: bool) -> ReportFigures {
-    let bound = |units: f64| {
-        s.index()
-            .first_record_after(s.viewport.axis(), s.run().trace(), units)
-    };
     let level = if s.viewport.is_overview() {
         DetailLevel::Overview
     } else {
         DetailLevel::Summary
     };
-    // Include records exactly on the left edge.
+
     ReportFigures::at_detail(
         run,
         s.viewport.axis(),
         s.detail.clock_labels(),
-        visible_only.then(|| bound(s.viewport.window().0 - 1.0)..bound(s.viewport.window().1)),
+        visible_only.then(|| s.visible_records()),
         s.detail.is_summary().then_some(level),
     )
 }

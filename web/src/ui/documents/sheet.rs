@@ -211,10 +211,11 @@ impl Component for SheetDialog {
                 on_message.reform(move |_| Msg::Save(output)),
             )
         };
+        let saving = self.sheets.as_ref().filter(|_| self.is_saving);
         let buttons = html! {
             <>
                 { for OUTPUTS.map(save) }
-                if let Some((done, total)) = self.sheets.as_ref().filter(|_| self.is_saving).map(ClassSheets::progress) {
+                if let Some((done, total)) = saving.map(ClassSheets::progress) {
                     <progress
                         aria-label="Sheets generated"
                         value={done.to_string()}

@@ -2,7 +2,7 @@
 
 use super::result::SearchResult;
 use crate::ui::challenge::ChallengeCards;
-use crate::ui::controls::{event_value, select_option};
+use crate::ui::controls::{event_value, select_option, send};
 use lightcone_core::base::format::{identifier_to_words, with_thousands};
 use lightcone_core::engine::explore::{Condition, Fault, describe_search_scope};
 use lightcone_model::Model;
@@ -55,15 +55,16 @@ pub(crate) fn ExplorePanel(props: &Props) -> Html {
                     <button
                         class="primary"
                         disabled={is_running}
-                        onclick={emit_on_click(&command, ExploreCommand::Start)}
+                        onclick={send(&command, ExploreCommand::Start)}
                     >
                         { "Start" }
                     </button>
                     if is_violated {
                         <button
                             disabled={is_running}
-                            title="Remove everything from this run that is not needed for the violation"
-                            onclick={emit_on_click(&command, ExploreCommand::Shrink)}
+                            title="Remove everything from this run that is not needed for the \
+                                   violation"
+                            onclick={send(&command, ExploreCommand::Shrink)}
                         >
                             { "Minimise this run" }
                         </button>
@@ -83,17 +84,10 @@ pub(crate) fn ExplorePanel(props: &Props) -> Html {
             <ChallengeCards
                 model={props.model.clone()}
                 challenge={props.challenge.clone()}
-                on_command={props.on_command.clone()}
+                on_command={&props.on_command}
             />
         </div>
     }
-}
-
-pub(super) fn emit_on_click(
-    on_command: &Callback<ExploreCommand>,
-    command: ExploreCommand,
-) -> Callback<MouseEvent> {
-    on_command.reform(move |_| command.clone())
 }
 
 /// A check box with the tooltip `description`, disabled if `disabled`.
@@ -106,7 +100,7 @@ fn checkbox(
 ) -> Html {
     html! {
         <label class="switch" title={description}>
-            <input type="checkbox" checked={checked} disabled={disabled} onchange={onchange} />
+            <input type="checkbox" {checked} {disabled} {onchange} />
             <span>{ identifier_to_words(name) }</span>
         </label>
     }
@@ -127,25 +121,25 @@ fn render_strategy_controls(
         )
     });
     let source = |(i, (source, name)): (usize, &(SearchMode, &'static str))| {
-        select_option(i.to_string(), *source == e.mode, *name)
+        select_option(i, *source == e.mode, *name)
     };
     let current = e.max_runs;
     let runs = on_command.reform(move |e: Event| {
         ExploreCommand::SetMaxRuns(event_value(&e).parse().unwrap_or(current))
     });
-    let count = |n: &u64| select_option(n.to_string(), *n == e.max_runs, with_thousands(*n));
+    let count = |n: &u64| select_option(n, *n == e.max_runs, with_thousands(*n));
     html! {
         <div class="source">
             <label>
                 <span>{ "Try" }</span>
-                <select disabled={disabled} onchange={on_strategy}>
+                <select {disabled} onchange={on_strategy}>
                     { for SearchMode::ALL.iter().enumerate().map(source) }
                 </select>
             </label>
             if e.mode != SearchMode::Systematic {
                 <label>
                     <span>{ "Maximum runs" }</span>
-                    <select disabled={disabled} onchange={runs}>
+                    <select {disabled} onchange={runs}>
                         { for MAX_RUNS_OPTIONS.iter().map(count) }
                     </select>
                 </label>
@@ -162,7 +156,7 @@ fn render_rule_options(
 ) -> Html {
     let has_condition = !e.condition.trim().is_empty();
     let row = |rule: &'static lightcone_core::spec::Rule| {
-        let command = on_command.reform(move |_: Event| ExploreCommand::ToggleRule(rule.name));
+        let command = send(on_command, ExploreCommand::ToggleRule(rule.name));
         checkbox(
             rule.name,
             rule.says,
@@ -199,16 +193,18 @@ fn render_rule_options(
                         <input
                             type="text"
                             value={e.condition.clone()}
-                            disabled={disabled}
+                            {disabled}
                             oninput={on_condition}
                             spellcheck="false"
-                            title="Combine preset conditions and rule names using “and”, “or”, “not” and parentheses. After “and”, you can add “within 300 ms”."
+                            title="Combine preset conditions and rule names using “and”, “or”, \
+                                   “not” and parentheses. After “and”, you can add “within 300 \
+                                   ms”."
                         />
                     </label>
                     <select
                         key={e.condition.clone()}
                         aria-label="Add a preset condition"
-                        disabled={disabled}
+                        {disabled}
                         onchange={on_preset}
                     >
                         { select_option("", true, "Add a preset…") }
@@ -228,7 +224,7 @@ fn render_switch_options(
 ) -> Html {
     let enabled = e.switches(s);
     let row = |switch: &'static lightcone_core::spec::Switch| {
-        let command = on_command.reform(move |_: Event| ExploreCommand::ToggleSwitch(switch.name));
+        let command = send(on_command, ExploreCommand::ToggleSwitch(switch.name));
         checkbox(
             switch.name,
             switch.says,
@@ -252,7 +248,7 @@ fn render_fault_options(
     on_command: &Callback<ExploreCommand>,
 ) -> Html {
     let row = |fault: Fault| {
-        let command = on_command.reform(move |_: Event| ExploreCommand::ToggleFault(fault));
+        let command = send(on_command, ExploreCommand::ToggleFault(fault));
         checkbox(
             fault.name(),
             fault.description(),
@@ -263,14 +259,14 @@ fn render_fault_options(
     };
     let on_max_faults =
         on_command.reform(|e: Event| ExploreCommand::SetMaxFaults(event_value(&e).parse().ok()));
-    let count = |n: &u32| select_option(n.to_string(), Some(*n) == e.max_faults, n);
+    let count = |n: &u32| select_option(n, Some(*n) == e.max_faults, n);
     html! {
         <fieldset class="many">
             <legend>{ "Allowed faults" }</legend>
             <div class="boxes calm">{ for Fault::ALL.into_iter().map(row) }</div>
             <label class="most">
                 <span>{ "Maximum per run" }</span>
-                <select disabled={disabled} onchange={on_max_faults}>
+                <select {disabled} onchange={on_max_faults}>
                     { select_option("any", e.max_faults.is_none(), "Random") }
                     { for MAX_FAULTS_OPTIONS.iter().map(count) }
                 </select>

@@ -1,7 +1,7 @@
 //! The progress and result of a search.
 
-use super::panel::emit_on_click;
 use super::steps;
+use crate::ui::controls::{definition, send};
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_core::base::format::{identifier_to_words, pluralize, with_thousands};
 use lightcone_core::base::json::millis_text;
@@ -57,12 +57,11 @@ pub(super) fn SearchResult(props: &Props) -> Html {
 fn render_progress(search: &RunningSearch, on_command: &Callback<ExploreCommand>) -> Html {
     let is_shrinking =
         search.failing_run.is_some() || (search.max_runs == 0 && !search.is_systematic);
-    let (status, done, total) = if is_shrinking {
-        ("Minimising", 0, 0)
-    } else {
-        ("Searching", search.runs_tried, search.max_runs)
+    let status = match (search.paused, is_shrinking) {
+        (true, _) => "Paused",
+        (_, true) => "Minimising",
+        _ => "Searching",
     };
-    let status = if search.paused { "Paused" } else { status };
     let (pause, command) = if search.paused {
         ("Resume", ExploreCommand::Resume)
     } else {
@@ -74,33 +73,20 @@ fn render_progress(search: &RunningSearch, on_command: &Callback<ExploreCommand>
                 <b>{ status }</b>
                 if !is_shrinking && !search.is_systematic {
                     <progress
-                        max={total.max(1).to_string()}
-                        value={done.to_string()}
+                        max={search.max_runs.max(1).to_string()}
+                        value={search.runs_tried.to_string()}
                         aria-label="Runs tried"
                     />
                 }
                 <button
-                    onclick={emit_on_click(on_command, command)}
+                    onclick={send(on_command, command)}
                 >
                     { pause }
                 </button>
-                <button onclick={emit_on_click(on_command, ExploreCommand::Stop)}>
-                    { "Stop" }
-                </button>
+                <button onclick={send(on_command, ExploreCommand::Stop)}>{ "Stop" }</button>
             </div>
-            if search.is_systematic {
-                { render_state_counts(
-                    search.runs_tried,
-                    search.coverage,
-                    search.runs_per_second(),
-                ) }
-            } else if search.max_runs > 0 {
-                { render_run_counts(
-                    search.runs_tried,
-                    Some(search.max_runs),
-                    search.coverage,
-                    search.runs_per_second(),
-                ) }
+            if search.is_systematic || search.max_runs > 0 {
+                { render_search_counts(search, Some(search.max_runs)) }
             }
             if let Some(failing_run) = &search.failing_run {
                 { render_violation(failing_run) }
@@ -121,48 +107,35 @@ fn render_progress(search: &RunningSearch, on_command: &Callback<ExploreCommand>
     }
 }
 
-/// Runs tried, coverage and runs per second.
-fn render_run_counts(tried: u64, total: Option<u64>, coverage: u64, rate: Option<f64>) -> Html {
-    let tried = total.map_or_else(
-        || with_thousands(tried),
-        |total| format!("{} of {}", with_thousands(tried), with_thousands(total)),
-    );
+/// `total` is the number of runs that the search may try, while it is running.
+fn render_search_counts(search: &RunningSearch, total: Option<u64>) -> Html {
+    let [tried, coverage] = [search.runs_tried, search.coverage].map(with_thousands);
+    let rate = search
+        .runs_per_second()
+        .map_or("–".into(), |rate| with_thousands(rate.round() as u64));
+    let counts = if search.is_systematic {
+        let state = "A state is identified by the event history of each process";
+        let revisit = "Events that led to a state already visited, which is not explored again";
+        [
+            ("states", tried, Some(state)),
+            ("states per second", rate, None),
+            ("already visited", coverage, Some(revisit)),
+        ]
+    } else {
+        let of_total = total.map(|total| format!(" of {}", with_thousands(total)));
+        let meaning = "Distinct pairs of consecutive events at a process, plus distinct \
+                       combinations of process states";
+        [
+            ("runs tried", tried + &of_total.unwrap_or_default(), None),
+            ("runs per second", rate, None),
+            ("coverage", coverage, Some(meaning)),
+        ]
+    };
     html! {
         <dl class="counts">
-            <div>
-                <dt>{ "runs tried" }</dt>
-                <dd>{ tried }</dd>
-            </div>
-            <div>
-                <dt>{ "runs per second" }</dt>
-                <dd>{ rate.map_or("–".into(), |r| with_thousands(r.round() as u64)) }</dd>
-            </div>
-            <div
-                title="Distinct pairs of consecutive events at a process, plus distinct combinations of process states"
-            >
-                <dt>{ "coverage" }</dt>
-                <dd>{ with_thousands(coverage) }</dd>
-            </div>
-        </dl>
-    }
-}
-
-/// States seen, revisits and states per second.
-fn render_state_counts(visited: u64, revisits: u64, rate: Option<f64>) -> Html {
-    html! {
-        <dl class="counts">
-            <div title="A state is identified by the event history of each process">
-                <dt>{ "states" }</dt>
-                <dd>{ with_thousands(visited) }</dd>
-            </div>
-            <div>
-                <dt>{ "states per second" }</dt>
-                <dd>{ rate.map_or("–".into(), |r| with_thousands(r.round() as u64)) }</dd>
-            </div>
-            <div title="Events that led to a state already visited, which is not explored again">
-                <dt>{ "already visited" }</dt>
-                <dd>{ with_thousands(revisits) }</dd>
-            </div>
+            for (name, value, title) in counts {
+                <div {title}>{ definition(name, value) }</div>
+            }
         </dl>
     }
 }
@@ -204,37 +177,12 @@ fn render_outcome(
     highlighted: Option<&Explanation>,
     on_command: &Callback<ExploreCommand>,
 ) -> Html {
-    let searched = outcome.runs_tried > 0;
     let failing_run = outcome
         .shrunk
         .as_ref()
         .map(|(failing_run, _)| failing_run)
-        .or(outcome.original.as_ref());
-    let status = match (failing_run, &outcome.error) {
-        (_, Some(error)) => format!("The search failed. {error}"),
-        (Some(_), None) if outcome.is_systematic => {
-            format!(
-                "Found a violation after {}.",
-                pluralize(outcome.runs_tried, "state", "states")
-            )
-        }
-        (Some(failing_run), None) if searched => {
-            let predicate = if failing_run.rule == CONDITION_RULE_NAME {
-                "meets the condition"
-            } else {
-                "violates a rule"
-            };
-            format!("Run {} {predicate}.", with_thousands(outcome.runs_tried))
-        }
-        (Some(_), None) => "The run was minimised.".into(),
-        (None, None) if outcome.was_cancelled => "Stopped before anything was found.".into(),
-        (None, None) if outcome.is_systematic => "None of the selected rules is violated.".into(),
-        (None, None) => format!(
-            "No run {} ({} tried).",
-            outcome.goal_description,
-            with_thousands(outcome.runs_tried)
-        ),
-    };
+        .or(outcome.search.failing_run.as_ref());
+    let status = describe_outcome(outcome, failing_run);
     html! {
         <>
             <div class="finding">
@@ -249,7 +197,7 @@ fn render_outcome(
                 if let Some((minimised, _)) = &outcome.shrunk {
                     <button
                         class="primary"
-                        onclick={emit_on_click(
+                        onclick={send(
                             on_command,
                             ExploreCommand::Open(RunVersion::Shrunk),
                         )}
@@ -257,14 +205,14 @@ fn render_outcome(
                         { "Open the minimal example" }
                     </button>
                     if minimised.broken {
-                        <button onclick={emit_on_click(on_command, ExploreCommand::Compare)}>
+                        <button onclick={send(on_command, ExploreCommand::Compare)}>
                             { "Show beside the correct run" }
                         </button>
                     }
                 }
-                if outcome.original.is_some() {
+                if outcome.search.failing_run.is_some() {
                     <button
-                        onclick={emit_on_click(
+                        onclick={send(
                             on_command,
                             ExploreCommand::Open(RunVersion::Original),
                         )}
@@ -285,19 +233,8 @@ fn render_outcome(
             }
             <details class="fold" open={failing_run.is_none()}>
                 <summary>{ "Search statistics" }</summary>
-                if outcome.is_systematic {
-                    { render_state_counts(
-                        outcome.runs_tried,
-                        outcome.coverage,
-                        outcome.runs_per_second,
-                    ) }
-                } else if searched {
-                    { render_run_counts(
-                        outcome.runs_tried,
-                        None,
-                        outcome.coverage,
-                        outcome.runs_per_second,
-                    ) }
+                if outcome.search.is_systematic || outcome.search.runs_tried > 0 {
+                    { render_search_counts(&outcome.search, None) }
                 }
                 { render_size_table(outcome) }
                 if let Some((_, steps)) = &outcome.shrunk {
@@ -339,7 +276,7 @@ fn render_size_table(outcome: &SearchOutcome) -> Html {
                 { row("Actions", number(first.acts), number(minimised.acts)) }
                 { row("Processes", number(first.processes), number(minimised.processes)) }
                 { row("Events until violation", number(first.events), number(minimised.events)) }
-                if let Some(original) = &outcome.original {
+                if let Some(original) = &outcome.search.failing_run {
                     { row(
                         "Time until violation",
                         format!("{} ms", millis_text(original.at_us)),
@@ -367,5 +304,38 @@ fn render_passes(steps: &[ShrinkProgress]) -> Html {
     };
     html! {
         <ol class="passes">{ for steps.iter().map(row) }</ol>
+    }
+}
+
+fn describe_outcome(outcome: &SearchOutcome, failing_run: Option<&FailingRunSummary>) -> String {
+    match (failing_run, &outcome.error) {
+        (_, Some(error)) => format!("The search failed. {error}"),
+        (Some(_), None) if outcome.search.is_systematic => {
+            format!(
+                "Found a violation after {}.",
+                pluralize(outcome.search.runs_tried, "state", "states")
+            )
+        }
+        (Some(failing_run), None) if outcome.search.runs_tried > 0 => {
+            let predicate = if failing_run.rule == CONDITION_RULE_NAME {
+                "meets the condition"
+            } else {
+                "violates a rule"
+            };
+            format!(
+                "Run {} {predicate}.",
+                with_thousands(outcome.search.runs_tried)
+            )
+        }
+        (Some(_), None) => "The run was minimised.".into(),
+        (None, None) if outcome.was_cancelled => "Stopped before anything was found.".into(),
+        (None, None) if outcome.search.is_systematic => {
+            "None of the selected rules is violated.".into()
+        }
+        (None, None) => format!(
+            "No run {} ({} tried).",
+            outcome.search.goal_description,
+            with_thousands(outcome.search.runs_tried)
+        ),
     }
 }

@@ -4,7 +4,9 @@ use super::figures::{FileExport, SlidesExport, ViewExport};
 use super::other_files::OtherFiles;
 use super::range_slider::RangeSlider;
 use crate::platform::{self, paint};
-use crate::ui::controls::{TextInput, is_checked, manual_link, segmented_buttons, use_modal};
+use crate::ui::controls::{
+    TextInput, choice_row, is_checked, manual_link, segmented_buttons, send, use_modal,
+};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::FigurePreset;
@@ -14,8 +16,8 @@ use lightcone_core::export::ExportFormat;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{
-    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, caption_link, is_summarised,
-    lay_out_picture, records_text, select_records, speaker_notes_status,
+    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportPicture, ExportRange, caption_link,
+    is_summarised, lay_out_picture, records_text, select_records, speaker_notes_status,
 };
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::session::{Session, parse_millis_as_us};
@@ -49,12 +51,12 @@ pub(super) const SIZES: [(Option<FigurePreset>, &str); 4] = [
     (Some(FigurePreset::Page), "Page, 170 mm"),
     (Some(FigurePreset::Slide), "Slide, 16:9"),
 ];
-pub(super) const THEMES: [(Theme, &str); 3] = [
+const THEMES: [(Theme, &str); 3] = [
     (Theme::Light, "Light"),
     (Theme::Dark, "Dark"),
     (Theme::Print, "Print"),
 ];
-pub(super) const SCALES: [(u8, &str); 4] = [(1, "1×"), (2, "2×"), (3, "3×"), (4, "4×")];
+const SCALES: [(u8, &str); 4] = [(1, "1×"), (2, "2×"), (3, "3×"), (4, "4×")];
 
 #[derive(Clone, Copy, PartialEq)]
 enum Subject {
@@ -106,32 +108,16 @@ fn format_description(format: ExportFormat) -> &'static str {
 
 #[component]
 pub(crate) fn ExportDialog(props: &Props) -> Html {
-    let dialog_ref = use_node_ref();
-    use_modal(dialog_ref.clone());
+    let dialog_ref = use_modal();
     let state = use_state(|| props.initial_options);
     let options = *state;
     let subject = use_state(|| Subject::Diagram);
-    let on_change = {
-        let state = state.clone();
-        Callback::from(move |next: ExportOptions| state.set(next))
-    };
+    let on_change = Callback::from(state.setter());
     let s = props.model.get();
-    let format_buttons = |formats: [ExportFormat; 5], name: &'static str| {
-        let formats = formats.map(|format| (format, format.title()));
-        segmented_buttons(
-            name,
-            &formats,
-            options.format,
-            on_change.reform(move |format| ExportOptions { format, ..options }),
-        )
-    };
-    let close = props
-        .on_command
-        .reform(|_: MouseEvent| Command::ExportDialog(ExportCommand::Close));
+
+    let close = send(&props.on_command, ExportCommand::Close);
     // The browser can also close it, for example with a phone's Back button.
-    let onclose = props
-        .on_command
-        .reform(|_: Event| Command::ExportDialog(ExportCommand::Close));
+    let onclose = send(&props.on_command, ExportCommand::Close);
     html! {
         <dialog class="dialog leaving export" aria-label="Export" ref={dialog_ref} {onclose}>
             <button class="plain close" onclick={close} aria-label="Close">{ "×" }</button>
@@ -152,11 +138,11 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
                 }) }
             </div>
             if let Some(file) = props.file.clone() {
-                <FileExport {file} {options} {on_change} on_command={props.on_command.clone()} />
+                <FileExport {file} {options} {on_change} on_command={&props.on_command} />
             } else if *subject == Subject::Diagram {
                 <div>
-                    { format_buttons(IMAGE_FORMATS, "Image formats") }
-                    { format_buttons(TEXT_FORMATS, "Text formats") }
+                    { format_buttons("Image formats", IMAGE_FORMATS, options, &on_change) }
+                    { format_buttons("Text formats", TEXT_FORMATS, options, &on_change) }
                     <p class="says">{ format_description(options.format) }</p>
                     { range_controls(&s, options, &on_change) }
                     if options.is_picture() {
@@ -165,7 +151,7 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
                 </div>
                 <ExportPreview
                     model={props.model.clone()}
-                    options={options}
+                    {options}
                     screen_size={props.screen_size}
                     {on_change}
                 />
@@ -175,21 +161,51 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
                     model={props.model.clone()}
                     {options}
                     {on_change}
-                    on_command={props.on_command.clone()}
+                    on_command={&props.on_command}
                 />
             } else {
                 <SlidesExport
                     model={props.model.clone()}
                     {options}
                     {on_change}
-                    on_command={props.on_command.clone()}
+                    on_command={&props.on_command}
                 />
             }
             if props.file.is_none() {
-                <OtherFiles model={props.model.clone()} on_command={props.on_command.clone()} />
+                <OtherFiles model={props.model.clone()} on_command={&props.on_command} />
             }
         </dialog>
     }
+}
+
+pub(super) fn format_buttons(
+    name: &'static str,
+    formats: [ExportFormat; 5],
+    options: ExportOptions,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
+    let formats = formats.map(|format| (format, format.title()));
+    let on_select = on_change.reform(move |format| ExportOptions { format, ..options });
+    segmented_buttons(name, &formats, options.format, on_select)
+}
+
+pub(super) fn size_row(
+    sizes: &[(Option<FigurePreset>, &'static str)],
+    options: ExportOptions,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
+    let on_select = on_change.reform(move |size| ExportOptions { size, ..options });
+    choice_row("Size", sizes, options.size, on_select)
+}
+
+pub(super) fn theme_row(options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+    let on_select = on_change.reform(move |theme| ExportOptions { theme, ..options });
+    choice_row("Colours", &THEMES, options.theme, on_select)
+}
+
+pub(super) fn scale_row(options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+    let on_select = on_change.reform(move |scale| ExportOptions { scale, ..options });
+    choice_row("Resolution", &SCALES, options.scale, on_select)
 }
 
 /// Controls for the part of the run to export.
@@ -213,11 +229,13 @@ fn range_controls(
     if s.selection.selected()[0].is_some() {
         ranges.push((ExportRange::CausalPast, "Causes of the selected event"));
     }
-    let edge = |name: &'static str, us: u64, set: fn(ExportOptions, u64) -> ExportOptions| {
+    let edge = |name: &'static str, us: u64, set: fn(&mut ExportOptions, u64)| {
         let on_change = on_change.clone();
         let on_commit = Callback::from(move |text: String| {
             if let Ok(us) = parse_millis_as_us(&text) {
-                on_change.emit(set(options, us));
+                let mut next = options;
+                set(&mut next, us);
+                on_change.emit(next);
             }
         });
         html! {
@@ -230,9 +248,7 @@ fn range_controls(
     };
     html! {
         <>
-            <div class="row">
-                <span>{ "Range" }</span>
-                { segmented_buttons(
+            { choice_row(
                     "Range",
                     &ranges,
                     if options.is_highlights() {
@@ -242,17 +258,10 @@ fn range_controls(
                     },
                     on_change.reform(move |range| ExportOptions { range, ..options }),
                 ) }
-            </div>
             if options.has_time_range() {
                 <div class="pair">
-                    { edge("From", options.range_us.0, |c, us| ExportOptions {
-                    range_us: (us, c.range_us.1),
-                    ..c
-                }) }
-                    { edge("To", options.range_us.1, |c, us| ExportOptions {
-                    range_us: (c.range_us.0, us),
-                    ..c
-                }) }
+                    { edge("From", options.range_us.0, |c, us| c.range_us.0 = us) }
+                    { edge("To", options.range_us.1, |c, us| c.range_us.1 = us) }
                 </div>
             }
         </>
@@ -268,8 +277,12 @@ fn appearance_controls(
     let checkbox = |name: &'static str,
                     checked: bool,
                     disabled_reason: Option<String>,
-                    set: fn(ExportOptions, bool) -> ExportOptions| {
-        let onchange = on_change.reform(move |e: Event| set(options, is_checked(&e)));
+                    set: fn(&mut ExportOptions, bool)| {
+        let onchange = on_change.reform(move |e: Event| {
+            let mut next = options;
+            set(&mut next, is_checked(&e));
+            next
+        });
         html! {
             <label class="switch" title={disabled_reason.clone()}>
                 <input
@@ -287,33 +300,9 @@ fn appearance_controls(
         .then(|| format!("The link to this run is longer than {CAPTION_LINK_CHARS} characters."));
     html! {
         <>
-            <div class="row">
-                <span>{ "Size" }</span>
-                { segmented_buttons(
-                    "Size",
-                    &SIZES,
-                    options.size,
-                    on_change.reform(move |size| ExportOptions { size, ..options }),
-                ) }
-            </div>
-            <div class="row">
-                <span>{ "Colours" }</span>
-                { segmented_buttons(
-                    "Colours",
-                    &THEMES,
-                    options.theme,
-                    on_change.reform(move |theme| ExportOptions { theme, ..options }),
-                ) }
-            </div>
-            <div class="row">
-                <span>{ "Resolution" }</span>
-                { segmented_buttons(
-                    "Resolution",
-                    &SCALES,
-                    options.scale,
-                    on_change.reform(move |scale| ExportOptions { scale, ..options }),
-                ) }
-            </div>
+            { size_row(&SIZES, options, on_change) }
+            { theme_row(options, on_change) }
+            { scale_row(options, on_change) }
             <div class="row">
                 <span>{ "Caption" }</span>
                 <div class="ticks">
@@ -321,13 +310,10 @@ fn appearance_controls(
                 "Title, steps and legend",
                 options.caption,
                 None,
-                |c, caption| ExportOptions { caption, ..c },
+                |c, caption| c.caption = caption,
             ) }
                     if options.caption {
-                        { checkbox("Link", options.link, too_long, |c, link| ExportOptions {
-                            link,
-                            ..c
-                        }) }
+                        { checkbox("Link", options.link, too_long, |c, link| c.link = link) }
                     }
                 </div>
             </div>
@@ -335,9 +321,12 @@ fn appearance_controls(
                 <div class="row">
                     <span>{ "Motion" }</span>
                     <div class="ticks">
-                        { checkbox("Animated", options.animated, None, |c, animated| {
-                    ExportOptions { animated, ..c }
-                }) }
+                        { checkbox(
+                            "Animated",
+                            options.animated,
+                            None,
+                            |c, animated| c.animated = animated,
+                        ) }
                     </div>
                 </div>
             }
@@ -349,7 +338,7 @@ fn appearance_controls(
                     "Include speaker notes",
                     options.speaker_notes,
                     None,
-                    |c, speaker_notes| ExportOptions { speaker_notes, ..c },
+                    |c, speaker_notes| c.speaker_notes = speaker_notes,
                 ) }
                     </div>
                 </div>
@@ -390,8 +379,7 @@ fn action_buttons(s: &Session, options: ExportOptions, on_command: &Callback<Com
                   text: &'static str,
                   command: ExportCommand,
                   disabled_reason: Option<&'static str>| {
-        let onclick =
-            on_command.reform(move |_: MouseEvent| Command::ExportDialog(command.clone()));
+        let onclick = send(on_command, command);
         html! {
             <button {class} {onclick} disabled={disabled_reason.is_some()} title={disabled_reason}>
                 { text }
@@ -437,44 +425,23 @@ struct ExportPreviewProps {
 
 #[component]
 fn ExportPreview(props: &ExportPreviewProps) -> Html {
-    let canvas = use_node_ref();
-    let s = props.model.get();
-    let options = props.options;
-    let backwards = options.is_range_reversed();
-    let mut closable_steps = 0;
-    let (scene, range_us) = (options.is_picture() && !backwards)
-        .then(|| {
-            let link = caption_link(&s, &platform::base_url());
-            let figure = lay_out_picture(&s, &options, props.screen_size, link.as_deref());
-            closable_steps = figure.closable_steps;
-            (figure.scene, figure.range_us)
-        })
-        .unzip();
-    let size = scene.as_ref().map(|scene| format_size(scene, &options));
-    let width = scene.as_ref().map_or(0.0, preview_width);
-    {
-        let canvas = canvas.clone();
-        use_effect(move || {
-            if let (Some(canvas), Some(scene)) = (canvas.cast::<HtmlCanvasElement>(), scene) {
-                paint_preview(&canvas, &scene, options.theme);
-            }
-        });
-    }
-    if backwards {
+    let (s, options) = (props.model.get(), props.options);
+    if options.is_range_reversed() {
         return html! {};
     }
-    if let Some(size) = size {
+    if options.is_picture() {
+        let link = caption_link(&s, &platform::base_url());
+        let ExportPicture {
+            scene,
+            range_us,
+            closable_steps,
+            ..
+        } = lay_out_picture(&s, &options, props.screen_size, link.as_deref());
+        let size = format_size(&scene, &options);
         return html! {
             <figure class={classes!("preview", (closable_steps > 0).then_some("overview"))}>
-                <div class="figure-frame" tabindex="0">
-                    <canvas
-                        ref={canvas}
-                        style={format!("width:{width}px")}
-                        role="img"
-                        aria-label="Export preview"
-                    />
-                </div>
-                if let Some(range_us) = range_us.filter(|_| options.range != ExportRange::CausalPast) {
+                <PreviewCanvas {scene} theme={options.theme} />
+                if options.range != ExportRange::CausalPast {
                     <RangeSlider
                         model={props.model.clone()}
                         {range_us}
@@ -549,6 +516,31 @@ pub(crate) fn paint_preview(canvas: &HtmlCanvasElement, scene: &Scene, theme: Th
 }
 
 /// The preview's width.
-pub(super) fn preview_width(scene: &Scene) -> f64 {
+fn preview_width(scene: &Scene) -> f64 {
     f64::from(scene.width).clamp(1.0, PREVIEW_WIDTH_MAX_PX)
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct PreviewCanvasProps {
+    pub scene: Scene,
+    pub theme: Theme,
+}
+
+#[component]
+pub(super) fn PreviewCanvas(PreviewCanvasProps { scene, theme }: &PreviewCanvasProps) -> Html {
+    let canvas = use_node_ref();
+    use_effect_with(
+        (canvas.clone(), scene.clone(), *theme),
+        |(canvas, scene, theme)| {
+            if let Some(canvas) = canvas.cast() {
+                paint_preview(&canvas, scene, *theme);
+            }
+        },
+    );
+    let style = format!("width:{}px", preview_width(scene));
+    html! {
+        <div class="figure-frame" tabindex="0">
+            <canvas ref={canvas} {style} role="img" aria-label="Export preview" />
+        </div>
+    }
 }

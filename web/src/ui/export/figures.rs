@@ -1,10 +1,12 @@
 //! The parts of the export dialog for views, slides, logs and histories.
 
 use super::dialog::{
-    IMAGE_FORMATS, SCALES, SIZES, THEMES, format_size, paint_preview, preview_width,
+    IMAGE_FORMATS, PreviewCanvas, SIZES, format_buttons, format_size, scale_row, size_row,
+    theme_row,
 };
 use crate::ui::controls::{
-    TextInput, choice_row, event_value, is_checked, segmented_buttons, select_option,
+    TextInput, checkbox, choice_row, is_checked, labelled_row, segmented_buttons, select_option,
+    select_row, selected_index, send, set_state,
 };
 use lightcone_core::diagram::FigurePreset;
 use lightcone_core::diagram::scene::Scene;
@@ -45,20 +47,14 @@ pub(super) struct Props {
 fn use_view_picker(model: &Model) -> (ViewName, Html) {
     let views = use_memo((), |()| exportable_views(&model.get()));
     let chosen = use_state(|| 0_usize);
-    let onchange =
-        Callback::from(chosen.setter()).reform(|e: Event| event_value(&e).parse().unwrap_or(0));
+
     let options = views
         .iter()
         .enumerate()
         .map(|(i, view)| select_option(i, i == *chosen, &view.title));
     (
         views[*chosen].clone(),
-        html! {
-            <label class="row">
-                <span>{ "View" }</span>
-                <select aria-label="View" {onchange}>{ for options }</select>
-            </label>
-        },
+        select_row("View", options, set_state(&chosen, selected_index)),
     )
 }
 
@@ -91,12 +87,8 @@ pub(super) fn ViewExport(
         <>
             { picker }
             { choice_row("When", &MOMENTS, *moment, moment.setter().into()) }
-            { choice_row(
-            "Size",
-            &sizes,
-            options.size,
-            on_change.reform(move |size| ExportOptions { size, ..options }),
-        ) }
+            { size_row(
+            &sizes, options, on_change) }
         </>
     };
     let on_export = on_command.reform(move |destination| {
@@ -137,6 +129,7 @@ pub(super) fn FileExport(
     let options = *options;
     let edge = |name: &'static str, index: usize| {
         let (steps, on_change) = (<[u32; 2]>::from(options.steps), on_change.clone());
+        let value = steps[index].to_string();
         let on_commit = Callback::from(move |text: String| {
             let mut steps = steps;
             steps[index] = text.trim().parse().unwrap_or(steps[index]);
@@ -148,7 +141,7 @@ pub(super) fn FileExport(
         html! {
             <label class="row">
                 <span>{ name }</span>
-                <TextInput {name} inputmode="numeric" value={steps[index].to_string()} {on_commit} />
+                <TextInput {name} inputmode="numeric" {value} {on_commit} />
             </label>
         }
     };
@@ -164,12 +157,8 @@ pub(super) fn FileExport(
                 <div class="pair">{ edge("From step", 0) }{ edge("To step", 1) }</div>
             }
             if file.has_sizes(options.range) {
-                { choice_row(
-                    "Size",
-                    &SIZES,
-                    options.size,
-                    on_change.reform(move |size| ExportOptions { size, ..options }),
-                ) }
+                { size_row(
+                    &SIZES, options, on_change) }
             }
         </>
     };
@@ -235,7 +224,7 @@ impl FigureForm {
                 </button>
             }
         };
-        let formats = IMAGE_FORMATS.map(|format| (format, format.title()));
+
         let toggle_title = on_change.reform(move |e: Event| ExportOptions {
             caption: is_checked(&e),
             ..options
@@ -243,40 +232,18 @@ impl FigureForm {
         html! {
             <>
                 <div>
-                    { segmented_buttons(
-                    "Image formats",
-                    &formats,
-                    options.format,
-                    on_change.reform(move |format| ExportOptions { format, ..options }),
-                ) }
+                    { format_buttons("Image formats", IMAGE_FORMATS, options, on_change) }
                     { self.rows }
-                    { choice_row(
-                    "Colours",
-                    &THEMES,
-                    options.theme,
-                    on_change.reform(move |theme| ExportOptions { theme, ..options }),
-                ) }
-                    { choice_row(
-                    "Resolution",
-                    &SCALES,
-                    options.scale,
-                    on_change.reform(move |scale| ExportOptions { scale, ..options }),
-                ) }
+                    { theme_row(options, on_change) }
+                    { scale_row(options, on_change) }
                     if self.has_caption {
-                        <div class="row">
-                            <span>{ "Caption" }</span>
-                            <label class="switch">
-                                <input
-                                    type="checkbox"
-                                    checked={options.caption}
-                                    onchange={toggle_title}
-                                />
-                                { "Title" }
-                            </label>
-                        </div>
+                        { labelled_row(
+                            "Caption",
+                            checkbox("Title", options.caption, toggle_title),
+                        ) }
                     }
                 </div>
-                <Preview scene={self.scene} theme={options.theme}>{ self.status }</Preview>
+                { render_preview(self.scene, options.theme, self.status) }
                 <div class="group wrap does">
                     { button("Save file", Destination::File) }
                     { button("Copy as image", Destination::ClipboardImage) }
@@ -307,8 +274,15 @@ pub(super) fn SlidesExport(
         .as_deref()
         .map(|slides| slides[*page % count].scene.clone())
         .map_err(String::clone);
-    let turn_to = |index: usize| Callback::from(page.setter()).reform(move |_| index % count);
+    let turn_to = |index: usize| set_state(&page, move |_| index % count);
     let save = Command::ExportDialog(ExportCommand::Slides(*format, options.theme, view));
+    let pager = html! {
+        <>
+            <button onclick={turn_to(*page + count - 1)}>{ "Previous slide" }</button>
+            <span role="status">{ format!(" {} of {count} ", *page + 1) }</span>
+            <button onclick={turn_to(*page + 1)}>{ "Next slide" }</button>
+        </>
+    };
     html! {
         <>
             <div>
@@ -322,24 +296,11 @@ pub(super) fn SlidesExport(
                     { "One page for each step, with its sentence, the diagram so far and a view." }
                 </p>
                 { picker }
-                { choice_row(
-                "Colours",
-                &THEMES,
-                options.theme,
-                on_change.reform(move |theme| ExportOptions { theme, ..options }),
-            ) }
+                { theme_row(options, on_change) }
             </div>
-            <Preview {scene} theme={options.theme}>
-                <button onclick={turn_to(*page + count - 1)}>{ "Previous slide" }</button>
-                <span role="status">{ format!(" {} of {count} ", *page + 1) }</span>
-                <button onclick={turn_to(*page + 1)}>{ "Next slide" }</button>
-            </Preview>
+            { render_preview(scene, options.theme, pager) }
             <div class="group wrap does">
-                <button
-                    class="primary"
-                    disabled={deck.is_err()}
-                    onclick={on_command.reform(move |_| save.clone())}
-                >
+                <button class="primary" disabled={deck.is_err()} onclick={send(on_command, save)}>
                     { "Save file" }
                 </button>
             </div>
@@ -347,46 +308,16 @@ pub(super) fn SlidesExport(
     }
 }
 
-#[derive(Properties, PartialEq)]
-struct PreviewProps {
-    /// Or the reason why there is none.
-    scene: Result<Scene, String>,
-    theme: Theme,
-    children: Html,
-}
-
-#[component]
-fn Preview(
-    PreviewProps {
-        scene,
-        theme,
-        children,
-    }: &PreviewProps,
-) -> Html {
-    let canvas = use_node_ref();
-    use_effect_with(
-        (canvas.clone(), scene.clone(), *theme),
-        |(canvas, scene, theme)| {
-            if let (Some(canvas), Ok(scene)) = (canvas.cast(), scene) {
-                paint_preview(&canvas, scene, *theme);
-            }
-        },
-    );
+/// The picture, or the reason why there is none.
+fn render_preview(scene: Result<Scene, String>, theme: Theme, caption: Html) -> Html {
     match scene {
         Err(problem) => html! {
             <p class="preview wrong" role="alert">{ problem }</p>
         },
         Ok(scene) => html! {
             <figure class="preview">
-                <div class="figure-frame" tabindex="0">
-                    <canvas
-                        ref={canvas}
-                        style={format!("width:{}px", preview_width(scene))}
-                        role="img"
-                        aria-label="Export preview"
-                    />
-                </div>
-                <figcaption>{ children.clone() }</figcaption>
+                <PreviewCanvas {scene} {theme} />
+                <figcaption>{ caption }</figcaption>
             </figure>
         },
     }

@@ -1,6 +1,6 @@
 //! The exports that are no pictures: the report and numbers.
 
-use crate::ui::controls::ControlProps;
+use crate::ui::controls::{ControlProps, send};
 use lightcone_model::command::Command;
 use lightcone_model::export::QuickExport;
 use yew::prelude::*;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 pub(super) fn OtherFiles(ControlProps { model, on_command }: &ControlProps) -> Html {
     let button = |text: &'static str, title: &'static str, command: Command| {
         html! {
-            <button {title} onclick={on_command.reform(move |_| command.clone())}>{ text }</button>
+            <button {title} onclick={send(on_command, command)}>{ text }</button>
         }
     };
     html! {

@@ -1,6 +1,6 @@
 //! Two sliders that move the edges of a figure from event to event.
 
-use crate::ui::controls::input_value;
+use crate::ui::controls::event_value;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::ResolvedSteps;
 use lightcone_core::engine::story::Story;
@@ -68,7 +68,7 @@ pub(super) fn RangeSlider(props: &Props) -> Html {
     let slider = |name: &'static str, stop: usize| {
         let track = track.clone();
         let oninput = props.on_change.reform(move |e: InputEvent| {
-            let moved = input_value(&e).parse().unwrap_or(stop);
+            let moved = event_value(&e).parse().unwrap_or(stop);
             // An edge pushes the other one along, so that neither can hide behind the other.
             let (from, to) = if stop == from {
                 (moved.min(last - 1), to.max(moved + 1).min(last))

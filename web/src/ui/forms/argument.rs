@@ -1,6 +1,6 @@
 //! The input for an operation's argument, in requests and load tests.
 
-use crate::ui::controls::{event_value, input_value, select_option};
+use crate::ui::controls::{event_value, select_option};
 use lightcone_core::spec::{Param, ParamType};
 use std::collections::BTreeMap;
 use yew::prelude::*;
@@ -63,7 +63,7 @@ pub(crate) fn ArgumentInput(props: &Props) -> Html {
                 }
                 { for options
                     .iter()
-                    .map(|w| select_option(w.to_string(), props.value == *w, label(w))) }
+                    .map(|w| select_option(w, props.value == *w, label(w))) }
             </select>
         },
         None => text_field_with_suggestions(props),
@@ -102,7 +102,7 @@ fn text_field_with_suggestions(props: &Props) -> Html {
                 } else {
                     ""
                 }}
-                oninput={props.on_change.reform(|e: InputEvent| input_value(&e))}
+                oninput={props.on_change.reform(|e: InputEvent| event_value(&e))}
             />
             if has_suggestions {
                 <datalist {id}>

@@ -1,11 +1,11 @@
 //! The Crash and Partition menus, the buttons that end a fault, and the less common faults.
 
 use crate::ui::cluster::CustomPartitionForm;
-use crate::ui::controls::{ControlProps, Dropdown, menu_item};
+use crate::ui::controls::{ControlProps, Dropdown, menu_item, send};
 use lightcone_core::protocol::{Situation, SituationSetup};
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, NodeId};
-use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand, disabled_reason};
+use lightcone_model::command::{Command, MenuTarget, SessionCommand, disabled_reason};
 use lightcone_model::faults::{
     FaultOption, crash_options, partition_options, recovery_options, timeout_options,
 };
@@ -53,12 +53,7 @@ pub(super) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) ->
                 </Dropdown>
             }
             if let [FaultOption { label, command, .. }] = recoveries.as_slice() {
-                <button
-                    onclick={let command = command.clone();
-                    on_command.reform(move |_| command.clone())}
-                >
-                    { label }
-                </button>
+                <button onclick={send(on_command, command.clone())}>{ label }</button>
             } else if !recoveries.is_empty() {
                 <Dropdown text={if has_crashed { "Restart" } else { "Resume" }}>
                     { items(recoveries.clone(), "") }
@@ -66,7 +61,7 @@ pub(super) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) ->
             }
             if network.groups.is_some() || !network.blocked.is_empty() {
                 <button
-                    onclick={on_command.reform(|_| Command::Action(Action::Heal))}
+                    onclick={send(on_command, Command::Action(Action::Heal))}
                     title="End all partitions"
                 >
                     { "Heal" }
@@ -104,10 +99,7 @@ pub(super) fn MoreFaults(ControlProps { model, on_command }: &ControlProps) -> H
             .target_unchecked_into::<web_sys::Element>()
             .get_bounding_client_rect();
         let position_px = (rect.left() as i32, rect.bottom() as i32);
-        Command::Menu(Some(MenuRequest {
-            target: MenuTarget::Link(0, 1),
-            position_px,
-        }))
+        Command::open_menu(MenuTarget::Link(0, 1), position_px)
     });
     let has_links = s.run().names().len() > 1;
     html! {
@@ -131,8 +123,9 @@ pub(super) fn MoreFaults(ControlProps { model, on_command }: &ControlProps) -> H
             }
             <button
                 class="wide"
-                onclick={on_command.reform(|_| Command::Session(SessionCommand::Settle))}
-                title="Heals the network, stops message loss and new requests, restarts or resumes every process, then checks liveness"
+                onclick={send(on_command, SessionCommand::Settle)}
+                title="Heals the network, stops message loss and new requests, restarts or \
+                       resumes every process, then checks liveness"
             >
                 { "Clear all faults and run until idle" }
             </button>
@@ -151,7 +144,7 @@ fn situation_buttons(s: &Session, on_command: &Callback<Command>) -> Html {
             (_, Some(key)) => (format!("{} (key {key})", situation.says), false),
             _ => (situation.says.to_string(), false),
         };
-        let onclick = on_command.reform(move |_| Command::Situation(index));
+        let onclick = send(on_command, Command::Situation(index));
         Some(html! {
             <button {onclick} {title} {disabled} aria-keyshortcuts={key}>{ situation.name }</button>
         })

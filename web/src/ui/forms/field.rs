@@ -21,68 +21,43 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn SettingInput(props: &Props) -> Html {
     let p = props.param;
-    let on_change = props.on_change.clone();
-    let number_input = |value: String, min: String, max: String| {
+    let on_change = &props.on_change;
+    let text_input = |value: &str, on_commit: &Callback<String>| {
         html! {
-            <TextInput
-                name={p.label()}
-                input_type="number"
-                {value}
-                {min}
-                {max}
-                on_commit={on_change.clone()}
-            />
+            <TextInput name={p.label()} value={value.to_string()} {on_commit} />
         }
     };
+    let number_input = |[value, min, max]: [String; 3], on_commit: &Callback<String>| {
+        html! {
+            <TextInput name={p.label()} input_type="number" {value} {min} {max} {on_commit} />
+        }
+    };
+    let on_text = on_change.reform(|text: String| quote(&text));
     let field = match (p.takes, &props.value) {
-        (ParamType::Int { min, max }, Value::Int(n)) => {
-            number_input(n.to_string(), min.to_string(), max.to_string())
+        (ParamType::Int { min, max }, &Value::Int(n)) => {
+            number_input([n, min, max].map(|n| n.to_string()), on_change)
         }
-        (ParamType::Millis { min_us, max_us }, Value::Int(us)) => {
-            number_input(millis_text(*us), millis_text(min_us), millis_text(max_us))
+        (ParamType::Millis { min_us, max_us }, &Value::Int(us)) => {
+            number_input([us, min_us, max_us].map(millis_text), on_change)
         }
-        (ParamType::MillisRange { min_us, max_us }, Value::Range(low, high)) => {
-            let (low, high) = (millis_text(*low), millis_text(*high));
-            let (min, max) = (millis_text(min_us), millis_text(max_us));
-            let first = props.on_change.reform({
-                let high = high.clone();
-                move |v: String| format!("[{v},{high}]")
-            });
-            let second = props.on_change.reform({
-                let low = low.clone();
-                move |v: String| format!("[{low},{v}]")
-            });
+        (ParamType::MillisRange { min_us, max_us }, &Value::Range(low, high)) => {
+            let on_low = on_change.reform(move |low| format!("[{low},{}]", millis_text(high)));
+            let on_high = on_change.reform(move |high| format!("[{},{high}]", millis_text(low)));
             html! {
                 <span class="pair">
-                    <TextInput
-                        name={p.label()}
-                        input_type="number"
-                        value={low}
-                        min={min.clone()}
-                        max={max.clone()}
-                        on_commit={first}
-                    />
-                    <TextInput
-                        name={p.label()}
-                        input_type="number"
-                        value={high}
-                        {min}
-                        {max}
-                        on_commit={second}
-                    />
+                    { number_input([low, min_us, max_us].map(millis_text), &on_low) }
+                    { number_input([high, min_us, max_us].map(millis_text), &on_high) }
                 </span>
             }
         }
         (ParamType::Bool, Value::Bool(checked)) => {
-            let onchange = props
-                .on_change
-                .reform(|e: Event| is_checked(&e).to_string());
+            let onchange = on_change.reform(|e: Event| is_checked(&e).to_string());
             html! {
                 <input type="checkbox" aria-label={p.label()} checked={*checked} {onchange} />
             }
         }
         (ParamType::Choice(options), Value::Text(word)) => {
-            let onchange = props.on_change.reform(|e: Event| quote(&event_value(&e)));
+            let onchange = on_change.reform(|e: Event| quote(&event_value(&e)));
             html! {
                 <select aria-label={p.label()} {onchange}>
                     { for options.iter().map(|w| {
@@ -95,33 +70,16 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
                 </select>
             }
         }
-        (_, Value::Text(text)) => {
-            let on_change = props.on_change.reform(|v: String| quote(&v));
-            html! {
-                <TextInput name={p.label()} value={text.clone()} on_commit={on_change} />
-            }
-        }
+        (_, Value::Text(text)) => text_input(text, &on_text),
         // A program's settings have no types. A number may be replaced with any JSON, such as a
         // list of processes.
         (_, Value::Json(payload)) if payload.json().parse::<f64>().is_ok() => {
-            html! {
-                <TextInput
-                    name={p.label()}
-                    value={payload.json().to_string()}
-                    on_commit={on_change}
-                />
-            }
+            text_input(payload.json(), on_change)
         }
         (_, Value::Json(payload))
             if let Ok(value) = JsonValue::parse(payload.json()).and_then(|doc| doc.string()) =>
         {
-            html! {
-                <TextInput
-                    name={p.label()}
-                    {value}
-                    on_commit={on_change.reform(|text: String| quote(&text))}
-                />
-            }
+            text_input(&value, &on_text)
         }
         (_, Value::Json(payload)) => {
             return html! {
@@ -133,11 +91,7 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
                             { " " }
                             <span class="link">{ "Edit as JSON" }</span>
                         </summary>
-                        <TextInput
-                            name={p.label()}
-                            value={payload.json().to_string()}
-                            on_commit={on_change}
-                        />
+                        { text_input(payload.json(), on_change) }
                         <p class="says">{ p.says }</p>
                     </details>
                 </div>

@@ -1,7 +1,7 @@
 //! "Delays and failures": the settings of all links, and faults.
 
 use super::faults::{FaultButtons, MoreFaults};
-use crate::ui::controls::{event_value, input_value, segmented_buttons};
+use crate::ui::controls::{definition, event_value, segmented_buttons, send, set_state};
 use crate::ui::screen::SectionProps;
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
@@ -77,10 +77,7 @@ fn Slider(props: &SliderProps) -> Html {
         Callback::from(move |_: PointerEvent| *scrolled.borrow_mut() = is_scroll)
     };
     let shown = dragged_value.unwrap_or(props.value);
-    let oninput = {
-        let dragged_value = dragged_value.clone();
-        Callback::from(move |e: InputEvent| dragged_value.set(input_value(&e).parse().ok()))
-    };
+    let oninput = set_state(&dragged_value, |e: InputEvent| event_value(&e).parse().ok());
     let onchange = {
         let (dragged_value, on_change, scrolled) = (
             dragged_value.clone(),
@@ -178,14 +175,12 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
         }
     };
     let is_holding = s.is_holding();
-    let toggle_holding =
-        on_command.reform(move |_| Command::Script(ScriptCommand::Hold(!is_holding)));
+    let toggle_holding = send(on_command, ScriptCommand::Hold(!is_holding));
     let note = match network.links.as_slice() {
         [] if is_holding => String::new(),
         [] => "Or click an arrow to delay or drop it.".into(),
         [link] => {
-            let [from, to] =
-                [link.from, link.to].map(|node| &s.run().display_names()[usize::from(node)]);
+            let [from, to] = [link.from, link.to].map(|node| s.process_name(node));
             match link.delay.as_deref().and_then(parse_delay) {
                 Some(own) => format!("The link from {from} to {to} takes {}.", format_delay(own)),
                 None => format!("The link from {from} to {to} has its own settings."),
@@ -331,7 +326,7 @@ fn render_timing_advice(advice: &TimingAdvice) -> Html {
                 { for advice
                     .numbers
                     .iter()
-                    .map(|n| html! { <><dt>{ &n.name }</dt><dd>{ &n.value }</dd></> }) }
+                    .map(|n| definition(&n.name, &n.value)) }
             </dl>
             <p>{ &advice.says }</p>
         </section>

@@ -3,12 +3,15 @@
 use super::argument::{ArgumentInput, ArgumentValues};
 use super::faults::process_label;
 use crate::platform;
-use crate::ui::controls::{ControlProps, event_value, select_option};
+use crate::ui::controls::{
+    ControlProps, edit_state, event_value, select_option, select_row, selected_index, send,
+    set_state,
+};
 use crate::ui::load_test::LoadTestForm;
 use crate::ui::screen::{OPEN_NEW_RUN_DIALOG, SectionProps};
 use lightcone_core::base::format::{capitalised, identifier_to_words};
 use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{Operation, Param, ParamType};
+use lightcone_core::spec::{LabSpec, Operation, Param, ParamType};
 use lightcone_core::trace::NodeId;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, disabled_reason};
@@ -38,7 +41,7 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
                 </p>
             } else if props.frame.is_expanded {
                 <RequestForm {model} {on_command} />
-                <button class="link" onclick={on_command.reform(|_| OPEN_NEW_RUN_DIALOG)}>
+                <button class="link" onclick={send(on_command, OPEN_NEW_RUN_DIALOG)}>
                     { "Type a whole sequence…" }
                 </button>
             } else {
@@ -56,7 +59,7 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
 fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
     let options = use_memo(s.scenario_cache_key(), |_| {
-        let name = |node: NodeId| &s.run().display_names()[usize::from(node)];
+        let name = |node: NodeId| s.process_name(node);
         let each = options_by_node(&s)
             .into_iter()
             .flat_map(|(node, all)| all.into_iter().map(move |one| (node, one)));
@@ -116,10 +119,7 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
                     .enumerate()
                     .map(|(i, (_, label, _))| select_option(label, i == index, label)) }
                 </select>
-                <button
-                    disabled={refusal.is_some()}
-                    onclick={on_command.reform(move |_| command.clone())}
-                >
+                <button disabled={refusal.is_some()} onclick={send(on_command, command)}>
                     { "Send" }
                 </button>
             </div>
@@ -166,56 +166,31 @@ fn RequestForm(props: &ControlProps) -> Html {
     };
     let refuse = disabled_reason(s.process_status(target), "request");
     let (fields, json) = argument_fields_and_json(operation, s.run().scenario(), target, &values);
-    let send = props
-        .on_command
-        .reform(move |_: MouseEvent| Command::ActionJson(json.clone()));
-    let on_operation = {
-        let selected = selected.clone();
-        Callback::from(move |e: Event| selected.set(event_value(&e).parse().unwrap_or(0)))
+    let onclick = send(&props.on_command, Command::ActionJson(json));
+    let process_option = |&i: &usize| {
+        select_option(
+            i,
+            i == target,
+            process_label(&names[i], s.process_status(i)),
+        )
     };
-    let on_node = {
-        let node = node.clone();
-        Callback::from(move |e: Event| node.set(event_value(&e).parse().unwrap_or(0)))
-    };
+    let on_node = set_state(&node, selected_index);
     html! {
         <>
-            <label class="row">
-                <span>{ "Operation" }</span>
-                <select aria-label="Operation" onchange={on_operation}>
-                    { for spec.operations.iter().enumerate().map(|(i, o)| {
-                        select_option(
-                            i,
-                            o.name == operation.name,
-                            capitalised(&identifier_to_words(o.name)),
-                        )
-                    }) }
-                </select>
-            </label>
+            { operation_row(spec, operation, set_state(&selected, selected_index)) }
             <p class="note">{ operation.says }</p>
             if let Some(index) = situation_for(&s, operation) {
-                <button
-                    class="wide"
-                    onclick={props.on_command.reform(move |_| Command::Situation(index))}
-                >
+                <button class="wide" onclick={send(&props.on_command, Command::Situation(index))}>
                     { s.run().situations()[index].says }
                 </button>
             }
-            <label
-                class="row"
-            >
-                <span>{ "Process" }</span>
-                <select aria-label="Process" onchange={on_node}>
-                    { for eligible_nodes.iter().map(|&i| {
-                        select_option(
-                            i.to_string(),
-                            i == target,
-                            process_label(&names[i], s.process_status(i)),
-                        )
-                    }) }
-                </select>
-            </label>
+            { select_row("Process", eligible_nodes.iter().map(process_option), on_node) }
             { fields }
-            <button class="primary go" onclick={send} disabled={refuse.is_some()}>
+            <button
+                class="primary go"
+                {onclick}
+                disabled={refuse.is_some()}
+            >
                 { "Send" }
             </button>
             if let Some(reason) = refuse {
@@ -224,7 +199,7 @@ fn RequestForm(props: &ControlProps) -> Html {
             <LoadTestSection
                 model={props.model.clone()}
                 {operation}
-                on_command={props.on_command.clone()}
+                on_command={&props.on_command}
             />
         </>
     }
@@ -253,13 +228,11 @@ fn load_test_form(props: &LoadTestProps) -> Html {
 #[component]
 fn LoadTestSection(props: &LoadTestProps) -> Html {
     let is_open = use_state(|| false);
-    let onclick = {
-        let (is_open, on_command) = (is_open.clone(), props.on_command.clone());
-        Callback::from(move |_: MouseEvent| {
-            is_open.set(true);
-            on_command.emit(Command::LoadTest(LoadTestCommand::OpenForm));
-        })
-    };
+    let set_open = is_open.setter();
+    let onclick = props.on_command.reform(move |_| {
+        set_open.set(true);
+        LoadTestCommand::OpenForm.into()
+    });
     html! {
         <details class="fold">
             <summary {onclick}>{ "Generate load" }</summary>
@@ -283,14 +256,7 @@ fn argument_fields_and_json(
     let value =
         |p: &'static Param| argument_value(p, values.get(p.name), target, &names, &suggestions(p));
     let argument = |p: &'static Param| {
-        let on_change = {
-            let values = values.clone();
-            Callback::from(move |value: String| {
-                let mut next = (*values).clone();
-                next.insert(p.name, value);
-                values.set(next);
-            })
-        };
+        let on_change = edit_state(values, |values, value| drop(values.insert(p.name, value)));
         let is_eligible = |i: &usize| match p.takes {
             ParamType::NodeOr { roles, .. } => {
                 roles.is_empty() || roles.contains(&processes[*i].role)
@@ -320,4 +286,16 @@ fn argument_fields_and_json(
         &args_json(operation, false, value),
     );
     (html! { { for operation.args.iter().map(argument) } }, json)
+}
+
+pub(crate) fn operation_row(
+    spec: &LabSpec,
+    current: &Operation,
+    onchange: Callback<Event>,
+) -> Html {
+    let options = spec.operations.iter().enumerate().map(|(i, operation)| {
+        let label = capitalised(&identifier_to_words(operation.name));
+        select_option(i, operation.name == current.name, label)
+    });
+    select_row("Operation", options, onchange)
 }

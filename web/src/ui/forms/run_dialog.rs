@@ -28,8 +28,8 @@ struct FormDialogProps {
 
 #[component]
 fn FormDialog(props: &FormDialogProps) -> Html {
-    let (dialog, error) = (use_node_ref(), use_state(|| None::<String>));
-    use_modal(dialog.clone());
+    let (dialog, error) = (use_modal(), use_state(|| None::<String>));
+
     let close = props.on_command.reform(|()| Command::RunDialog(None));
     let (submit, on_command, set_error) = (
         props.submit.clone(),

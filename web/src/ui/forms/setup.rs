@@ -1,7 +1,7 @@
 //! The lab's settings and the seed. Changing one starts the scenario again.
 
 use super::field::SettingInput;
-use crate::ui::controls::{ControlProps, TextInput};
+use crate::ui::controls::{ControlProps, TextInput, send};
 use crate::ui::screen::SectionProps;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::Command;
@@ -30,7 +30,7 @@ pub(crate) fn SettingsSection(props: &SectionProps) -> Html {
         if !props.frame.is_hidden {
             <div class="setup">
                 { for display_settings.into_iter().chain(others).map(field) }
-                <SeedInput model={props.model.clone()} on_command={props.frame.on_command.clone()} />
+                <SeedInput model={props.model.clone()} on_command={&props.frame.on_command} />
             </div>
         }
     };
@@ -47,9 +47,10 @@ fn SeedInput(props: &ControlProps) -> Html {
         .on_command
         .reform(|text: String| Command::Branch(BranchCommand::SetSeed(text)));
     // The seed is hashed, so adding 1 is as good as a random seed and easier to reproduce.
-    let next_seed = props.on_command.reform(move |_: MouseEvent| {
-        Command::Branch(BranchCommand::SetSeed(seed.wrapping_add(1).to_string()))
-    });
+    let next_seed = send(
+        &props.on_command,
+        BranchCommand::SetSeed(seed.wrapping_add(1).to_string()),
+    );
     html! {
         <div
             class="row seed"

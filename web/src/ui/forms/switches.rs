@@ -1,6 +1,6 @@
 //! The switches that break a rule of the protocol, each with a description and a demo scenario.
 
-use crate::ui::controls::ControlProps;
+use crate::ui::controls::{ControlProps, send};
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_core::base::format::{capitalised, identifier_to_words};
 use lightcone_core::spec::{LabSpec, Switch};
@@ -22,12 +22,8 @@ pub(crate) fn SwitchesPanel(props: &ControlProps) -> Html {
         && s.builtin()
             .is_none_or(|builtin| !is_example(spec, builtin.id, enabled));
     let switch = |sw: &'static Switch| {
-        let onchange = props
-            .on_command
-            .reform(move |_: Event| Command::ToggleSwitch(sw.name));
-        let onclick = props
-            .on_command
-            .reform(move |_: MouseEvent| Command::OpenBuiltin(spec, sw.scenario));
+        let onchange = send(&props.on_command, Command::ToggleSwitch(sw.name));
+        let onclick = send(&props.on_command, Command::OpenBuiltin(spec, sw.scenario));
         html! {
             <li>
                 <label class="switch">

@@ -3,11 +3,11 @@
 use super::question::QuestionForm;
 use super::results::{render_results, render_submission_form};
 use super::task::render_task;
+use crate::ui::controls::send;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::guide::{GuideCommand, GuidePlayer, GuideSource, SharedGuidePlayer, TOUR};
 use lightcone_model::session::Session;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -73,7 +73,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
                     if !matches!(player.source, GuideSource::Builtin(_)) && !player.is_finished {
                         <button
                             class="link"
-                            onclick={on_guide_command.reform(|_| GuideCommand::CopyLink)}
+                            onclick={send(&on_guide_command, GuideCommand::CopyLink)}
                             title="Copy a link that opens this for others, without your answers"
                         >
                             { "Copy link" }
@@ -81,7 +81,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
                     } else if matches!(player.source, GuideSource::Builtin(name) if name != TOUR) {
                         <button
                             class="link"
-                            onclick={on_guide_command.reform(|_| GuideCommand::Tour)}
+                            onclick={send(&on_guide_command, GuideCommand::Tour)}
                             title="Take a twelve-step tour of all the labs"
                         >
                             { "Tour" }
@@ -90,21 +90,16 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
                     if !player.is_finished {
                         <button
                             class="link"
-                            onclick={on_guide_command
-                                .reform(|_| GuideCommand::Present { enabled: true })}
+                            onclick={send(
+                                &on_guide_command,
+                                GuideCommand::Present { enabled: true },
+                            )}
                             title="Present on a projector, with large text and one-key navigation"
                         >
                             { "Present" }
                         </button>
                     }
-                    <button
-                        class="plain"
-                        onclick={on_guide_command.reform(|_| GuideCommand::Leave)}
-                        aria-label="Close the guide"
-                        title="Close the guide"
-                    >
-                        { "×" }
-                    </button>
+                    { close_button(&on_guide_command) }
                 }
             </div>
             <div
@@ -139,7 +134,7 @@ fn render_step_body(
     s: &Session,
     on_guide_command: &Callback<GuideCommand>,
 ) -> Html {
-    let step = &player.guide.steps[player.current_step];
+    let step = player.step();
     html! {
         <>
             { Html::from_html_unchecked(format!("<div>{}</div>", step.html).into()) }
@@ -157,7 +152,7 @@ fn render_step_body(
             if player.has_deviated(s) {
                 <div class="alone" role="status">
                     <span>{ "You are exploring on your own." }</span>
-                    <button onclick={on_guide_command.reform(|_| GuideCommand::RestoreStep)}>
+                    <button onclick={send(on_guide_command, GuideCommand::RestoreStep)}>
                         { "Back to the guide" }
                     </button>
                 </div>
@@ -178,14 +173,13 @@ fn render_footer(player: &GuidePlayer, on_guide_command: &Callback<GuideCommand>
         _ if player.guide.is_assignment => ("Hand in", GuideCommand::Finish),
         _ => ("Finish", GuideCommand::Finish),
     };
-    let step = &player.guide.steps[player.current_step];
+    let step = player.step();
     let highlight_next = !player.is_finished
         && (player.is_solved() || (step.question.is_none() && step.check.is_none()));
     html! {
         <div class="guide-foot">
             <button
-                onclick={on_guide_command
-                    .reform(move |_| GuideCommand::GoToStep(back.unwrap_or(0)))}
+                onclick={send(on_guide_command, GuideCommand::GoToStep(back.unwrap_or(0)))}
                 disabled={back.is_none()}
             >
                 { "Back" }
@@ -195,7 +189,7 @@ fn render_footer(player: &GuidePlayer, on_guide_command: &Callback<GuideCommand>
             </span>
             <button
                 class={highlight_next.then_some("primary")}
-                onclick={on_guide_command.reform(move |_| next.clone())}
+                onclick={send(on_guide_command, next)}
             >
                 { label }
             </button>
@@ -216,22 +210,15 @@ fn render_other_run_notice(
         <section class="card guide elsewhere" aria-label="Guide">
             <div class="guide-head">
                 <span>{ &player.guide.title }</span>
-                <button
-                    class="plain"
-                    onclick={on_guide_command.reform(|_| GuideCommand::Leave)}
-                    aria-label="Close the guide"
-                    title="Close the guide"
-                >
-                    { "×" }
-                </button>
+                { close_button(on_guide_command) }
             </div>
             <div class="alone" role="status">
                 <span>{ "You are exploring on your own." }</span>
-                <button onclick={on_guide_command.reform(|_| GuideCommand::RestoreStep)}>
+                <button onclick={send(on_guide_command, GuideCommand::RestoreStep)}>
                     { "Back to the guide" }
                 </button>
                 if !is_guide_lab {
-                    <button onclick={on_guide_command.reform(|_| GuideCommand::Open)}>
+                    <button onclick={send(on_guide_command, GuideCommand::Open)}>
                         { format!("Guide to {lab}") }
                     </button>
                 }
@@ -244,7 +231,7 @@ fn render_other_run_notice(
 fn reference_click_handler(on_guide_command: &Callback<GuideCommand>) -> Callback<MouseEvent> {
     let on_guide_command = on_guide_command.clone();
     Callback::from(move |e: MouseEvent| {
-        let element = e.target().and_then(|t| t.dyn_into::<Element>().ok());
+        let element = e.target_dyn_into::<Element>();
         let Some(link) = element.and_then(|e| e.closest("button").ok().flatten()) else {
             return;
         };
@@ -256,4 +243,17 @@ fn reference_click_handler(on_guide_command: &Callback<GuideCommand>) -> Callbac
             on_guide_command.emit(GuideCommand::HighlightPanel(panel));
         }
     })
+}
+
+fn close_button(on_guide_command: &Callback<GuideCommand>) -> Html {
+    html! {
+        <button
+            class="plain"
+            onclick={send(on_guide_command, GuideCommand::Leave)}
+            aria-label="Close the guide"
+            title="Close the guide"
+        >
+            { "×" }
+        </button>
+    }
 }

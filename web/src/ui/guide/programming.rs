@@ -1,6 +1,7 @@
 //! The card of a programming task.
 
 use super::html_paragraph;
+use crate::ui::controls::send;
 use lightcone_core::base::format::pluralize;
 use lightcone_guides::ProgrammingTask;
 use lightcone_guides::task::TaskCheck;
@@ -34,7 +35,7 @@ pub(super) fn render_programming_task(
                 }
                 if program.source.is_some() {
                     <div class="group">
-                        <button onclick={on_command.reform(move |_| GuideCommand::Retry(step))}>
+                        <button onclick={send(on_command, GuideCommand::Retry(step))}>
                             { "Restore starter code" }
                         </button>
                     </div>

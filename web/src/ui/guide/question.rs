@@ -1,7 +1,7 @@
 //! A guide's question, answer fields and feedback.
 
 use super::html_paragraph;
-use crate::ui::controls::input_value;
+use crate::ui::controls::{edit_state, event_value, send};
 use lightcone_guides::language::Answer;
 use lightcone_model::Model;
 use lightcone_model::guide::{AnswerStatus, GuideCommand, SharedGuidePlayer, StepProgress};
@@ -17,20 +17,17 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn QuestionForm(props: &Props) -> Html {
     let player = props.player.0.borrow();
-    let (step, progress) = (
-        &player.guide.steps[player.current_step],
-        &player.progress[player.current_step],
-    );
+    let (step, progress) = (player.step(), &player.progress[player.current_step]);
     let draft = use_state(|| progress.answer.clone());
     let (Some(question), Some(answer)) = (&step.question, &player.correct_answer) else {
         return html! {};
     };
     let is_finished = progress.status.is_resolved();
     let submit = {
-        let (on_command, draft) = (props.on_command.clone(), draft.clone());
-        Callback::from(move |e: SubmitEvent| {
+        let draft = draft.clone();
+        props.on_command.reform(move |e: SubmitEvent| {
             e.prevent_default();
-            on_command.emit(GuideCommand::Answer((*draft).clone()));
+            GuideCommand::Answer((*draft).clone())
         })
     };
     let values = (*draft).clone();
@@ -55,7 +52,7 @@ pub(crate) fn QuestionForm(props: &Props) -> Html {
                     { html_paragraph(question.feedback_for(&progress.answer)) }
                     <button
                         type="button"
-                        onclick={props.on_command.reform(|_| GuideCommand::ShowSolution)}
+                        onclick={send(&props.on_command, GuideCommand::ShowSolution)}
                     >
                         { "Show me" }
                     </button>
@@ -114,12 +111,9 @@ fn render_answer_fields(
     on_command: &Callback<GuideCommand>,
 ) -> Html {
     let field = |i: usize, name: &str, count: usize, number: bool| {
-        let draft = draft.clone();
-        let oninput = Callback::from(move |e: InputEvent| {
-            let mut next = (*draft).clone();
-            next.resize(count, String::new());
-            next[i] = input_value(&e);
-            draft.set(next);
+        let oninput = edit_state(draft, move |values, e: InputEvent| {
+            values.resize(count, String::new());
+            values[i] = event_value(&e);
         });
         html! {
             <label>
@@ -150,10 +144,7 @@ fn render_answer_fields(
         }
         Answer::Choice(options, _) => {
             let option = |text: &String| {
-                let onclick = on_command.reform({
-                    let text = text.clone();
-                    move |_: MouseEvent| GuideCommand::Answer(vec![text.clone()])
-                });
+                let onclick = send(on_command, GuideCommand::Answer(vec![text.clone()]));
                 html! {
                     <button type="button" {onclick}>{ text }</button>
                 }
@@ -178,17 +169,13 @@ fn render_order_question(
     options.sort();
     let option = |text: &String| {
         let position = values.iter().position(|v| v == text);
-        let onclick = {
-            let (draft, text) = (draft.clone(), text.clone());
-            Callback::from(move |_: MouseEvent| {
-                let mut next = (*draft).clone();
-                match next.iter().position(|v| *v == text) {
-                    Some(i) => next.truncate(i),
-                    None => next.push(text.clone()),
-                }
-                draft.set(next);
-            })
-        };
+        let clicked = text.clone();
+        let onclick = edit_state(draft, move |order, _| {
+            match order.iter().position(|other| *other == clicked) {
+                Some(i) => order.truncate(i),
+                None => order.push(clicked.clone()),
+            }
+        });
         let number = position.map(|i| format!("{}. ", i + 1)).unwrap_or_default();
         html! {
             <button type="button" aria-pressed={position.is_some().to_string()} {onclick}>

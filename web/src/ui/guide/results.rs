@@ -1,6 +1,6 @@
 //! What follows the last step: a guide's results, or the form for handing in an assignment.
 
-use crate::ui::controls::input_value;
+use crate::ui::controls::{event_value, send};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::GuideTask;
@@ -17,7 +17,7 @@ pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCo
     let retry = |&i: &usize| {
         html! {
             <li>
-                <button class="link" onclick={on_command.reform(move |_| GuideCommand::Retry(i))}>
+                <button class="link" onclick={send(on_command, GuideCommand::Retry(i))}>
                     { &steps[i].title }
                 </button>
                 if outcomes[i] != StepOutcome::Missed {
@@ -48,14 +48,11 @@ pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCo
                 <ul aria-label="Read again">{ for to_review.iter().map(retry) }</ul>
             }
             if let Some(lab) = next_lab(BUILT_IN, player) {
-                <button
-                    class="primary"
-                    onclick={on_command.reform(move |_| GuideCommand::Start(lab.id))}
-                >
+                <button class="primary" onclick={send(on_command, GuideCommand::Start(lab.id))}>
                     { format!("Next lab: {}", lab.title) }
                 </button>
             } else {
-                <button class="primary" onclick={on_command.reform(|_| GuideCommand::Tour)}>
+                <button class="primary" onclick={send(on_command, GuideCommand::Tour)}>
                     { "Review all labs in the tour" }
                 </button>
             }
@@ -68,20 +65,23 @@ pub(super) fn render_submission_form(
     answer: &Submission,
     on_command: &Callback<GuideCommand>,
 ) -> Html {
-    let tasks = player.guide.tasks().zip(&answer.solutions).map(|(task, solution)| {
-        let GuideTask { step_index: i, step, check } = task;
+    let render_task = |(task, solution): (GuideTask, &Option<_>)| {
+        let GuideTask {
+            step_index: i,
+            step,
+            check,
+        } = task;
         let (class, state) = match player.task_program(i) {
             Some((program, task)) if program.has_passed(task) => ("tick", "solved"),
-            Some((program, _)) if program.source.is_some() => ("cross", "included, but has not passed the tests"),
+            Some((program, _)) if program.source.is_some() => {
+                ("cross", "included, but has not passed the tests")
+            }
             _ if solution.is_some() => ("tick", "solved"),
             _ => ("cross", "not solved"),
         };
         html! {
             <li {class}>
-                <button
-                    class="link"
-                    onclick={on_command.reform(move |_| GuideCommand::GoToStep(i))}
-                >
+                <button class="link" onclick={send(on_command, GuideCommand::GoToStep(i))}>
                     { &step.title }
                 </button>
                 <small>
@@ -89,7 +89,8 @@ pub(super) fn render_submission_form(
                 </small>
             </li>
         }
-    });
+    };
+    let tasks = player.guide.tasks().zip(&answer.solutions).map(render_task);
     let disabled = answer.name.trim().is_empty();
     html! {
         <div class="ending">
@@ -106,7 +107,7 @@ pub(super) fn render_submission_form(
                     maxlength="100"
                     value={answer.name.clone()}
                     oninput={on_command.reform(|e: InputEvent| {
-                        GuideCommand::SetStudentName(input_value(&e))
+                        GuideCommand::SetStudentName(event_value(&e))
                     })}
                 />
             </label>
@@ -114,11 +115,11 @@ pub(super) fn render_submission_form(
                 <button
                     class={(!disabled).then_some("primary")}
                     {disabled}
-                    onclick={on_command.reform(|_| GuideCommand::SaveAnswer)}
+                    onclick={send(on_command, GuideCommand::SaveAnswer)}
                 >
                     { "Save answer file" }
                 </button>
-                <button {disabled} onclick={on_command.reform(|_| GuideCommand::CopyAnswer)}>
+                <button {disabled} onclick={send(on_command, GuideCommand::CopyAnswer)}>
                     { "Copy answer link" }
                 </button>
             </div>

@@ -2,6 +2,7 @@
 
 use super::html_paragraph;
 use super::programming::render_programming_task;
+use crate::ui::controls::send;
 use lightcone_core::base::format::pluralize;
 use lightcone_guides::task::{TaskCheck, TaskVerdict};
 use lightcone_model::guide::{GuideCommand, GuidePlayer};
@@ -33,7 +34,7 @@ pub(super) fn render_task(
                 if is_graded {
                     <p>{ "Your solution is recorded. Hand it in after the last step." }</p>
                     <div class="group">
-                        <button onclick={on_command.reform(move |_| GuideCommand::Retry(step))}>
+                        <button onclick={send(on_command, GuideCommand::Retry(step))}>
                             { "Discard solution" }
                         </button>
                     </div>
@@ -62,12 +63,12 @@ pub(super) fn render_task(
                     class="group wrap"
                 >
                     if !check.solution_commands.is_empty() {
-                        <button onclick={on_command.reform(|_| GuideCommand::ShowSolution)}>
+                        <button onclick={send(on_command, GuideCommand::ShowSolution)}>
                             { "Show me" }
                         </button>
                     }
                     <button
-                        onclick={on_command.reform(move |_| restart.clone())}
+                        onclick={send(on_command, restart)}
                     >
                         { "Restart this step" }
                     </button>

@@ -49,10 +49,7 @@ pub(crate) fn HistoryPanel(
                 if file.has_diagram() {
                     <button
                         class="quiet more"
-                        onclick={send(
-                            on_command,
-                            Command::ExportDialog(ExportCommand::OpenForHistory),
-                        )}
+                        onclick={send(on_command, ExportCommand::OpenForHistory)}
                     >
                         { "Export history…" }
                     </button>
@@ -109,10 +106,7 @@ fn paste_form(on_command: &Callback<Command>) -> Html {
                 field.and_then(|f| f.dyn_into::<web_sys::HtmlTextAreaElement>().ok())
             {
                 close_dropdown(&e);
-                on_command.emit(Command::History(HistoryCommand::Open(
-                    "pasted".into(),
-                    field.value(),
-                )));
+                on_command.emit(HistoryCommand::Open("pasted".into(), field.value()).into());
             }
         })
     };

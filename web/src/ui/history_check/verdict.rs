@@ -1,7 +1,7 @@
 //! The verdicts on a history, and the controls of its check.
 
-use crate::ui::controls::{event_value, select_option, send};
-use lightcone_core::consistency::{self, Consistency, Verdict, format_verdict};
+use crate::ui::controls::{event_value, select_option, select_row, send};
+use lightcone_core::consistency::{Consistency, Model, Verdict, format_verdict};
 use lightcone_model::command::Command;
 use lightcone_model::history_check::{ConsistencyResult, HistoryCheckState, HistoryCommand};
 use yew::prelude::*;
@@ -22,31 +22,25 @@ pub(crate) fn render_file_verdict(
     let on_model = on_history.reform(|e: Event| {
         let name = event_value(&e);
         HistoryCommand::SetModel(
-            consistency::Model::ALL
+            Model::ALL
                 .into_iter()
                 .find(|model| model.name() == name)
-                .unwrap_or(consistency::Model::Register),
+                .unwrap_or(Model::Register),
         )
     });
+    let option = |model: Model| {
+        select_option(
+            model.name(),
+            model == checker.model,
+            model_display_name(model),
+        )
+    };
     html! {
         <div class="history">
             if !checker.history.operations.is_empty() || checker.model.is_workload() {
                 { render_verdicts(checker, &on_history) }
             }
-            <label
-                class="row"
-            >
-                <span>{ "Check as" }</span>
-                <select aria-label="Check as" onchange={on_model}>
-                    { for consistency::Model::ALL.map(|model| {
-                        select_option(
-                            model.name(),
-                            model == checker.model,
-                            model_display_name(model),
-                        )
-                    }) }
-                </select>
-            </label>
+            { select_row("Check as", Model::ALL.map(option), on_model) }
             if checker.has_diagram {
                 { switch_button("Show messages", true, on_command) }
             }
@@ -76,27 +70,23 @@ pub(crate) fn render_test_verdict(
 
 fn switch_button(text: &'static str, shown: bool, on_command: &Callback<Command>) -> Html {
     html! {
-        <button
-            onclick={send(on_command, Command::History(HistoryCommand::ShowDiagram { shown }))}
-        >
-            { text }
-        </button>
+        <button onclick={send(on_command, HistoryCommand::ShowDiagram { shown })}>{ text }</button>
     }
 }
 
 /// A model's display name.
-fn model_display_name(model: consistency::Model) -> &'static str {
+fn model_display_name(model: Model) -> &'static str {
     match model {
-        consistency::Model::Register => "a register",
-        consistency::Model::CasRegister => "a register with compare-and-set",
-        consistency::Model::Kv => "a key-value store",
-        consistency::Model::Lock => "locks",
-        consistency::Model::Queue => "a FIFO queue",
-        consistency::Model::TotalQueue => "an unordered queue (total queue)",
-        consistency::Model::Broadcast => "a broadcast (Maelstrom)",
-        consistency::Model::Counter => "a counter (Maelstrom)",
-        consistency::Model::GSet => "a grow-only set (Maelstrom)",
-        consistency::Model::UniqueIds => "unique ids (Maelstrom)",
+        Model::Register => "a register",
+        Model::CasRegister => "a register with compare-and-set",
+        Model::Kv => "a key-value store",
+        Model::Lock => "locks",
+        Model::Queue => "a FIFO queue",
+        Model::TotalQueue => "an unordered queue (total queue)",
+        Model::Broadcast => "a broadcast (Maelstrom)",
+        Model::Counter => "a counter (Maelstrom)",
+        Model::GSet => "a grow-only set (Maelstrom)",
+        Model::UniqueIds => "unique ids (Maelstrom)",
     }
 }
 
@@ -109,7 +99,7 @@ fn render_progress(checker: &HistoryCheckState, on_command: &Callback<HistoryCom
         <div class="progress" role="status">
             <span>{ "Searching for a valid order" }</span>
             <progress max={total.to_string()} value={done.to_string()} aria-label="Progress" />
-            <button onclick={on_command.reform(|_| HistoryCommand::Stop)}>{ "Stop" }</button>
+            <button onclick={send(on_command, HistoryCommand::Stop)}>{ "Stop" }</button>
         </div>
     }
 }
@@ -136,7 +126,7 @@ pub(super) fn render_verdicts(
                 {class}
                 aria-pressed={pressed}
                 title={consistency.definition()}
-                onclick={on_command.reform(move |_| HistoryCommand::ShowConsistency(consistency))}
+                onclick={send(on_command, HistoryCommand::ShowConsistency(consistency))}
             >
                 if let Some(worst) = checker.worst_result().filter(|_| consistency.is_workload()) {
                     <b>{ format_verdict(worst) }</b>
@@ -182,7 +172,7 @@ fn render_part_select(checker: &HistoryCheckState, on_command: &Callback<History
         };
         let name = result.part.as_deref().unwrap_or("no key");
         select_option(
-            n.to_string(),
+            n,
             n == checker.shown_part.unwrap_or(0),
             format!("{name}: {verdict}"),
         )

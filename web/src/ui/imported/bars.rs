@@ -21,12 +21,7 @@ pub(crate) fn render_header(
 ) -> Html {
     let back = html! {
         <>
-            { menu_item(
-                "Back to the simulator",
-                "",
-                Command::Imported(ImportedCommand::Close),
-                on_command,
-            ) }
+            { menu_item("Back to the simulator", "", ImportedCommand::Close, on_command) }
             <hr />
         </>
     };
@@ -124,7 +119,7 @@ fn tools_menu(file: &ImportedFile, on_command: &Callback<Command>) -> Html {
         menu_item(
             view.into(),
             "",
-            Command::Imported(ImportedCommand::ShowView(*view)),
+            ImportedCommand::ShowView(*view),
             on_command,
         )
     };
@@ -139,7 +134,7 @@ fn tools_menu(file: &ImportedFile, on_command: &Callback<Command>) -> Html {
                     { menu_item(
                         "Messages",
                         "",
-                        Command::History(HistoryCommand::ShowDiagram { shown: true }),
+                        HistoryCommand::ShowDiagram { shown: true },
                         on_command,
                     ) }
                 }

@@ -1,14 +1,11 @@
 //! The canvas of a log or history, which turns pointer events into gestures.
 
-use crate::ui::controls::pointer_position;
+use crate::ui::controls::{DRAG_THRESHOLD_PX, capture_pointer, pointer_position};
 use crate::ui::diagram::SceneRef;
 use lightcone_core::diagram::scene::Point;
 use lightcone_core::trace::NodeId;
-use web_sys::{HtmlCanvasElement, PointerEvent, WheelEvent};
+use web_sys::{PointerEvent, WheelEvent};
 use yew::prelude::*;
-
-/// A shorter movement counts as a click.
-const DRAG_THRESHOLD_PX: f32 = 5.0;
 
 /// Distances and positions are in pixels.
 #[derive(Clone, Copy)]
@@ -90,13 +87,10 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
     let pointers = use_mut_ref(Vec::<ActivePointer>::new);
     let hovered = use_mut_ref(|| None::<u32>);
     let onpointerdown = {
-        let (pointers, canvas, scene) =
-            (pointers.clone(), props.canvas.clone(), props.scene.clone());
+        let (pointers, scene) = (pointers.clone(), props.scene.clone());
         Callback::from(move |e: PointerEvent| {
             if e.button() == 0 {
-                if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
-                    let _ = canvas.set_pointer_capture(e.pointer_id());
-                }
+                capture_pointer(&e);
                 let handle = scene.painted.borrow().handle_at(pointer_position(&e));
                 pointers.borrow_mut().push(ActivePointer {
                     id: e.pointer_id(),

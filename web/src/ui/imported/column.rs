@@ -124,10 +124,7 @@ fn render_warnings(viewer: &LogViewerState, warnings: &[Warning], frame: &Sectio
 
 pub(crate) fn line_link(text: String, line: usize, on_command: &Callback<Command>) -> Html {
     html! {
-        <button
-            class="link inline"
-            onclick={send(on_command, Command::Imported(ImportedCommand::GoToLine(line)))}
-        >
+        <button class="link inline" onclick={send(on_command, ImportedCommand::GoToLine(line))}>
             { text }
         </button>
     }

@@ -1,6 +1,6 @@
 //! The views of a file: its events or operations as a table, and its text.
 
-use crate::ui::controls::{menu_choice, send, use_scroll_to_current_row};
+use crate::ui::controls::{menu_choice, send, table_head, use_scroll_to_current_row};
 use crate::ui::log_viewer::ReadingView;
 use crate::ui::screen::{PaneFrame, copy_menu, pane_menu};
 use lightcone_model::command::Command;
@@ -25,7 +25,7 @@ pub(crate) fn render_panes(
             menu_choice(
                 other.into(),
                 *other == view,
-                Command::Imported(ImportedCommand::SetPane(pane, *other)),
+                ImportedCommand::SetPane(pane, *other),
                 on_command,
             )
         };
@@ -177,13 +177,7 @@ fn render_items(
     };
     html! {
         <table class="plain-table dense">
-            <thead>
-                <tr>
-                    for heading in table.columns {
-                        <th scope="col">{ heading }</th>
-                    }
-                </tr>
-            </thead>
+            { table_head(table.columns) }
             <tbody>{ for rows.zip(table.rows).map(row) }</tbody>
         </table>
     }

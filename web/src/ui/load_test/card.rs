@@ -1,10 +1,9 @@
 //! The card with a load test's progress and results.
 
-use crate::ui::controls::ControlProps;
+use crate::ui::controls::{ControlProps, definition, matrix_head, send};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::frame::{Cell, Panel};
-use lightcone_model::command::Command;
 use lightcone_model::descriptions::listed_metrics;
 use lightcone_model::load_test::{LoadTest, LoadTestCommand, LoadTestStatus};
 use lightcone_model::screen::{ScreenCommand, Tool};
@@ -17,11 +16,7 @@ pub(crate) fn LoadTestCard(props: &ControlProps) -> Html {
     let Some(load) = s.load_test().filter(|load| load.belongs_to_run(s.run())) else {
         return html! {};
     };
-    let command = |command: LoadTestCommand| {
-        props
-            .on_command
-            .reform(move |_: MouseEvent| Command::LoadTest(command.clone()))
-    };
+    let command = |command: LoadTestCommand| send(&props.on_command, command);
     let running = load.status == LoadTestStatus::Running;
     let (done, total) = (load.completed_requests(), load.total_requests());
     html! {
@@ -53,9 +48,7 @@ pub(crate) fn LoadTestCard(props: &ControlProps) -> Html {
                 { render_statistics(load, &s) }
                 <button
                     class="link"
-                    onclick={props.on_command.reform(|_| {
-                        Command::Screen(ScreenCommand::OpenTool(Some(Tool::Metrics)))
-                    })}
+                    onclick={send(&props.on_command, ScreenCommand::OpenTool(Some(Tool::Metrics)))}
                 >
                     { "Show charts" }
                 </button>
@@ -116,14 +109,7 @@ fn format_duration(us: u64) -> String {
 }
 
 fn render_statistics(load: &LoadTest, s: &Session) -> Html {
-    let row = |(name, value): (String, String)| {
-        html! {
-            <>
-                <dt>{ name }</dt>
-                <dd>{ value }</dd>
-            </>
-        }
-    };
+    let row = |(name, value): (String, String)| definition(name, value);
     let duration_us = load.duration_us();
     let per_second = (load.counts.answered * 1_000_000).checked_div(duration_us);
     let mut summary_rows = vec![("simulated time".to_string(), format_duration(duration_us))];
@@ -199,12 +185,7 @@ fn render_counters(s: &Session) -> Html {
     html! {
         <div class="scroll" tabindex="0" role="region" aria-label={format!("Load test: {title}")}>
             <table class="matrix">
-                <thead>
-                    <tr>
-                        <td />
-                        { for columns.iter().map(|c| html! { <th scope="col">{ c }</th> }) }
-                    </tr>
-                </thead>
+                { matrix_head(columns) }
                 <tbody>{ for rows.iter().map(row) }</tbody>
             </table>
         </div>

@@ -1,14 +1,13 @@
 //! The load test form. Each group of fields is a workload, and all start at the same time.
 
-use crate::ui::controls::{event_value, input_value, is_checked, select_option};
-use crate::ui::forms::{ArgumentInput, ArgumentValues, LoadTestProps};
-use lightcone_core::base::format::{capitalised, identifier_to_words};
+use crate::ui::controls::{event_value, is_checked, send};
+use crate::ui::forms::{ArgumentInput, ArgumentValues, LoadTestProps, operation_row};
 use lightcone_core::base::json::{JsonObject, Payload, list, millis_text, quote};
 use lightcone_core::protocol::ProcessInfo;
 use lightcone_core::spec::{LabSpec, Operation, Param, ParamType, WorkloadPreset};
 use lightcone_model::command::Command;
 use lightcone_model::load_test::LoadTestCommand;
-use lightcone_model::requests::{args_json, default_text};
+use lightcone_model::requests::{args_json, argument_suggestions, default_text};
 use lightcone_model::session::Session;
 use yew::prelude::*;
 
@@ -33,7 +32,7 @@ struct LoadTestDraft {
     workloads: Vec<WorkloadDraft>,
 }
 
-type EditWorkload = Callback<Box<dyn FnOnce(&mut WorkloadDraft)>>;
+type Edit<T> = Box<dyn FnOnce(&mut T)>;
 
 impl LoadTestDraft {
     fn new(spec: &'static LabSpec, processes: &[ProcessInfo]) -> LoadTestDraft {
@@ -111,10 +110,9 @@ fn eligible_nodes<'a>(
     operation: Option<&'static Operation>,
     processes: &'a [ProcessInfo],
 ) -> impl Iterator<Item = &'a str> {
-    let at = operation.map_or(&[][..], |o| o.at);
     processes
         .iter()
-        .filter(move |p| at.is_empty() || at.contains(&p.role))
+        .filter(move |p| operation.is_none_or(|operation| operation.is_taken_by(p.role)))
         .map(|p| p.name.as_str())
 }
 
@@ -161,28 +159,25 @@ pub(crate) fn LoadTestForm(props: &LoadTestProps) -> Html {
         LoadTestDraft::new(spec, &processes)
     };
     let set = Callback::from(move |next: LoadTestDraft| state.set(next));
-    let change = |index: usize| -> EditWorkload {
-        let (draft, set) = (draft.clone(), set.clone());
-        Callback::from(move |change: Box<dyn FnOnce(&mut WorkloadDraft)>| {
+    let on_edit = {
+        let draft = draft.clone();
+        set.reform(move |edit: Edit<LoadTestDraft>| {
             let mut next = draft.clone();
-            change(&mut next.workloads[index]);
-            set.emit(next);
+            edit(&mut next);
+            next
         })
     };
-    let add_workload = {
-        let (draft, set) = (draft.clone(), set.clone());
-        move |_: MouseEvent| {
-            let mut next = draft.clone();
-            next.workloads.extend(draft.workloads.last().cloned());
-            set.emit(next);
-        }
+    let change = |index: usize| {
+        edit_callback(&on_edit, move |edit: Edit<WorkloadDraft>, draft| {
+            edit(&mut draft.workloads[index])
+        })
     };
+    let add_workload = edit_callback(&on_edit, |_, draft| {
+        draft.workloads.extend(draft.workloads.last().cloned())
+    });
     let remove_workload = |index: usize| {
-        let (draft, set) = (draft.clone(), set.clone());
-        Callback::from(move |_: MouseEvent| {
-            let mut next = draft.clone();
-            next.workloads.remove(index);
-            set.emit(next);
+        edit_callback(&on_edit, move |_, draft| {
+            drop(draft.workloads.remove(index))
         })
     };
     let actions: Vec<String> = draft
@@ -192,12 +187,13 @@ pub(crate) fn LoadTestForm(props: &LoadTestProps) -> Html {
         .collect();
     let start = |at_full_speed: bool| {
         let actions = actions.clone();
-        props.on_command.reform(move |_: MouseEvent| {
-            Command::LoadTest(LoadTestCommand::Start {
-                actions: actions.clone(),
+        send(
+            &props.on_command,
+            LoadTestCommand::Start {
+                actions,
                 at_full_speed,
-            })
-        })
+            },
+        )
     };
     let several = draft.workloads.len() > 1;
     let render_fieldset = |(index, g): (usize, &WorkloadDraft)| {
@@ -289,9 +285,7 @@ fn render_presets(
                     { format!("This load needs {field} set to {value}. ") }
                     <button
                         class="link"
-                        onclick={on_command.reform(move |_: MouseEvent| {
-                            Command::SetSetupField(field, value.into())
-                        })}
+                        onclick={send(on_command, Command::SetSetupField(field, value.into()))}
                     >
                         { "Apply and restart" }
                     </button>
@@ -307,7 +301,7 @@ fn render_workload(
     group: &WorkloadDraft,
     s: &Session,
     processes: &[ProcessInfo],
-    change: &EditWorkload,
+    change: &Callback<Edit<WorkloadDraft>>,
 ) -> Html {
     let on_operation = edit_callback(change, |e: Event, g| {
         let index = event_value(&e).parse::<usize>().ok();
@@ -338,7 +332,7 @@ fn render_workload(
                   value: &str,
                   unit: &'static str,
                   set: fn(&mut WorkloadDraft, String)| {
-        let oninput = edit_callback(change, move |e: InputEvent, g| set(g, input_value(&e)));
+        let oninput = edit_callback(change, move |e: InputEvent, g| set(g, event_value(&e)));
         html! {
             <label class={classes!("row", (!unit.is_empty()).then_some("with-unit"))}>
                 <span>{ name }</span>
@@ -361,11 +355,7 @@ fn render_workload(
             drop(g.args.insert(p.name, value))
         });
         let names = eligible_argument_nodes(p, processes);
-        let suggestions = if p.default.is_none() {
-            s.run().scenario().suggestions(operation, p)
-        } else {
-            Vec::new()
-        };
+        let suggestions = argument_suggestions(s.run().scenario(), operation, p);
         html! {
             <ArgumentInput
                 key={p.name}
@@ -382,18 +372,7 @@ fn render_workload(
     html! {
         <>
             if spec.operations.len() > 1 {
-                <label class="row">
-                    <span>{ "Operation" }</span>
-                    <select aria-label="Operation" onchange={on_operation}>
-                        { for spec.operations.iter().enumerate().map(|(i, o)| {
-                            select_option(
-                                i.to_string(),
-                                o.name == operation.name,
-                                capitalised(&identifier_to_words(o.name)),
-                            )
-                        }) }
-                    </select>
-                </label>
+                { operation_row(spec, operation, on_operation) }
             }
             <div
                 class="who"
@@ -426,12 +405,12 @@ fn eligible_argument_nodes(p: &Param, processes: &[ProcessInfo]) -> Vec<String> 
         .collect()
 }
 
-/// A callback that edits a group.
-fn edit_callback<E: 'static>(
-    change: &EditWorkload,
-    edit: impl Fn(E, &mut WorkloadDraft) + Clone + 'static,
+/// A callback that edits the form or one of its groups.
+fn edit_callback<T: 'static, E: 'static>(
+    change: &Callback<Edit<T>>,
+    edit: impl Fn(E, &mut T) + Clone + 'static,
 ) -> Callback<E> {
-    change.reform(move |e: E| -> Box<dyn FnOnce(&mut WorkloadDraft)> {
+    change.reform(move |e: E| -> Edit<T> {
         let edit = edit.clone();
         Box::new(move |g| edit(e, g))
     })

@@ -1,5 +1,6 @@
 //! A log's diagram, with its cut, its tooltip and the execution that it is compared with.
 
+use crate::ui::controls::send;
 use crate::ui::diagram::{SceneRef, wheel_factor};
 use crate::ui::imported::{FileCanvas, Gesture};
 use lightcone_core::base::format::with_thousands;
@@ -91,7 +92,7 @@ fn render_first_difference(viewer: &LogViewerState, on_command: &Callback<LogCom
                 <p>{ text }</p>
                 <button
                     class="plain"
-                    onclick={on_command.reform(|_| LogCommand::CompareWith(None))}
+                    onclick={send(on_command, LogCommand::CompareWith(None))}
                     aria-label="Stop comparing"
                 >
                     { "×" }
@@ -129,7 +130,7 @@ fn render_first_difference(viewer: &LogViewerState, on_command: &Callback<LogCom
         <>
             <button
                 class="link inline"
-                onclick={on_command.reform(|_| LogCommand::GoToFirstDifference)}
+                onclick={send(on_command, LogCommand::GoToFirstDifference)}
             >
                 { "First difference" }
             </button>
@@ -154,9 +155,7 @@ fn render_cut_bar(viewer: &LogViewerState, on_command: &Callback<LogCommand>) ->
                 <b>{ verdict }</b>
             </p>
             if let Some(event) = selected {
-                <button
-                    onclick={on_command.reform(|_: MouseEvent| LogCommand::MoveCutToSelection)}
-                >
+                <button onclick={send(on_command, LogCommand::MoveCutToSelection)}>
                     { format!(
                         "Cut {} after the selected event",
                         execution.hosts[event.host as usize]
@@ -170,7 +169,7 @@ fn render_cut_bar(viewer: &LogViewerState, on_command: &Callback<LogCommand>) ->
             </span>
             <button
                 class="plain"
-                onclick={on_command.reform(|_: MouseEvent| LogCommand::ToggleCut)}
+                onclick={send(on_command, LogCommand::ToggleCut)}
                 aria-label="Remove cut"
                 title="Remove cut (c)"
             >

@@ -1,6 +1,7 @@
 //! The selected event of a log with its clock, or the relation between two events.
 
-use crate::ui::controls::send;
+use crate::ui::controls::{definition, matrix_head, send};
+use crate::ui::panels::compare_clocks;
 use lightcone_core::log_import::{ClockKind, Execution, Relation};
 use lightcone_model::command::Command;
 use lightcone_model::imported::{FileView, ImportedCommand};
@@ -22,10 +23,7 @@ pub(crate) fn render_selection(viewer: &LogViewerState, on_command: &Callback<Co
     match view.selected {
         [Some(a), Some(b)] => render_event_comparison(execution, a, b, &on_log),
         [Some(n), None] => {
-            let onclick = send(
-                on_command,
-                Command::Imported(ImportedCommand::ShowView(FileView::File)),
-            );
+            let onclick = send(on_command, ImportedCommand::ShowView(FileView::File));
             let location = html! {
                 <button class="link inline" {onclick}>
                     { viewer.describe_line(execution.events[n as usize].line) }
@@ -59,20 +57,12 @@ fn logged_clock(execution: &Execution, n: u32) -> Option<String> {
         .or_else(|| execution.lamport.get(n as usize).map(u64::to_string))
 }
 
-fn event_link(n: u32, text: String, on_command: &Callback<LogCommand>) -> Html {
-    html! {
-        <button
-            class="link"
-            onclick={on_command.reform(move |_: MouseEvent| LogCommand::GoToEvent(n))}
-        >
-            { text }
-        </button>
-    }
-}
-
-fn event_label(execution: &Execution, n: u32) -> String {
+fn event_link(execution: &Execution, n: u32, on_command: &Callback<LogCommand>) -> Html {
     let event = &execution.events[n as usize];
-    format!("{}: {}", execution.hosts[event.host as usize], event.text)
+    let text = format!("{}: {}", execution.hosts[event.host as usize], event.text);
+    html! {
+        <button class="link" onclick={send(on_command, LogCommand::GoToEvent(n))}>{ text }</button>
+    }
 }
 
 fn render_selected_event(
@@ -129,14 +119,16 @@ fn render_selected_event(
             if !event.fields.is_empty() {
                 <dl class="log-fields">
                     { for event.fields.iter().map(
-                        |(name, value)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> },
+                        |(name, value)| definition(name, value),
                     ) }
                 </dl>
             }
             if !sources.is_empty() {
                 <h3>{ sources_heading }</h3>
                 <ul>
-                    { for sources.iter().map(|(from, _)| html! { <li>{ event_link(*from, event_label(execution, *from), on_command) }</li> }) }
+                    for &(from, _) in sources {
+                        <li>{ event_link(execution, from, on_command) }</li>
+                    }
                 </ul>
             }
             if has_vector_clocks(execution) {
@@ -147,13 +139,7 @@ fn render_selected_event(
                     aria-label="Clock of this event"
                 >
                     <table>
-                        <thead>
-                            <tr>
-                                <td />
-                                <th scope="col">{ "Before" }</th>
-                                <th scope="col">{ "Clock" }</th>
-                            </tr>
-                        </thead>
+                        { matrix_head(["Before", "Clock"]) }
                         <tbody>{ for event.clock.iter().map(row) }</tbody>
                     </table>
                 </div>
@@ -219,24 +205,10 @@ fn render_event_comparison(
              tell you more.",
         ),
     };
-    let row = |host: u32| {
-        let (x, y) = (events[0].entry(host), events[1].entry(host));
-        let (class, symbol) = match x.cmp(&y) {
-            std::cmp::Ordering::Less => ("learned", "<"),
-            std::cmp::Ordering::Equal => ("", "="),
-            std::cmp::Ordering::Greater => ("learned", ">"),
-        };
-        (x + y > 0).then(|| {
-            html! {
-                <tr {class}>
-                    <th scope="row">{ &execution.hosts[host as usize] }</th>
-                    <td>{ x }</td>
-                    <td>{ symbol }</td>
-                    <td>{ y }</td>
-                </tr>
-            }
-        })
-    };
+    let entries = (0..)
+        .zip(&execution.hosts)
+        .map(|(host, name)| (name, events.map(|event| event.entry(host))))
+        .filter(|(_, entries)| *entries != [0, 0]);
     html! {
         <>
             <h3 class="relation">
@@ -245,31 +217,14 @@ fn render_event_comparison(
             </h3>
             <p class="facts">
                 { "a: " }
-                { event_link(a, event_label(execution, a), on_command) }
+                { event_link(execution, a, on_command) }
                 <br />
                 { "b: " }
-                { event_link(b, event_label(execution, b), on_command) }
+                { event_link(execution, b, on_command) }
             </p>
             <p class="why">{ sentence }</p>
             if has_vector_clocks(execution) {
-                <div
-                    class="scroll clocks"
-                    tabindex="0"
-                    role="region"
-                    aria-label="Comparison of the two clocks"
-                >
-                    <table>
-                        <thead>
-                            <tr>
-                                <td />
-                                <th scope="col">{ "a" }</th>
-                                <td />
-                                <th scope="col">{ "b" }</th>
-                            </tr>
-                        </thead>
-                        <tbody>{ for (0..execution.hosts.len() as u32).filter_map(row) }</tbody>
-                    </table>
-                </div>
+                { compare_clocks(["a", "b"], entries) }
             } else if let [Some(a), Some(b)] = [a, b].map(|n| logged_clock(execution, n)) {
                 <p class="note">{ format!("Clocks: {a} and {b}") }</p>
             }

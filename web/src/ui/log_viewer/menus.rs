@@ -2,10 +2,10 @@
 
 use super::pattern::render_pattern_editor;
 use crate::ui::controls::{
-    Dropdown, choice_row, event_value, menu_choice, menu_item, select_option,
+    Dropdown, checkbox, choice_row, event_value, menu_choice, menu_item, select_option, send,
 };
 use crate::ui::diagram::{SearchBox, render_hits};
-use crate::ui::screen::{checkbox, fold, zoom_row};
+use crate::ui::screen::{fold, zoom_row};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::diagram::LogGeometry;
 use lightcone_core::spec::ClockLabels;
@@ -43,7 +43,7 @@ pub(crate) fn execution_picker(
         menu_choice(
             &execution_name(viewer, n),
             n == current,
-            Command::Log(LogCommand::ShowExecution(n)),
+            LogCommand::ShowExecution(n),
             on_command,
         )
     };
@@ -91,7 +91,7 @@ pub(crate) fn view_items(viewer: &LogViewerState, on_command: &Callback<Command>
         checkbox(
             name,
             !view.collapsed.contains(&host),
-            on_log.reform(move |_| LogCommand::Collapse(host)),
+            send(&on_log, LogCommand::Collapse(host)),
         )
     };
     let clocks = [
@@ -110,12 +110,7 @@ pub(crate) fn view_items(viewer: &LogViewerState, on_command: &Callback<Command>
     let band_option = |word: &String| select_option(word, *word == execution.band_word, word);
     html! {
         <>
-            { menu_item(
-            "Search…",
-            "/",
-            Command::Screen(ScreenCommand::Search { open: true }),
-            on_command,
-        ) }
+            { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
             if clocks.len() > 2 {
                 { choice_row(
                     "Clocks",
@@ -159,9 +154,8 @@ pub(crate) fn view_items(viewer: &LogViewerState, on_command: &Callback<Command>
 
 pub(crate) fn tool_items(file: &ImportedFile, on_command: &Callback<Command>) -> Html {
     let viewer = file.log.get();
-    let item = |text: &str, key: &str, command: LogCommand| {
-        menu_item(text, key, Command::Log(command), on_command)
-    };
+    let item =
+        |text: &str, key: &str, command: LogCommand| menu_item(text, key, command, on_command);
     let others = (0..viewer.log.executions.len()).filter(|n| *n != viewer.execution_index);
     let comparisons = others.map(|n| {
         item(

@@ -1,5 +1,6 @@
 //! The editor for message patterns to search for in a log.
 
+use crate::ui::controls::{send, set_state};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::log_import::PATTERN_LANES_MAX;
 use lightcone_model::log_viewer::{ExecutionView, LogCommand};
@@ -26,11 +27,7 @@ pub(super) fn render_pattern_editor(
 ) -> Html {
     let preset_button = |(name, arrows): (&'static str, &'static [(usize, usize)])| {
         html! {
-            <button
-                onclick={on_command.reform(move |_: MouseEvent| {
-                    LogCommand::SearchPattern(arrows.to_vec())
-                })}
-            >
+            <button onclick={send(on_command, LogCommand::SearchPattern(arrows.to_vec()))}>
                 { name }
             </button>
         }
@@ -49,8 +46,7 @@ pub(super) fn render_pattern_editor(
                 { for PRESET_PATTERNS.map(preset_button) }
                 <button
                     disabled={view.pattern.is_empty()}
-                    onclick={on_command
-                        .reform(|_: MouseEvent| LogCommand::SearchPattern(Vec::new()))}
+                    onclick={send(on_command, LogCommand::SearchPattern(Vec::new()))}
                 >
                     { "Clear" }
                 </button>
@@ -91,10 +87,7 @@ fn PatternEditor(props: &Props) -> Html {
             </>
         }
     };
-    let onpointerdown = {
-        let from = from.clone();
-        Callback::from(move |e: PointerEvent| from.set(Some(lane_at_pointer(&e))))
-    };
+    let onpointerdown = set_state(&from, |e| Some(lane_at_pointer(&e)));
     let onpointerup = {
         let (from, on_change, arrows) =
             (from.clone(), props.on_change.clone(), props.arrows.clone());

@@ -1,6 +1,6 @@
 //! The regular expression form, with a live preview of the first lines.
 
-use crate::ui::controls::input_value;
+use crate::ui::controls::{event_value, send, table_head};
 use crate::ui::imported::render_file_lines;
 use crate::ui::screen::tool_frame;
 use lightcone_core::base::format::pluralize;
@@ -22,8 +22,7 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
     let preset_button =
         |(name, expression, example): (&'static str, &'static str, &'static str)| {
             let pressed = (form.event_regex == expression).to_string();
-            let onclick = on_command
-                .reform(move |_: MouseEvent| LogCommand::SetEventRegex(expression.into()));
+            let onclick = send(&on_command, LogCommand::SetEventRegex(expression.into()));
             html! {
                 <button aria-pressed={pressed} {onclick}>
                     <b>{ name }</b>
@@ -31,6 +30,24 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
                 </button>
             }
         };
+    let field = |name: &str,
+                 value: &str,
+                 placeholder: Option<&'static str>,
+                 set: fn(String) -> LogCommand| {
+        html! {
+            <label class="log-field">
+                <span>{ name }</span>
+                <input
+                    type="text"
+                    value={value.to_string()}
+                    spellcheck="false"
+                    autocomplete="off"
+                    {placeholder}
+                    oninput={on_command.reform(move |e: InputEvent| set(event_value(&e)))}
+                />
+            </label>
+        }
+    };
     let content = html! {
         <div class="log-ask">
             <div>
@@ -44,42 +61,19 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
                     { ". Other groups become searchable fields." }
                 </p>
                 <div class="log-usual">{ for COMMON_FORMATS.map(preset_button) }</div>
-                <label class="log-field">
-                    <span>{ "Expression" }</span>
-                    <input
-                        type="text"
-                        value={form.event_regex.clone()}
-                        spellcheck="false"
-                        autocomplete="off"
-                        oninput={on_command.reform(|e: InputEvent| {
-                            LogCommand::SetEventRegex(input_value(&e))
-                        })}
-                    />
-                </label>
-                <label class="log-field">
-                    <span>{ "Execution delimiter" }</span>
-                    <input
-                        type="text"
-                        value={form.delimiter_regex.clone()}
-                        spellcheck="false"
-                        autocomplete="off"
-                        placeholder="^=== (?<trace>.*) ===$, if there are several"
-                        oninput={on_command.reform(|e: InputEvent| {
-                            LogCommand::SetDelimiterRegex(input_value(&e))
-                        })}
-                    />
-                </label>
+                { field("Expression", &form.event_regex, None, LogCommand::SetEventRegex) }
+                { field(
+                    "Execution delimiter",
+                    &form.delimiter_regex,
+                    Some("^=== (?<trace>.*) ===$, if there are several"),
+                    LogCommand::SetDelimiterRegex,
+                ) }
                 <div class="log-go">
                     if form.is_matching {
                         <progress aria-label="Parsing the log" />
-                        <button onclick={on_command.reform(|_: MouseEvent| LogCommand::Stop)}>
-                            { "Stop" }
-                        </button>
+                        <button onclick={send(&on_command, LogCommand::Stop)}>{ "Stop" }</button>
                     } else {
-                        <button
-                            class="primary"
-                            onclick={on_command.reform(|_: MouseEvent| LogCommand::Parse)}
-                        >
+                        <button class="primary" onclick={send(&on_command, LogCommand::Parse)}>
                             { "Parse log" }
                         </button>
                     }
@@ -99,7 +93,7 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
         "log-format",
         "Log format",
         Html::default(),
-        on_command.reform(|_| LogCommand::RegexForm { open: false }),
+        send(&on_command, LogCommand::RegexForm { open: false }),
         content,
     )
 }
@@ -171,13 +165,7 @@ fn render_parsed_events(log: &ParsedLog) -> Html {
         <div class="scroll">
             <table class="plain-table dense">
                 <caption>{ pluralize(events as u64, "event", "events") }</caption>
-                <thead>
-                    <tr>
-                        <th scope="col">{ "Process" }</th>
-                        <th scope="col">{ "Clock" }</th>
-                        <th scope="col">{ "Event" }</th>
-                    </tr>
-                </thead>
+                { table_head(["Process", "Clock", "Event"]) }
                 <tbody>
                     { for execution.events.iter().take(PREVIEW_EVENTS).enumerate().map(row) }
                 </tbody>

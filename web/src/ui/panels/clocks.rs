@@ -94,7 +94,7 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
                     <p class="empty">{ "No clock has ticked yet." }</p>
                 } else {
                     <div class="halves">
-                        for part in ids.chunks(if has_halves { ids.len().div_ceil(2) } else { ids.len() }) {
+                        for part in ids.chunks(ids.len().div_ceil(if has_halves { 2 } else { 1 })) {
                             <table class="plain-table dense">
                                 <thead>
                                     <tr>

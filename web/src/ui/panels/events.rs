@@ -1,6 +1,6 @@
 //! The event table, a text alternative to the diagram.
 
-use crate::ui::controls::{ControlProps, select_command};
+use crate::ui::controls::{ControlProps, select_command, set_state, table_head};
 use lightcone_model::descriptions::{EVENT_COLUMNS, event_cells};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -17,10 +17,7 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
     let page = selected_page
         .unwrap_or(focus / ROWS_PER_PAGE)
         .min(total.saturating_sub(1) / ROWS_PER_PAGE);
-    let go_to_page = |to: Option<u32>| {
-        let selected_page = selected_page.clone();
-        Callback::from(move |_: MouseEvent| selected_page.set(to))
-    };
+    let go_to_page = |to: Option<u32>| set_state(&selected_page, move |_| to);
     let row = |id: u32| {
         let [_, ms, process, kind, description, lamport, vector] = event_cells(&s, id);
         let is_selected = s.selection.selected().contains(&Some(id));
@@ -90,13 +87,7 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
                 ref={table}
             >
                 <table class="plain-table dense tight">
-                    <thead>
-                        <tr>
-                            { for EVENT_COLUMNS
-                                .iter()
-                                .map(|h| html! { <th scope="col">{ *h }</th> }) }
-                        </tr>
-                    </thead>
+                    { table_head(EVENT_COLUMNS) }
                     <tbody>
                         { for (page * ROWS_PER_PAGE..((page + 1) * ROWS_PER_PAGE).min(total))
                             .map(row) }

@@ -3,7 +3,7 @@
 mod data;
 
 use crate::platform;
-use crate::ui::controls::{ControlProps, select_command};
+use crate::ui::controls::{ControlProps, definition, matrix_head, select_command};
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::screen::SectionProps;
 use crate::ui::steps::add_step_button;
@@ -18,6 +18,7 @@ use lightcone_model::command::Command;
 use lightcone_model::descriptions::{describe_protocol_clock, event_description};
 use lightcone_model::event_facts::event_facts;
 use lightcone_model::session::Session;
+use std::cmp::Ordering;
 use yew::prelude::*;
 
 #[component]
@@ -27,7 +28,7 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
         <>
             if props.frame.is_hidden {} else if s.question.hides_explanations() {
                 <p class="note">{ "Hidden until you answer." }</p>
-            } else if let Some((a, b, relation)) = s.selection.relation(s.run()).filter(|_| hovered_event(&s).is_none()) {
+            } else if let Some((a, b, relation)) = compared_events(&s) {
                 { render_relation(&s, a, b, relation) }
                 if props.frame.is_expanded {
                     { render_comparison_details(&s, a, b, relation, on_command) }
@@ -110,11 +111,11 @@ fn is_idle_start(s: &Session, id: RecordId) -> bool {
     s.run().trace().record(id).kind == RecordKind::Boot && s.program().is_none() && !is_chosen
 }
 
-/// The hovered event, unless it is selected.
-fn hovered_event(s: &Session) -> Option<RecordId> {
-    s.selection
-        .hover()
-        .filter(|id| !s.selection.selected().contains(&Some(*id)))
+/// The two selected events, unless the pointer is on a third.
+fn compared_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
+    let hover = s.selection.hover();
+    let hovers_other = hover.is_some() && !s.selection.selected().contains(&hover);
+    s.selection.relation(s.run()).filter(|_| !hovers_other)
 }
 
 /// Where clocks are not the subject, an event's clocks and relations are among its details.
@@ -139,7 +140,7 @@ fn render_facts(s: &Session, id: RecordId) -> Html {
             </p>
             <dl>
                 { for facts.rows.iter().map(
-                    |(label, value)| html! { <><dt>{ label }</dt><dd>{ value }</dd></> },
+                    |(label, value)| definition(label, value),
                 ) }
             </dl>
             if let Some(note) = facts.note {
@@ -169,43 +170,11 @@ fn render_event(
             </>
         };
     }
+    if !is_expanded {
+        return render_short_answer(s, id, what);
+    }
     let explanation = s.explanation(id);
     let mut reasons = s.run().reasons(id);
-    if !is_expanded {
-        let answer = explanation
-            .map(|e| e.sentence)
-            .or_else(|| explain_handler(s, id))
-            .or_else(|| s.story.reason_for_step(s.run(), id));
-        let answer = answer.or_else(|| reasons.into_iter().next().map(|(_, text, _)| text));
-        // The list of steps already says what has happened. Beside the editor there is no list.
-        let step = s.story.steps().iter().find(|step| step.explained == id);
-        let step = step.filter(|_| {
-            s.selection.selected()[0].is_none() && s.selection.hover().is_none() && answer.is_some()
-        });
-        let class = classes!(
-            "answer",
-            (record.kind == RecordKind::Violation).then_some("bad")
-        );
-        return html! {
-            <>
-                if let Some(step) = step {
-                    <h3 class="what step-text">
-                        { step.event
-                            .step
-                            .says
-                            .trim_end_matches(answer.as_deref().unwrap_or_default()) }
-                    </h3>
-                } else if answer.is_some() {
-                    { what }
-                } else {
-                    <h3 class="what unanswered">{ event_description(s, id) }</h3>
-                }
-                if let Some(answer) = answer {
-                    <p {class}>{ first_two_sentences(&answer) }</p>
-                }
-            </>
-        };
-    }
     if let Some(explanation) = &explanation {
         // The answer may be the first sentence of a reason.
         for (_, text, _) in reasons
@@ -221,6 +190,11 @@ fn render_event(
     let first = explanation
         .map(|explanation| render_explanation(s, &explanation, on_command))
         .or_else(|| reasons.next());
+    let own_clock = s.lab().spec().own_clock;
+    let shows_clocks = !matches!(
+        s.detail.clock_labels(),
+        ClockLabels::None | ClockLabels::Own
+    );
     html! {
         <>
             { what }
@@ -241,7 +215,7 @@ fn render_event(
                     { event_link(cause, format!("event {cause}"), on_command) }
                 }
             </p>
-            if let Some(change) = describe_protocol_clock(s, s.run(), id).filter(|_| s.lab().spec().own_clock.is_some()) {
+            if let Some(change) = own_clock.and_then(|_| describe_protocol_clock(s, s.run(), id)) {
                 <p class="own-clock">
                     <b>{ change }</b>
                 </p>
@@ -250,11 +224,54 @@ fn render_event(
             if !leads_with_facts(s, id) {
                 { render_facts(s, id) }
             }
-            if record.kind.ticks() && !matches!(s.detail.clock_labels(), ClockLabels::None | ClockLabels::Own) {
+            if record.kind.ticks() && shows_clocks {
                 { render_clocks(s, id) }
             }
             { render_process_state(s, id) }
             { data::render_details(s.lab().spec(), &s.run().data(id)) }
+        </>
+    }
+}
+
+fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
+    let answer = s
+        .explanation(id)
+        .map(|e| e.sentence)
+        .or_else(|| explain_handler(s, id))
+        .or_else(|| s.story.reason_for_step(s.run(), id));
+    let answer = answer.or_else(|| {
+        s.run()
+            .reasons(id)
+            .into_iter()
+            .next()
+            .map(|(_, text, _)| text)
+    });
+    // The list of steps already says what has happened. Beside the editor there is no list.
+    let step = s.story.steps().iter().find(|step| step.explained == id);
+    let step = step.filter(|_| {
+        s.selection.selected()[0].is_none() && s.selection.hover().is_none() && answer.is_some()
+    });
+    let class = classes!(
+        "answer",
+        (s.run().trace().record(id).kind == RecordKind::Violation).then_some("bad")
+    );
+    html! {
+        <>
+            if let Some(step) = step {
+                <h3 class="what step-text">
+                    { step.event
+                    .step
+                    .says
+                    .trim_end_matches(answer.as_deref().unwrap_or_default()) }
+                </h3>
+            } else if answer.is_some() {
+                { what }
+            } else {
+                <h3 class="what unanswered">{ event_description(s, id) }</h3>
+            }
+            if let Some(answer) = answer {
+                <p {class}>{ first_two_sentences(&answer) }</p>
+            }
         </>
     }
 }
@@ -317,7 +334,7 @@ fn render_reason(
             if explained_node != trace.record(id).node {
                 { event_link(
                     explained_id,
-                    format!("{}:", s.run().display_names()[usize::from(explained_node)]),
+                    format!("{}:", s.process_name(explained_node)),
                     on_command,
                 ) }
                 { " " }
@@ -343,9 +360,11 @@ fn render_process_state(s: &Session, id: RecordId) -> Html {
     };
     html! {
         <details class="data state" open=true>
-            <summary>{ format!("{} now", s.run().display_names()[usize::from(node)]) }</summary>
+            <summary>{ format!("{} now", s.process_name(node)) }</summary>
             <dl>
-                { for process.fields.iter().map(|f| html! { <><dt>{ with_glossary_terms(f.name.clone()) }</dt><dd>{ &f.value }</dd></> }) }
+                for field in &process.fields {
+                    { definition(with_glossary_terms(field.name.clone()), &field.value) }
+                }
             </dl>
         </details>
     }
@@ -410,6 +429,12 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
             </tr>
         }
     };
+    let columns = [
+        Some("Before"),
+        message.as_ref().map(|_| "Message"),
+        Some("After"),
+        is_incorrect.then_some("Correct"),
+    ];
     html! {
         <div class="scroll clocks" tabindex="0" role="region" aria-label="Clocks of this event">
             <table>
@@ -418,23 +443,7 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
                         { "Clocks computed by the simulator, which counts every event" }
                     </caption>
                 }
-                <thead>
-                    <tr>
-                        <td />
-                        <th scope="col">{ "Before" }</th>
-                        if message.is_some() {
-                            <th scope="col">{ "Message" }</th>
-                        }
-                        <th
-                            scope="col"
-                        >
-                            { "After" }
-                        </th>
-                        if is_incorrect {
-                            <th scope="col">{ "Correct" }</th>
-                        }
-                    </tr>
-                </thead>
+                { matrix_head(columns.into_iter().flatten()) }
                 <tbody>
                     { for s.run()
                         .display_names()
@@ -496,26 +505,9 @@ fn render_comparison_details(
     on_command: &Callback<Command>,
 ) -> Html {
     let trace = s.run().trace();
-    let (va, vb) = (
-        trace.vector(trace.record(a)).unwrap_or_default(),
-        trace.vector(trace.record(b)).unwrap_or_default(),
-    );
-    let row = |(i, name): (usize, &String)| {
-        let symbol = match va[i].cmp(&vb[i]) {
-            std::cmp::Ordering::Less => "<",
-            std::cmp::Ordering::Equal => "=",
-            std::cmp::Ordering::Greater => ">",
-        };
-        let class = if symbol == "=" { "" } else { "learned" };
-        html! {
-            <tr {class}>
-                <th scope="row">{ name }</th>
-                <td>{ va[i] }</td>
-                <td>{ symbol }</td>
-                <td>{ vb[i] }</td>
-            </tr>
-        }
-    };
+    let clocks = [a, b].map(|id| trace.vector(trace.record(id)).unwrap_or_default());
+    let names = s.run().display_names().iter().enumerate();
+    let entries = names.map(|(i, name)| (name, [clocks[0][i].into(), clocks[1][i].into()]));
     let [name_a, name_b] = &comparison_names(s.run(), a, b);
     let (earlier, later) = if a < b {
         (name_a, name_b)
@@ -530,28 +522,53 @@ fn render_comparison_details(
     };
     html! {
         <>
-            <div
-                class="scroll clocks"
-                tabindex="0"
-                role="region"
-                aria-label="Comparison of the two clocks"
-            >
-                <table>
-                    <thead>
-                        <tr>
-                            <td />
-                            <th scope="col">{ name_a }</th>
-                            <td />
-                            <th scope="col">{ name_b }</th>
-                        </tr>
-                    </thead>
-                    <tbody>{ for s.run().display_names().iter().enumerate().map(row) }</tbody>
-                </table>
-            </div>
+            { compare_clocks([name_a, name_b], entries) }
             if causal_path.len() > 1 && matches!(relation, Relation::Before | Relation::After) {
                 <h3>{ format!("A causal path from {earlier} to {later}") }</h3>
                 <ol class="path">{ for causal_path.iter().map(step) }</ol>
             }
         </>
+    }
+}
+
+/// Two vector clocks side by side. `entries` has each process with its entry in both.
+pub(crate) fn compare_clocks<'a>(
+    [name_a, name_b]: [&str; 2],
+    entries: impl Iterator<Item = (&'a String, [u64; 2])>,
+) -> Html {
+    let row = |(name, [a, b]): (&String, [u64; 2])| {
+        let (class, symbol) = match a.cmp(&b) {
+            Ordering::Less => ("learned", "<"),
+            Ordering::Equal => ("", "="),
+            Ordering::Greater => ("learned", ">"),
+        };
+        html! {
+            <tr {class}>
+                <th scope="row">{ name }</th>
+                <td>{ a }</td>
+                <td>{ symbol }</td>
+                <td>{ b }</td>
+            </tr>
+        }
+    };
+    html! {
+        <div
+            class="scroll clocks"
+            tabindex="0"
+            role="region"
+            aria-label="Comparison of the two clocks"
+        >
+            <table>
+                <thead>
+                    <tr>
+                        <td />
+                        <th scope="col">{ name_a }</th>
+                        <td />
+                        <th scope="col">{ name_b }</th>
+                    </tr>
+                </thead>
+                <tbody>{ for entries.map(row) }</tbody>
+            </table>
+        </div>
     }
 }

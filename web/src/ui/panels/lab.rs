@@ -3,7 +3,7 @@
 mod chips;
 mod selectable;
 
-use crate::ui::controls::{FittedDrawing, use_scroll_to_current_row};
+use crate::ui::controls::{FittedDrawing, matrix_head, send, use_scroll_to_current_row};
 use lightcone_core::trace::explanation::Question;
 use lightcone_core::trace::frame::{Cell, Highlight, Panel};
 use lightcone_core::trace::hints::Hue;
@@ -115,12 +115,7 @@ fn render_table(panel: &Panel, selection: &SelectionContext) -> Html {
     let table = |columns: &[String], rows: Html| {
         html! {
             <table class={classes!("plain-table", "dense", "matrix", is_long.then_some("tight"))}>
-                <thead>
-                    <tr>
-                        <td />
-                        { for columns.iter().map(|c| html! { <th scope="col">{ c }</th> }) }
-                    </tr>
-                </thead>
+                { matrix_head(columns) }
                 <tbody>{ rows }</tbody>
             </table>
         }
@@ -188,7 +183,11 @@ fn render_list(head: &str, items: &[Cell], on_command: &Callback<Command>) -> Ht
                 <p class="empty">{ "Empty" }</p>
             }
             <ol>
-                { for items.iter().map(|c| html! { <li class={highlight_class(c.mark)}>{ text_with_why_link(&c.text, c.why, on_command) }</li> }) }
+                for item in items {
+                    <li class={highlight_class(item.mark)}>
+                        { text_with_why_link(&item.text, item.why, on_command) }
+                    </li>
+                }
             </ol>
         </div>
     }
@@ -206,24 +205,23 @@ pub(super) fn highlight_class(highlight: Highlight) -> &'static str {
     }
 }
 
+fn render_cell(c: &Cell, on_command: &Callback<Command>) -> Html {
+    html! {
+        <td class={highlight_class(c.mark)}>{ text_with_why_link(&c.text, c.why, on_command) }</td>
+    }
+}
+
 fn render_table_row(head: &str, cells: &[Cell], on_command: &Callback<Command>) -> Html {
-    let cell = |c: &Cell| {
-        html! {
-            <td class={highlight_class(c.mark)}>
-                { text_with_why_link(&c.text, c.why, on_command) }
-            </td>
-        }
-    };
     html! {
         <tr>
             <th scope="row">{ head }</th>
-            { for cells.iter().map(cell) }
+            { for cells.iter().map(|cell| render_cell(cell, on_command)) }
         </tr>
     }
 }
 
 fn why_callback(question: Question, on_command: &Callback<Command>) -> Callback<MouseEvent> {
-    on_command.reform(move |_| Command::View(ViewCommand::Explain(question)))
+    send(on_command, ViewCommand::Explain(question))
 }
 
 /// A text, as a link if there is a question about it.

@@ -1,6 +1,6 @@
 //! Renders core's time series and the lab's metrics.
 
-use crate::ui::controls::{ControlProps, FittedDrawing};
+use crate::ui::controls::{ControlProps, FittedDrawing, send};
 use lightcone_core::base::format::with_thousands;
 use lightcone_figures::chart::{Charts, display_label, format_value};
 use lightcone_model::command::Command;
@@ -30,9 +30,8 @@ pub(crate) fn MetricsPanel(props: &ControlProps) -> Html {
             <p>
                 <button
                     class="link"
-                    onclick={props
-                        .on_command
-                        .reform(|_| Command::QuickExport(QuickExport::Metrics))}
+                    onclick={send(&props
+                        .on_command, Command::QuickExport(QuickExport::Metrics))}
                 >
                     { "Export charts as CSV" }
                 </button>

@@ -1,6 +1,6 @@
 //! The lab's rules and whether they hold.
 
-use crate::ui::controls::ControlProps;
+use crate::ui::controls::{ControlProps, send};
 use crate::ui::explore::FailureSteps;
 use crate::ui::forms::SwitchesPanel;
 use crate::ui::glossary::with_glossary_terms;
@@ -67,26 +67,11 @@ fn RuleList(props: &ControlProps) -> Html {
             .iter()
             .find(|v| Some(v.id) == rule.violated)
             .cloned();
-        let (class, symbol, verdict) = match reason(&rule.rule) {
-            _ if violation.is_some() => (
-                "violated",
-                "✕ ",
-                html! {
-                    <span class="sr">{ " violated" }</span>
-                },
-            ),
-            Some(_) => ("unchecked", "– ", html! { { " (not checked)" } }),
-            None if !broken_assumptions.is_empty() => {
-                ("unchecked", "– ", html! { { " (not violated)" } })
-            }
-            None => (
-                "holds",
-                "✓ ",
-                html! {
-                    <span class="sr">{ " holds" }</span>
-                },
-            ),
-        };
+        let (class, symbol, verdict) = rule_status(
+            violation.is_some(),
+            reason(&rule.rule).is_none(),
+            broken_assumptions.is_empty(),
+        );
         html! {
             <li {class}>
                 <details open={violation.is_some() || spec.rules.len() <= EXPANDED_RULES_MAX}>
@@ -105,7 +90,7 @@ fn RuleList(props: &ControlProps) -> Html {
                         <FailureSteps
                             model={props.model.clone()}
                             violation={v.clone()}
-                            on_command={props.on_command.clone()}
+                            on_command={&props.on_command}
                         />
                         { show_event_link(
                             v.events.last().copied().unwrap_or(v.id),
@@ -148,9 +133,7 @@ fn RuleList(props: &ControlProps) -> Html {
             }
             <button
                 class="link"
-                onclick={props.on_command.reform(|_: MouseEvent| {
-                    Command::Screen(ScreenCommand::OpenTool(Some(Tool::Explore)))
-                })}
+                onclick={send(&props.on_command, ScreenCommand::OpenTool(Some(Tool::Explore)))}
             >
                 { "Search for a failing run" }
             </button>
@@ -190,12 +173,27 @@ fn collapsed_rules_label(collapsed: usize, unchecked: usize, has_violation: bool
 
 fn show_event_link(event: u32, on_command: &Callback<Command>) -> Html {
     html! {
-        <button
-            class="link"
-            onclick={on_command
-                .reform(move |_| Command::Session(SessionCommand::Select(Some(event))))}
-        >
+        <button class="link" onclick={send(on_command, SessionCommand::Select(Some(event)))}>
             { "Go to the event" }
         </button>
+    }
+}
+
+/// A rule's class, symbol and verdict.
+fn rule_status(
+    is_violated: bool,
+    is_checked: bool,
+    assumptions_hold: bool,
+) -> (&'static str, &'static str, Html) {
+    let spoken = |text: &str| {
+        html! {
+            <span class="sr">{ text }</span>
+        }
+    };
+    match (is_violated, is_checked, assumptions_hold) {
+        (true, ..) => ("violated", "✕ ", spoken(" violated")),
+        (_, false, _) => ("unchecked", "– ", " (not checked)".into()),
+        (.., false) => ("unchecked", "– ", " (not violated)".into()),
+        _ => ("holds", "✓ ", spoken(" holds")),
     }
 }

@@ -1,6 +1,7 @@
 //! The speaker view. `static/speaker.js` runs in its window and mirrors the cue that is rendered
 //! here.
 
+use crate::ui::controls::send;
 use lightcone_model::command::Command;
 use lightcone_model::controllers::presentation::SpeakerCue;
 use lightcone_model::guide::GuideCommand;
@@ -20,11 +21,11 @@ pub(crate) fn speaker_controls(page: &Page, on_command: &Callback<Command>) -> H
             data-notes={notes}
             data-next={next}
         >
-            <button class="to-speaker" onclick={on_command.reform(|_| GuideCommand::SpeakerView)}>
+            <button class="to-speaker" onclick={send(&on_command, GuideCommand::SpeakerView)}>
                 { "Speaker view" }
             </button>
             <button
-                onclick={on_command.reform(|_| GuideCommand::Present { enabled: false })}
+                onclick={send(&on_command, GuideCommand::Present { enabled: false })}
                 aria-label="Exit presentation"
             >
                 { "×" }

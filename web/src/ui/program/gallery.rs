@@ -1,7 +1,7 @@
 //! The gallery of programs and labs, each with a picture of its first scenario.
 
 use crate::platform;
-use crate::ui::controls::{manual_link, use_modal};
+use crate::ui::controls::{event_value, manual_link, send, set_state, use_modal};
 use crate::ui::start::Thumbnail;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::program::examples::{self, Summary};
@@ -13,7 +13,6 @@ use lightcone_model::gallery_search;
 use lightcone_model::parts::Part;
 use lightcone_model::program::ProgramCommand;
 use std::rc::Rc;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// On a wide screen.
@@ -31,72 +30,16 @@ pub(crate) struct Props {
 type Group<'a> = (&'a str, Vec<(String, GalleryCardProps)>);
 
 #[component]
-pub(crate) fn Gallery(
-    Props {
-        drafts,
-        theme,
-        on_command,
-    }: &Props,
-) -> Html {
-    let (dialog, has_python, query) = (use_node_ref(), use_state(|| false), use_state(String::new));
-    use_modal(dialog.clone());
+pub(crate) fn Gallery(props: &Props) -> Html {
+    let (dialog, has_python, query) = (use_modal(), use_state(|| false), use_state(String::new));
+
     use_effect_with(has_python.setter(), |set| {
         let set = set.clone();
         wasm_bindgen_futures::spawn_local(async move {
             set.set(platform::load_part(Part::Interpreter).await)
         });
     });
-    let card = |summary: Summary, lab: Option<String>, ready: bool, command: Command| {
-        let onclick = on_command.reform(move |_| command.clone());
-        GalleryCardProps {
-            summary,
-            lab,
-            ready,
-            is_hidden: false,
-            theme: *theme,
-            onclick,
-        }
-    };
-    let open = |source: &str| Command::Program(ProgramCommand::Open(source.into()));
-    let draft = |text: &String| {
-        let summary = Summary {
-            cost: format!("Lines: {}", text.lines().count()),
-            ..examples::summary(text)
-        };
-        (
-            format!("{} {}", summary.title, examples::searchable_text(text)),
-            card(summary, None, false, open(text)),
-        )
-    };
-    let example = |ExampleProgram { id, source, .. }: &ExampleProgram| {
-        let lab = Some(format!("{}/{id}", program::LAB.spec().id));
-        let text = format!("{id} {}", examples::searchable_text(source));
-        (
-            text,
-            card(examples::summary(source), lab, *has_python, open(source)),
-        )
-    };
-    let lab = |lab: &&dyn Lab| {
-        let spec = lab.spec();
-        let summary = Summary {
-            title: spec.title.into(),
-            says: spec.says.into(),
-            cost: String::new(),
-        };
-        let command =
-            Command::OpenBuiltin(spec, spec.introduction().map_or("", |builtin| builtin.id));
-        (
-            format!("{} {} {}", spec.id, spec.title, spec.says),
-            card(summary, Some(spec.id.into()), true, command),
-        )
-    };
-    let topics = examples::ALL.chunk_by(|a, b| a.topic == b.topic);
-    let mut groups: Vec<Group<'_>> = vec![(
-        "Your programs, newest first",
-        drafts.iter().map(draft).collect(),
-    )];
-    groups.extend(topics.map(|topic| (topic[0].topic, topic.iter().map(example).collect())));
-    groups.push(("Labs with guides", LABS.iter().map(lab).collect()));
+    let mut groups = card_groups(props, *has_python);
     for (heading, cards) in &mut groups {
         cards.iter_mut().for_each(|(text, card)| {
             card.is_hidden = !gallery_search::matches(&query, &[heading, text])
@@ -106,13 +49,10 @@ pub(crate) fn Gallery(
         .iter()
         .flat_map(|(_, cards)| cards)
         .all(|(_, card)| card.is_hidden);
-    let oninput = {
-        let query = query.setter();
-        move |event: InputEvent| {
-            query.set(event.target_unchecked_into::<HtmlInputElement>().value())
-        }
-    };
-    let close = on_command.reform(|()| Command::Program(ProgramCommand::Gallery { open: false }));
+    let oninput = set_state(&query, |e: InputEvent| event_value(&e));
+    let close = props
+        .on_command
+        .reform(|()| Command::Program(ProgramCommand::Gallery { open: false }));
     html! {
         <dialog
             class="card gallery"
@@ -197,4 +137,59 @@ fn GalleryCard(props: &GalleryCardProps) -> Html {
             </button>
         </li>
     }
+}
+
+fn card_groups(props: &Props, has_python: bool) -> Vec<Group<'static>> {
+    let card = |summary: Summary, lab: Option<String>, ready: bool, command: Command| {
+        let onclick = send(&props.on_command, command);
+        GalleryCardProps {
+            summary,
+            lab,
+            ready,
+            is_hidden: false,
+            theme: props.theme,
+            onclick,
+        }
+    };
+    let open = |source: &str| Command::Program(ProgramCommand::Open(source.into()));
+    let draft = |text: &String| {
+        let summary = Summary {
+            cost: format!("Lines: {}", text.lines().count()),
+            ..examples::summary(text)
+        };
+        (
+            format!("{} {}", summary.title, examples::searchable_text(text)),
+            card(summary, None, false, open(text)),
+        )
+    };
+    let example = |ExampleProgram { id, source, .. }: &ExampleProgram| {
+        let lab = Some(format!("{}/{id}", program::LAB.spec().id));
+        let text = format!("{id} {}", examples::searchable_text(source));
+        (
+            text,
+            card(examples::summary(source), lab, has_python, open(source)),
+        )
+    };
+    let lab = |lab: &&dyn Lab| {
+        let spec = lab.spec();
+        let summary = Summary {
+            title: spec.title.into(),
+            says: spec.says.into(),
+            cost: String::new(),
+        };
+        let command =
+            Command::OpenBuiltin(spec, spec.introduction().map_or("", |builtin| builtin.id));
+        (
+            format!("{} {} {}", spec.id, spec.title, spec.says),
+            card(summary, Some(spec.id.into()), true, command),
+        )
+    };
+    let topics = examples::ALL.chunk_by(|a, b| a.topic == b.topic);
+    let mut groups: Vec<Group<'_>> = vec![(
+        "Your programs, newest first",
+        props.drafts.iter().map(draft).collect(),
+    )];
+    groups.extend(topics.map(|topic| (topic[0].topic, topic.iter().map(example).collect())));
+    groups.push(("Labs with guides", LABS.iter().map(lab).collect()));
+    groups
 }

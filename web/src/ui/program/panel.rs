@@ -6,13 +6,13 @@ use super::help::ProgramHelp;
 use super::processes::ProcessesForm;
 use super::testing::TestResults;
 use crate::platform::{self, Editor};
-use crate::ui::controls::{Dropdown, close_dropdown};
+use crate::ui::controls::{Dropdown, close_dropdown, send};
 use lightcone_core::base::format::{identifier_to_words, pluralize};
 use lightcone_core::engine::NOT_SETTLED;
 use lightcone_core::labs::program::help::{STUB_FILE, STUB_FILE_NAME};
 use lightcone_core::labs::program::{NO_ERRORS, examples, guide, parse_error_report, source_edit};
 use lightcone_core::protocol::{Interruption, InterruptionKind, UncheckedRule};
-use lightcone_core::spec::ProgramError;
+use lightcone_core::spec::{Program, ProgramError};
 use lightcone_core::trace::RecordKind;
 use lightcone_model::Model;
 use lightcone_model::controllers::program::{RejectedEdit, TestRun};
@@ -100,18 +100,14 @@ pub(crate) fn ProgramPanel(
     let text = rejected.as_ref().map_or(program.source.into(), |rejected| {
         AttrValue::from(rejected.text.clone())
     });
-    let violations = session.run().violations();
-    let raised = violations
-        .iter()
-        .find(|v| v.rule == NO_ERRORS)
-        .and_then(|v| parse_error_report(&v.explain));
+
     let halt = halt_reason(&session, rejected.as_deref());
     let error = match &halt {
         Some(halt) => halt.error.clone(),
         None => rejected
             .as_ref()
             .map(|rejected| rejected.error.clone())
-            .or(raised),
+            .or_else(|| raised_error(&session)),
     };
     let handler = rejected
         .is_none()
@@ -119,10 +115,9 @@ pub(crate) fn ProgramPanel(
         .flatten();
     let original = examples::original_of(&text);
     let step = guide::step_of(&text);
-    let go_to = |line: u32| {
-        let editor = editor.clone();
-        move |_| editor.iter().for_each(|editor| editor.go_to_line(line))
-    };
+    let opened = editor.clone();
+    let go_to =
+        Callback::from(move |line| opened.iter().for_each(|editor| editor.go_to_line(line)));
     let insert = {
         let (editor, on_command) = (editor.clone(), on_command.clone());
         move |example: &'static str| {
@@ -164,73 +159,28 @@ pub(crate) fn ProgramPanel(
             if *help {
                 <ProgramHelp on_insert={insert} />
             }
-            if let Some(first) = program.disabled_scenarios.first().filter(|_| rejected.is_none()) {
-                <p class="program-warning">
-                    <button class="link" onclick={go_to(first.error.line)}>
-                        { first.to_string() }
-                    </button>
-                    if let more @ 1.. = program.disabled_scenarios.len() - 1 {
-                        { format!(
-                            " {} disabled too.",
-                            pluralize(more as u64, "other is", "others are")
-                        ) }
-                    }
-                </p>
+            if rejected.is_none() {
+                { render_disabled_scenarios(program, &go_to) }
             }
             <div
                 class="program-bar last"
             >
-                <p role="status">
-                    if let Some(halt) = &halt {
-                        <span class={classes!(halt.error.is_some().then_some("violated"))}>
-                            { &halt.message }
-                        </span>
-                    } else if let Some(error) = &error {
-                        <button class="link" onclick={go_to(error.line)}>
-                            { format!("Error on line {}", error.line) }
-                        </button>
-                        <span class="sr">{ format!(": {}", error.message) }</span>
-                        if rejected.is_some() {
-                            { ". The diagram shows the last working version." }
-                        }
-                    } else if let Some(violation) = violations.first() {
-                        <b class="violated">
-                            { format!(
-                                "The rule “{}” is violated.",
-                                identifier_to_words(violation.rule)
-                            ) }
-                        </b>
-                        if let Some(assumption) = session.run().broken_assumptions().first() {
-                            { " " }
-                            { &assumption.explain }
-                        }
-                    } else {
-                        { status_text(&session) }
-                    }
-                </p>
+                { render_status(
+                    &session,
+                    halt.as_ref(),
+                    error.as_ref(),
+                    rejected.is_some(),
+                    &go_to,
+                ) }
                 if halt.as_ref().is_some_and(|halt| halt.can_start) {
                     <button
                         class="primary"
-                        onclick={on_command.reform(|_| ProgramCommand::RunUnfinished)}
+                        onclick={send(on_command, ProgramCommand::RunUnfinished)}
                     >
                         { "Run program" }
                     </button>
-                } else if let Some(original) = original.filter(|original| text != *original) {
-                    { toggle_button("Show changes", &changes) }
-                    <button
-                        onclick={on_command.reform(move |_| ProgramCommand::Edit(original.into()))}
-                        title="Your copy stays under Branches and in the gallery"
-                    >
-                        { "Restore original" }
-                    </button>
-                } else if original.is_some() {
-                    <button
-                        class="primary"
-                        onclick={go_to(source_edit::first_class_line(&text))}
-                        title="Your changes go into your own copy"
-                    >
-                        { "Change it" }
-                    </button>
+                } else if let Some(original) = original {
+                    { original_buttons(&text, original, &changes, &go_to, on_command) }
                 }
             </div>
         </section>
@@ -315,10 +265,102 @@ fn render_top_bar(
             <button
                 class="test"
                 title="Run every scenario and search for failing runs"
-                onclick={on_command.reform(|_| ProgramCommand::Test)}
+                onclick={send(on_command, ProgramCommand::Test)}
             >
                 { "Test" }
             </button>
         </div>
     }
+}
+
+fn render_status(
+    session: &Session,
+    halt: Option<&HaltReason>,
+    error: Option<&ProgramError>,
+    is_rejected: bool,
+    go_to: &Callback<u32>,
+) -> Html {
+    html! {
+        <p role="status">
+            if let Some(halt) = halt {
+                <span class={classes!(halt.error.is_some().then_some("violated"))}>
+                    { &halt.message }
+                </span>
+            } else if let Some(error) = error {
+                <button class="link" onclick={send(go_to, error.line)}>
+                    { format!("Error on line {}", error.line) }
+                </button>
+                <span class="sr">{ format!(": {}", error.message) }</span>
+                if is_rejected {
+                    { ". The diagram shows the last working version." }
+                }
+            } else if let Some(violation) = session.run().violations().first() {
+                <b class="violated">
+                    { format!(
+                    "The rule “{}” is violated.",
+                    identifier_to_words(violation.rule)
+                ) }
+                </b>
+                if let Some(assumption) = session.run().broken_assumptions().first() {
+                    { " " }
+                    { &assumption.explain }
+                }
+            } else {
+                { status_text(session) }
+            }
+        </p>
+    }
+}
+
+/// The buttons for a program from the gallery.
+fn original_buttons(
+    text: &str,
+    original: &'static str,
+    changes: &UseStateHandle<bool>,
+    go_to: &Callback<u32>,
+    on_command: &Callback<ProgramCommand>,
+) -> Html {
+    html! {
+        if text != original {
+            { toggle_button("Show changes", changes) }
+            <button
+                onclick={on_command.reform(move |_| ProgramCommand::Edit(original.into()))}
+                title="Your copy stays under Branches and in the gallery"
+            >
+                { "Restore original" }
+            </button>
+        } else {
+            <button
+                class="primary"
+                onclick={send(go_to, source_edit::first_class_line(text))}
+                title="Your changes go into your own copy"
+            >
+                { "Change it" }
+            </button>
+        }
+    }
+}
+
+fn render_disabled_scenarios(program: Program, go_to: &Callback<u32>) -> Html {
+    html! {
+        if let Some(first) = program.disabled_scenarios.first() {
+            <p class="program-warning">
+                <button class="link" onclick={send(go_to, first.error.line)}>
+                    { first.to_string() }
+                </button>
+                if let more @ 1.. = program.disabled_scenarios.len() - 1 {
+                    { format!(
+                    " {} disabled too.",
+                    pluralize(more as u64, "other is", "others are")
+                ) }
+                }
+            </p>
+        }
+    }
+}
+
+fn raised_error(session: &Session) -> Option<ProgramError> {
+    let violations = session.run().violations();
+    let raised = violations.iter().find(|v| v.rule == NO_ERRORS)?;
+    parse_error_report(&raised.explain)
 }

@@ -1,6 +1,6 @@
 //! Asks which classes of a program to run, under which names and with which arguments.
 
-use crate::ui::controls::{event_value, select_option};
+use crate::ui::controls::{edit_state, event_value, select_option};
 use lightcone_core::base::json::{InputError, JsonObject, JsonValue, Payload, list};
 use lightcone_model::program::ProgramCommand;
 use yew::prelude::*;
@@ -58,19 +58,6 @@ fn rows_to_json(rows: &[ProcessRow]) -> Result<String, String> {
         .map(list)
 }
 
-/// A callback that changes the rows.
-fn edit_callback<E>(
-    rows: &UseStateHandle<Vec<ProcessRow>>,
-    change: impl Fn(&mut Vec<ProcessRow>, E) + 'static,
-) -> Callback<E> {
-    let rows = rows.clone();
-    Callback::from(move |event| {
-        let mut next = (*rows).clone();
-        change(&mut next, event);
-        rows.set(next);
-    })
-}
-
 #[component]
 pub(super) fn ProcessesForm(props: &Props) -> Html {
     let rows = use_state(|| parse_rows(props.json).unwrap_or_default());
@@ -86,13 +73,13 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
                     type="text"
                     aria-label="Name"
                     value={row.name.clone()}
-                    oninput={edit_callback(&rows, move |rows, e: InputEvent| {
+                    oninput={edit_state(&rows, move |rows, e: InputEvent| {
                         rows[i].name = event_value(&e)
                     })}
                 />
                 <select
                     aria-label="Class"
-                    onchange={edit_callback(&rows, move |rows, e| rows[i].class = event_value(&e))}
+                    onchange={edit_state(&rows, move |rows, e| rows[i].class = event_value(&e))}
                 >
                     { for props
                         .classes
@@ -103,14 +90,14 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
                     type="text"
                     aria-label="Arguments"
                     value={row.args.clone()}
-                    oninput={edit_callback(&rows, move |rows, e: InputEvent| {
+                    oninput={edit_state(&rows, move |rows, e: InputEvent| {
                         rows[i].args = event_value(&e)
                     })}
                 />
                 <button
                     aria-label={format!("Remove {}", row.name)}
                     disabled={rows.len() == 1}
-                    onclick={edit_callback(&rows, move |rows, _| drop(rows.remove(i)))}
+                    onclick={edit_state(&rows, move |rows, _| drop(rows.remove(i)))}
                 >
                     { "×" }
                 </button>
@@ -118,7 +105,7 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
             </li>
         }
     };
-    let add = edit_callback(&rows, |rows, _| {
+    let add = edit_state(&rows, |rows, _| {
         rows.extend(rows.last().map(|last| ProcessRow {
             name: rows.len().to_string(),
             ..last.clone()

@@ -1,5 +1,6 @@
 //! The results of a program's tests.
 
+use crate::ui::controls::send;
 use lightcone_core::base::format::{capitalised, identifier_to_words, pluralize};
 use lightcone_core::grading::{TestResult, TestStatus};
 use lightcone_core::spec::Program;
@@ -31,7 +32,7 @@ pub(super) fn TestResults(
         .position(|test| test.status == TestStatus::Pending)
         .filter(|_| run.is_running);
     let row = |(index, test): (usize, &TestResult)| {
-        let on_open = on_command.reform(move |_| ProgramCommand::OpenFailure(index));
+        let on_open = send(on_command, ProgramCommand::OpenFailure(index));
         render_test(
             test,
             running == Some(index),
@@ -51,10 +52,7 @@ pub(super) fn TestResults(
                     }
                     { run.summary() }
                 </p>
-                <button
-                    class="quiet more"
-                    onclick={on_command.reform(|_| ProgramCommand::CloseTests)}
-                >
+                <button class="quiet more" onclick={send(on_command, ProgramCommand::CloseTests)}>
                     { if run.is_running { "Stop" } else { "Close" } }
                 </button>
             </header>

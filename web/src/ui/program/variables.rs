@@ -1,6 +1,7 @@
 //! The variables of all processes at the cursor, and the history of one.
 
 use crate::platform::ResizeWatcher;
+use crate::ui::controls::{ControlProps, send, table_head};
 use lightcone_core::base::format::with_thousands;
 use lightcone_core::base::json::{millis_text, quote};
 use lightcone_core::engine::Run;
@@ -30,14 +31,8 @@ struct HistoryTarget {
     node: Option<NodeId>,
 }
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct Props {
-    pub model: Model,
-    pub on_command: Callback<Command>,
-}
-
 #[component]
-pub(crate) fn VariablesView(Props { model, on_command }: &Props) -> Html {
+pub(crate) fn VariablesView(ControlProps { model, on_command }: &ControlProps) -> Html {
     let (s, target, area) = (
         model.get(),
         use_state(|| None::<HistoryTarget>),
@@ -60,10 +55,7 @@ pub(crate) fn VariablesView(Props { model, on_command }: &Props) -> Html {
         });
         move || drop(watcher)
     });
-    let set_target = Callback::from({
-        let target = target.setter();
-        move |next| target.set(next)
-    });
+    let set_target = Callback::from(target.setter());
     let is_known = |target: &&HistoryTarget| {
         target
             .node
@@ -342,7 +334,7 @@ fn render_row(
             >
                 <th scope="row">{ &names[usize::from(cell.node)] }</th>
                 if cell.items().is_some() {
-                    { cell.boxes(|class, text| html! { <td class={classes!("box", class)}>{ text.to_string() }</td> }) }
+                    { cell.boxes(render_box) }
                 } else {
                     <td>{ cell.content() }</td>
                 }
@@ -460,8 +452,7 @@ fn VariableHistory(
         .iter()
         .rfind(|change| change.event < run.position())
         .map(|change| change.event);
-    let select =
-        |event| on_command.reform(move |_| Command::Session(SessionCommand::Select(Some(event))));
+    let select = |event| send(on_command, SessionCommand::Select(Some(event)));
     let row = |VariableChange { event, value }: &VariableChange| {
         html! {
             <tr
@@ -478,21 +469,7 @@ fn VariableHistory(
             </tr>
         }
     };
-    let band_button = s.lab().spec().shows.map(|field| {
-        let is_drawn = run
-            .scenario()
-            .setup
-            .fields
-            .value(s.lab().spec().setup, field)
-            == Value::Text(name.as_str().into());
-        let next = quote(if is_drawn { "state" } else { name });
-        let onclick = on_command.reform(move |_| Command::SetSetupField(field, next.clone()));
-        html! {
-            <button class="quiet more" aria-pressed={is_drawn.to_string()} {onclick}>
-                { "Draw as band" }
-            </button>
-        }
-    });
+    let band_button = band_button(run, name, on_command);
     html! {
         <>
             <div class="history-bar">
@@ -527,15 +504,31 @@ fn VariableHistory(
                 class="plain-table dense tight changes"
                 aria-label={format!("History of {name}")}
             >
-                <thead>
-                    <tr>
-                        <th scope="col">{ "ms" }</th>
-                        <th scope="col">{ "Value" }</th>
-                        <th scope="col">{ "Event" }</th>
-                    </tr>
-                </thead>
+                { table_head(["ms", "Value", "Event"]) }
                 <tbody>{ for history.iter().map(row) }</tbody>
             </table>
         </>
+    }
+}
+
+/// Draws a variable on the lanes.
+fn band_button(run: &Run, name: &str, on_command: &Callback<Command>) -> Option<Html> {
+    let spec = run.scenario().lab.spec();
+    spec.shows.map(|field| {
+        let is_drawn =
+            run.scenario().setup.fields.value(spec.setup, field) == Value::Text(name.into());
+        let next = quote(if is_drawn { "state" } else { name });
+        let onclick = send(on_command, Command::SetSetupField(field, next));
+        html! {
+            <button class="quiet more" aria-pressed={is_drawn.to_string()} {onclick}>
+                { "Draw as band" }
+            </button>
+        }
+    })
+}
+
+fn render_box(class: Option<&'static str>, text: &str) -> Html {
+    html! {
+        <td class={classes!("box", class)}>{ text }</td>
     }
 }

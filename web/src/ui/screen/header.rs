@@ -2,7 +2,7 @@
 
 use crate::platform;
 use crate::ui::controls::{
-    Dropdown, close_and_send, close_dropdown, menu_choice, menu_item, picked_files,
+    Dropdown, close_and_send, close_dropdown, menu_choice, menu_item, picked_files, send,
 };
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::{self, program};
@@ -62,7 +62,7 @@ pub(crate) fn Header(
                     class="quiet code-toggle"
                     aria-pressed={code_open.to_string()}
                     title="Show or hide the Python program"
-                    onclick={on_command.reform(|_| Command::Program(ProgramCommand::ToggleCode))}
+                    onclick={send(on_command, ProgramCommand::ToggleCode)}
                 >
                     { "Code" }
                 </button>
@@ -75,7 +75,7 @@ pub(crate) fn Header(
                 <button
                     class="quiet"
                     aria-pressed={guide_open.to_string()}
-                    onclick={on_command.reform(move |_| guide.clone())}
+                    onclick={send(on_command, guide)}
                     title="A step-by-step guide to this lab"
                 >
                     { "Guide" }
@@ -84,7 +84,7 @@ pub(crate) fn Header(
             if !is_narrow {
                 <button
                     class="quiet"
-                    onclick={on_command.reform(|_| PRESENT)}
+                    onclick={send(on_command, PRESENT)}
                     title="Show this run step by step on a projector"
                 >
                     { "Present" }
@@ -129,7 +129,7 @@ impl HeaderParts {
                 <h1>
                     <button
                         class="home"
-                        onclick={on_command.reform(|_| Command::StartScreen)}
+                        onclick={send(on_command, Command::StartScreen)}
                         title="Go to the start screen"
                     >
                         { logo() }
@@ -139,7 +139,7 @@ impl HeaderParts {
                 <div class="actions">
                     { self.buttons }
                     if self.can_export && !is_narrow {
-                        <button onclick={on_command.reform(|_| EXPORT)}>{ "Export…" }</button>
+                        <button onclick={send(on_command, EXPORT)}>{ "Export…" }</button>
                     }
                     <Dropdown
                         class="quiet bare hamburger"
@@ -205,14 +205,7 @@ pub(crate) fn lab_menu(
 }
 
 fn share_items(on_command: &Callback<Command>) -> Html {
-    let embed = |text, kind| {
-        menu_item(
-            text,
-            "",
-            Command::ExportDialog(ExportCommand::CopyEmbedCode(kind)),
-            on_command,
-        )
-    };
+    let embed = |text, kind| menu_item(text, "", ExportCommand::CopyEmbedCode(kind), on_command);
     html! {
         <>
             { menu_item("Copy link", "", Command::CopyLink, on_command) }
@@ -234,7 +227,8 @@ pub(crate) fn open_file_button(on_command: &Callback<Command>) -> Html {
     html! {
         <label
             class="file"
-            title="A script, scenario, exported SVG, guide, assignment, Python program, log, history or memory trace"
+            title="A script, scenario, exported SVG, guide, assignment, Python program, log, \
+                   history or memory trace"
         >
             { "Open…" }
             <input type="file" multiple=true {onchange} />
@@ -249,7 +243,7 @@ fn run_menu_items(s: &Session, on_command: &Callback<Command>) -> Html {
                 <button
                     disabled={step.is_none()}
                     title={step.map(|step| format!("{text}: {step}"))}
-                    onclick={close_and_send(on_command, Command::Branch(command))}
+                    onclick={close_and_send(on_command, command)}
                 >
                     { text }
                     <span aria-hidden="true">{ key }</span>
@@ -266,11 +260,11 @@ fn run_menu_items(s: &Session, on_command: &Callback<Command>) -> Html {
                 on_command,
             ) }
             { menu_item(
-            "Exercise…",
-            "Questions and class sheets",
-            Command::Exercise(ExerciseCommand::Open),
-            on_command,
-        ) }
+                "Exercise…",
+                "Questions and class sheets",
+                ExerciseCommand::Open,
+                on_command,
+            ) }
             <hr />
             { history("Undo", "Ctrl+Z", s.undo_history.undo_label(), BranchCommand::Undo) }
             { history("Redo", "Ctrl+Shift+Z", s.undo_history.redo_label(), BranchCommand::Redo) }

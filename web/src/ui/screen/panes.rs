@@ -2,7 +2,7 @@
 
 use crate::ui::branches::ComparedView;
 use crate::ui::cluster::{Cluster, MessageAnimation, cluster_help};
-use crate::ui::controls::{Dropdown, close_dropdown, menu_choice};
+use crate::ui::controls::{Dropdown, close_dropdown, menu_choice, send};
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::panels::{ClockTable, LabPanel, RelationView};
 use crate::ui::program::variables_view;
@@ -56,8 +56,9 @@ pub(crate) fn Panes(props: &PanesProps) -> Html {
         VARIABLES_VIEW if s.program().is_some() => variables_view(model, on_command),
         // The key keeps a view from inheriting the previous one's scroll position.
         _ => {
+            let model = model.clone();
             html! {
-                <LabPanel key={title} model={model.clone()} title={title.to_string()} {on_command} />
+                <LabPanel key={title} {model} title={title.to_string()} {on_command} />
             }
         }
     };
@@ -195,7 +196,7 @@ fn view_picker(
         menu_choice(
             &text,
             other == title,
-            Command::Screen(ScreenCommand::SetPane(pane, other.into())),
+            ScreenCommand::SetPane(pane, other.into()),
             on_command,
         )
     };
@@ -288,15 +289,13 @@ pub(crate) fn ToolPane(
                 class="quiet more maximise"
                 aria-pressed={is_maximised.to_string()}
                 title="Fill the window with this tool (w)"
-                onclick={on_command.reform(|_| {
-                    Command::Layout(LayoutCommand::ToggleMainArea(MainArea::Whole))
-                })}
+                onclick={send(on_command, LayoutCommand::ToggleMainArea(MainArea::Whole))}
             >
                 { "Maximise" }
             </button>
         </>
     };
-    let on_close = on_command.reform(|_| Command::Screen(ScreenCommand::OpenTool(None)));
+    let on_close = send(on_command, ScreenCommand::OpenTool(None));
     tool_frame(tool.id(), tool.title(), buttons, on_close, children.clone())
 }
 

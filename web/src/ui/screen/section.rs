@@ -1,5 +1,6 @@
 //! What the sections of the column have in common.
 
+use crate::ui::controls::send;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::screen::{ScreenCommand, Section, Sheet};
@@ -48,14 +49,13 @@ impl SectionFrame {
             is_expanded.then_some("expanded"),
             self.is_highlighted.then_some("pointed")
         );
-        let onclick = self
-            .on_command
-            .reform(move |_| Command::Screen(ScreenCommand::Expand(section, !is_expanded)));
+        let onclick = send(
+            &self.on_command,
+            ScreenCommand::Expand(section, !is_expanded),
+        );
         // The other sections close with the button that has opened them.
         let can_close = self.covers_pane && matches!(section, Section::Steps | Section::Why);
-        let close = self
-            .on_command
-            .reform(|_| Command::Screen(ScreenCommand::ShowSheet(Sheet::Pane)));
+        let close = send(&self.on_command, ScreenCommand::ShowSheet(Sheet::Pane));
         let toggle = toggle[usize::from(is_expanded)];
         html! {
             <section {class} aria-label={name.to_string()} hidden={self.is_hidden}>

@@ -3,7 +3,7 @@
 use super::scenario_picker::ScenarioPicker;
 use super::view_menu::{clock_menu, view_menu};
 use crate::platform;
-use crate::ui::controls::{Dropdown, menu_item};
+use crate::ui::controls::{Dropdown, menu_item, send};
 use crate::ui::diagram::SearchField;
 use lightcone_core::base::format::identifier_to_words;
 use lightcone_core::spec::ClockLabels;
@@ -56,7 +56,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                     <button
                         class="quiet more undo"
                         title={format!("Undo: {change} (Ctrl+Z)")}
-                        onclick={on_command.reform(|_| Command::Branch(BranchCommand::Undo))}
+                        onclick={send(on_command, BranchCommand::Undo)}
                     >
                         { "Undo" }
                     </button>
@@ -91,7 +91,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
             if s.viewport.is_zoomed() {
                 <button
                     class="fit"
-                    onclick={on_command.reform(|_| Command::Session(SessionCommand::Fit))}
+                    onclick={send(on_command, SessionCommand::Fit)}
                     title="Show the whole run, or as much as leaves room for its clocks (0)"
                 >
                     { "Fit" }
@@ -143,7 +143,7 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
                 <strong class="broken">
                     { format!("Broken on purpose: {}.", identifier_to_words(&switches.join(", "))) }
                 </strong>
-                <button class="link inline" onclick={on_command.reform(move |_| compare.clone())}>
+                <button class="link inline" onclick={send(on_command, compare)}>
                     { "Compare with the correct run" }
                 </button>
             }
@@ -168,7 +168,7 @@ fn draw_button(s: &Session, on_command: &Callback<Command>) -> Html {
             aria-pressed={s.is_drawing().to_string()}
             disabled={!can_draw(s.run())}
             {title}
-            onclick={on_command.reform(|_| Command::Draw(DrawCommand::Toggle))}
+            onclick={send(on_command, DrawCommand::Toggle)}
         >
             { "Draw" }
         </button>

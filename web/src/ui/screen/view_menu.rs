@@ -1,7 +1,7 @@
 //! The View and Clocks menus.
 
 use crate::platform;
-use crate::ui::controls::{Dropdown, menu_choice, menu_item, segmented_buttons};
+use crate::ui::controls::{Dropdown, checkbox, choice_row, menu_choice, menu_item, send};
 use lightcone_core::base::format::capitalised;
 use lightcone_core::diagram::{Axis, LINK_LAYER, Orientation};
 use lightcone_core::spec::ClockLabels;
@@ -27,7 +27,7 @@ fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
         menu_choice(
             name,
             labels == s.detail.clock_labels(),
-            Command::Session(SessionCommand::SetClockLabels(labels)),
+            SessionCommand::SetClockLabels(labels),
             on_command,
         )
     };
@@ -63,8 +63,8 @@ pub(super) fn view_menu(
     let orientations = [(Orientation::Right, "Right"), (Orientation::Down, "Down")];
     let on_orientation =
         on_command.reform(|orientation| Command::View(ViewCommand::SetOrientation(orientation)));
-    let on_detail = on_command.reform(|_| Command::View(ViewCommand::ToggleRoutine));
-    let on_overview = on_command.reform(|_| Command::View(ViewCommand::ToggleOverview));
+    let on_detail = send(on_command, ViewCommand::ToggleRoutine);
+    let on_overview = send(on_command, ViewCommand::ToggleOverview);
     // The link layer is hidden by default, so it does not count.
     let is_hidden = |kind: &&&str| **kind != LINK_LAYER && s.detail.hidden_kinds().contains(kind);
     let hidden_count =
@@ -76,12 +76,7 @@ pub(super) fn view_menu(
     ];
     let items = html! {
         <>
-            { menu_item(
-                "Search…",
-                "/",
-                Command::Screen(ScreenCommand::Search { open: true }),
-                on_command,
-            ) }
+            { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
             { checkbox("Overview", s.viewport.is_overview(), on_overview) }
             { checkbox("Every event", !s.detail.is_summary(), on_detail) }
             if has_clocks {
@@ -92,36 +87,28 @@ pub(super) fn view_menu(
                     </div>
                 </div>
             }
-            <div
-                class="row"
-            >
-                <span>{ "Axis" }</span>
-                { segmented_buttons(
+            { choice_row(
                     "Axis",
                     &axes,
                     s.viewport.axis(),
                     on_command.reform(|axis| Command::Session(SessionCommand::SetAxis(axis))),
                 ) }
-            </div>
-            <div class="row">
-                <span>{ "Time runs" }</span>
-                { segmented_buttons(
+            { choice_row(
                     "Time runs",
                     &orientations,
                     s.lane_settings.orientation(),
                     on_orientation,
                 ) }
-            </div>
             { zoom_row(zoom.map(Command::Session), "Whole run", on_command) }
             if s.viewport.is_zoomed() {
                 { menu_item(
                     "Follow the current time",
                     "f",
-                    Command::Session(SessionCommand::FollowCursor),
+                    SessionCommand::FollowCursor,
                     on_command,
                 ) }
             }
-            <hr/>
+            <hr />
             { filters(s, on_command) }
             if let Some(layout) = layout {
                 { layout_items(
@@ -151,8 +138,7 @@ pub(crate) fn zoom_row(
     fit_text: &'static str,
     on_command: &Callback<Command>,
 ) -> Html {
-    let [zoom_out, zoom_in, fit] =
-        commands.map(|command| on_command.reform(move |_: MouseEvent| command.clone()));
+    let [zoom_out, zoom_in, fit] = commands.map(|command| send(on_command, command));
     html! {
         <div class="row">
             <span>{ "Zoom" }</span>
@@ -170,8 +156,7 @@ pub(crate) fn zoom_row(
 /// The check boxes for kinds of messages and for lanes.
 fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
     let kind = |&kind: &&'static str| {
-        let onchange =
-            on_command.reform(move |_| Command::Session(SessionCommand::ToggleMessageKind(kind)));
+        let onchange = send(on_command, SessionCommand::ToggleMessageKind(kind));
         checkbox(
             &capitalised(kind),
             !s.detail.hidden_kinds().contains(&kind),
@@ -179,7 +164,7 @@ fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
         )
     };
     let lane = |(node, name): (NodeId, &String)| {
-        let onchange = on_command.reform(move |_| Command::View(ViewCommand::ToggleLane(node)));
+        let onchange = send(on_command, ViewCommand::ToggleLane(node));
         checkbox(name, !s.lane_settings.collapsed().contains(&node), onchange)
     };
     html! {
@@ -201,14 +186,14 @@ pub(crate) fn layout_items(
         checkbox(
             title,
             layout.is_open(slot),
-            on_command.reform(move |_| Command::Layout(LayoutCommand::TogglePanel(slot))),
+            send(on_command, LayoutCommand::TogglePanel(slot)),
         )
     };
     let area = |text: &str, area: MainArea| {
         checkbox(
             text,
             layout.main_area == area,
-            on_command.reform(move |_| Command::Layout(LayoutCommand::ToggleMainArea(area))),
+            send(on_command, LayoutCommand::ToggleMainArea(area)),
         )
     };
     let content = html! {
@@ -216,12 +201,7 @@ pub(crate) fn layout_items(
             { for slots.iter().map(slot) }
             { area("Swap the panes and the diagram", MainArea::Views) }
             { area("Maximise the panes", MainArea::Whole) }
-            { menu_item(
-                "Reset layout",
-                "",
-                Command::Layout(LayoutCommand::ResetLayout),
-                on_command,
-            ) }
+            { menu_item("Reset layout", "", LayoutCommand::ResetLayout, on_command) }
         </>
     };
     html! {
@@ -240,14 +220,5 @@ pub(crate) fn fold(name: &'static str, content: Html) -> Html {
             <summary>{ name }</summary>
             <div role="group" aria-label={name}>{ content }</div>
         </details>
-    }
-}
-
-pub(crate) fn checkbox(name: &str, checked: bool, onchange: Callback<Event>) -> Html {
-    html! {
-        <label class="switch">
-            <input type="checkbox" {checked} {onchange} />
-            { name }
-        </label>
     }
 }

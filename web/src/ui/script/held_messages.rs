@@ -102,8 +102,7 @@ pub(crate) fn HeldMessages(
     let placed = place(&s, &scene);
     let item = |(held, gap): &(HeldMessage, f32)| {
         let (message, route) = (held.message, message_route(s.run(), held.message.id));
-        let [from, to] =
-            [message.from, message.to].map(|node| &s.run().display_names()[usize::from(node)]);
+        let [from, to] = [message.from, message.to].map(|node| s.process_name(node));
         let point = |at: Option<MessageInTransit>| {
             let set = pointed.setter();
             Callback::from(move |()| set.set(at))

@@ -17,7 +17,7 @@ pub(crate) struct Props {
 pub(crate) fn NameForm(props: &Props) -> Html {
     let (field, target, s) = (use_node_ref(), props.target, props.model.get());
     let name = match target {
-        NameTarget::Process(node) => s.run().display_names()[usize::from(node)].clone(),
+        NameTarget::Process(node) => s.process_name(node).to_string(),
         NameTarget::Event(id) => s.run().event_name(id).unwrap_or_default().into(),
     };
     use_effect_with((name, field.clone()), |(name, field)| {

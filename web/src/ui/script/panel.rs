@@ -1,7 +1,7 @@
 //! The frame around the script: examples, the list of commands, errors and notes.
 
 use super::editor::ScriptEditor;
-use crate::ui::controls::{Dropdown, menu_item};
+use crate::ui::controls::{Dropdown, menu_item, send};
 use lightcone_core::script::{self, print};
 use lightcone_model::Model;
 use lightcone_model::command::Command;
@@ -48,16 +48,9 @@ pub(crate) fn ScriptPanel(
 ) -> Html {
     let (s, shows_help) = (model.get(), use_state(|| false));
     let examples = use_memo(s.lab(), |_| examples(&s));
-    let send = |command: ScriptCommand| {
-        on_command.reform(move |_: MouseEvent| Command::Script(command.clone()))
-    };
+
     let start = |label: &str, text: &str| {
-        menu_item(
-            label,
-            "",
-            Command::Script(ScriptCommand::Start(text.into())),
-            on_command,
-        )
+        menu_item(label, "", ScriptCommand::Start(text.into()), on_command)
     };
     let (set_help, is_help_shown) = (shows_help.setter(), *shows_help);
     let on_help = Callback::from(move |is_shown| set_help.set(is_shown));
@@ -86,7 +79,7 @@ pub(crate) fn ScriptPanel(
                     class="quiet"
                     aria-label="Close the script"
                     title="Close the script (Esc)"
-                    onclick={send(ScriptCommand::Show { open: false })}
+                    onclick={send(on_command, ScriptCommand::Show { open: false })}
                 >
                     { "×" }
                 </button>
@@ -106,7 +99,7 @@ pub(crate) fn ScriptPanel(
                             <button
                                 class="link inline"
                                 title="Go back to the last text without an error"
-                                onclick={send(ScriptCommand::DiscardDraft)}
+                                onclick={send(on_command, ScriptCommand::DiscardDraft)}
                             >
                                 { "Discard this edit" }
                             </button>
@@ -117,7 +110,10 @@ pub(crate) fn ScriptPanel(
                 if let Some(translation) = &view.translation {
                     <p class="translation">
                         { "The same as a script: " }
-                        <button class="link inline" onclick={send(ScriptCommand::DiscardDraft)}>
+                        <button
+                            class="link inline"
+                            onclick={send(on_command, ScriptCommand::DiscardDraft)}
+                        >
                             { "Edit that" }
                         </button>
                         <code>{ translation }</code>

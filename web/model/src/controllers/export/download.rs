@@ -8,7 +8,7 @@ use lightcone_diagram::theme::Theme;
 use lightcone_export::ExportFormat;
 
 /// Downloads a PNG, or reports that it is too large.
-pub(crate) fn save_png(page: &Page, scene: &Scene, theme: Theme, scale: f64, name: String) {
+pub(super) fn save_png(page: &Page, scene: &Scene, theme: Theme, scale: f64, name: String) {
     let Some(image) = png_image(page, scene, theme, scale) else {
         return;
     };
@@ -26,7 +26,7 @@ pub(super) fn copy_png(page: &Page, scene: &Scene, theme: Theme, scale: f64) {
 }
 
 /// Downloads a scene's text in SVG, TikZ or Typst.
-pub(crate) fn save_source(
+pub(super) fn save_source(
     page: &Page,
     scene: &Scene,
     format: ExportFormat,
@@ -50,10 +50,7 @@ fn on_copied(
 ) -> Callback<bool> {
     let warning = text_notice(&[scene], format, &|c| page.platform.has_glyph(c));
     page.callback(move |succeeded| match warning {
-        Some(warning) if succeeded => Message::Notice {
-            text: format!("Copied the {subject}. {warning}"),
-            is_error: true,
-        },
+        Some(warning) if succeeded => Message::error(format!("Copied the {subject}. {warning}")),
         _ => clipboard_notice(subject, succeeded),
     })
 }
@@ -61,18 +58,12 @@ fn on_copied(
 /// The platform does this for a PDF, because reports and sheets do not pass through the model.
 pub(super) fn warn_about_text(page: &Page, scenes: &[&Scene], format: ExportFormat) {
     if let Some(text) = text_notice(scenes, format, &|c| page.platform.has_glyph(c)) {
-        page.platform.send(Message::Notice {
-            text,
-            is_error: true,
-        });
+        page.platform.send(Message::error(text));
     }
 }
 
 pub(crate) fn save_pdf(page: &Page, scene: Scene, theme: Theme, title: String, name: String) {
-    let on_error = page.callback(|text| Message::Notice {
-        text,
-        is_error: true,
-    });
+    let on_error = page.callback(Message::error);
     page.platform
         .download_pdf(scene, theme, title, name, on_error);
 }
@@ -93,12 +84,8 @@ fn png_image<'a>(page: &Page, scene: &'a Scene, theme: Theme, scale: f64) -> Opt
 }
 
 fn png_too_large_notice() -> Message {
-    let text =
-        "This image is too large for a PNG. Select a lower resolution or a shorter range.".into();
-    Message::Notice {
-        text,
-        is_error: true,
-    }
+    let text = "This image is too large for a PNG. Select a lower resolution or a shorter range.";
+    Message::error(text)
 }
 
 /// The notice after copying to the clipboard.

@@ -1,8 +1,11 @@
-//! Saves or copies a view, a log or a history, and saves slides.
+//! Saves or copies the diagram, a view, a log or a history, and saves slides.
 
-use super::download::{copy_source, save_source, warn_about_text};
-use super::{copy_png, file_stem, save_pdf, save_png};
-use crate::export::{Destination, ExportOptions, ViewChoice, lay_out_deck, lay_out_view};
+use super::download::{copy_png, copy_source, save_pdf, save_png, save_source, warn_about_text};
+use super::file_stem;
+use crate::export::{
+    Destination, ExportOptions, ViewChoice, caption_link, lay_out_deck, lay_out_picture,
+    lay_out_view,
+};
 use crate::page::{Message, Page};
 use crate::platform::DeckFile;
 use lightcone_diagram::scene::Scene;
@@ -12,6 +15,20 @@ use lightcone_export::ExportFormat;
 use lightcone_export::picture::{tex, typst};
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
+
+pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: Destination) {
+    let s = page.store.read();
+    let link = caption_link(&s, &page.platform.base_url());
+    let picture = lay_out_picture(&s, options, page.canvases.diagram_size(), link.as_deref());
+    let size = options.size.map(|preset| format!("-{}", preset.name()));
+    let figure = Figure {
+        scene: picture.scene.clone(),
+        title: &s.title(),
+        stem: format!("{}{}", file_stem(&s), size.unwrap_or_default()),
+        write_svg: &|_| picture.to_text(&s, options).unwrap_or_default(),
+    };
+    deliver(page, figure, options, destination);
+}
 
 pub(super) fn export_view(
     page: &mut Page,
@@ -127,13 +144,8 @@ pub(super) fn save_slides(page: &mut Page, format: SlideFormat, theme: Theme, vi
                 title: s.title(),
                 stem: format!("{}-slides", file_stem(&s)),
             };
-            page.platform.download_slides(
-                deck,
-                page.callback(|text| Message::Notice {
-                    text,
-                    is_error: true,
-                }),
-            );
+            page.platform
+                .download_slides(deck, page.callback(Message::error));
         }
         Err(problem) => page.notices.error(problem),
     }

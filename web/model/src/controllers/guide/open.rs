@@ -312,10 +312,7 @@ fn copy_or_save_link(page: &mut Page, link: Option<Result<String, String>>) {
         } else {
             "Copied the link to the clipboard."
         };
-        platform.send(Message::Notice {
-            text: text.into(),
-            is_error: false,
-        });
+        platform.send(Message::info(text));
     };
     page.platform
         .copy_to_clipboard(&clipboard_text, Box::new(on_done));

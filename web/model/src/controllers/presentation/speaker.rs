@@ -31,7 +31,7 @@ impl SpeakerCue {
             None => Some("The solution of the task".into()),
         };
         SpeakerCue {
-            notes: player.guide.steps[player.current_step].notes.clone(),
+            notes: player.step().notes.clone(),
             next,
         }
     }

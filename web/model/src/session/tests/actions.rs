@@ -100,7 +100,7 @@ fn an_action_in_the_past_plays_to_its_first_effect() {
     let due_us = s.run().trace().message(message).due_us;
     s.change_sent_message(message, MessageChange::Drop);
     let description = play_to_effect(&mut s).expect("the action has an effect");
-    assert_eq!(s.playback.view_us() as u64, due_us);
+    assert_eq!(s.playback.now_us(), due_us);
     assert!(
         description.starts_with("No longer happens"),
         "{description}"
@@ -118,7 +118,7 @@ fn an_action_in_the_past_plays_to_its_first_effect() {
     s.change_sent_message(message, MessageChange::DeliverIn(90_000));
     play_to_effect(&mut s).expect("the delayed message arrives");
     assert_eq!(
-        s.playback.view_us() as u64,
+        s.playback.now_us(),
         s.run().trace().message(message).sent_us + 90_000
     );
     let selected = s.selection.selected()[0].expect("the arrival is selected");

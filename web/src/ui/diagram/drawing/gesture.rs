@@ -1,9 +1,9 @@
 //! What a click or drag means in a drawing.
 
 use super::label::MessageLabel;
+use crate::ui::controls::{svg_circle, svg_line, svg_text};
 use crate::ui::diagram::retime::{fraction_to_px, px_to_us};
 use lightcone_core::diagram::scene::{Point, Scene};
-use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::{NodeId, RecordId, RecordKind};
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::session::{
@@ -159,7 +159,7 @@ impl DrawGesture {
     }
 
     pub(super) fn render_preview(&self, s: &Session) -> Html {
-        let name = |lane_point: LanePoint| &s.run().display_names()[usize::from(lane_point.node)];
+        let name = |lane_point: LanePoint| s.process_name(lane_point.node);
         let point = |lane_point: LanePoint| {
             self.scene.along((
                 fraction_to_px(
@@ -184,12 +184,12 @@ impl DrawGesture {
             ),
             _ => (self.start, self.current, String::new()),
         };
-        let [x1, y1, x2, y2, above] = [from.0, from.1, to.0, to.1, to.1 - 14.0].map(format_number);
+
         html! {
             <>
-                <line class="moved" {x1} {y1} x2={x2.clone()} y2={y2.clone()} />
-                <circle class="handle" cx={x2.clone()} cy={y2} r="6" />
-                <@{"text"} x={x2} y={above} text-anchor="middle">{ caption }</@>
+                { svg_line("moved", from, to) }
+                { svg_circle("handle", to, 6.0) }
+                { svg_text(&caption, (to.0, to.1 - 14.0), Some("middle")) }
             </>
         }
     }

@@ -45,7 +45,7 @@ pub(super) fn MessageLabelField(
         move |e: FocusEvent| {
             let text = e.target_unchecked_into::<HtmlInputElement>().value();
             if text != label.text {
-                on_command.emit(Command::Draw(DrawCommand::Rename(label.send_point, text)));
+                on_command.emit(DrawCommand::Rename(label.send_point, text).into());
             }
             on_close.emit(());
         }
@@ -62,7 +62,7 @@ pub(super) fn MessageLabelField(
                 "Escape" => field.set_value(&text),
                 "Delete" if untouched => on_command.emit(delete.clone()),
                 "z" if untouched && (e.ctrl_key() || e.meta_key()) => {
-                    on_command.emit(Command::Branch(BranchCommand::Undo))
+                    on_command.emit(BranchCommand::Undo.into())
                 }
                 _ => return,
             }

@@ -1,7 +1,7 @@
 //! The form for a sheet's heading, tasks and names.
 
 use super::{CLASS_LIST, FileKind, Msg, SHEET_FILE};
-use crate::ui::controls::{TextInput, is_checked, picked_files};
+use crate::ui::controls::{TextInput, checkbox, is_checked, picked_files};
 use crate::ui::documents::{button, select_field, text_area_field, text_input_field};
 use lightcone_core::base::format::{capitalised, pluralize};
 use lightcone_core::exercises::Level;
@@ -115,10 +115,7 @@ pub(super) fn render_form(
                 undoable_edit_callback(spec, on_message, |spec| spec.seed = secret_seed()),
             ) }
             </div>
-            <label class="switch">
-                <input type="checkbox" checked={spec.duplex} onchange={duplex} />
-                { "Add blank pages for double-sided printing" }
-            </label>
+            { checkbox("Add blank pages for double-sided printing", spec.duplex, duplex) }
             <div class="document-row">
                 { file_picker("Open sheet file…", SHEET_FILE, on_message) }
                 { button("Save sheet file", false, on_message.reform(|_| Msg::SaveSpec)) }

@@ -1,7 +1,7 @@
 //! The dialog that starts a run from one of a lab's example scripts.
 
 use super::FormDialog;
-use crate::ui::controls::{ControlProps, event_value, select_option};
+use crate::ui::controls::{ControlProps, select_option, selected_index, set_state};
 use lightcone_core::labs::LABS;
 use lightcone_core::script;
 use lightcone_model::command::Command;
@@ -9,11 +9,10 @@ use lightcone_model::script::ScriptCommand;
 use yew::prelude::*;
 
 fn select_row(name: &'static str, options: Vec<&str>, selected: &UseStateHandle<usize>) -> Html {
-    let set = selected.setter();
     html! {
         <label class="row">
             <span>{ name }</span>
-            <select onchange={move |e: Event| set.set(event_value(&e).parse().unwrap_or(0))}>
+            <select onchange={set_state(selected, selected_index)}>
                 { for options
                     .iter()
                     .enumerate()

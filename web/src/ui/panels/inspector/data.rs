@@ -1,5 +1,6 @@
 //! An event's `data` in words, with the JSON one click away.
 
+use crate::ui::controls::definition;
 use lightcone_core::base::format::shorten;
 use lightcone_core::base::json::{JsonValue, millis_text, pretty};
 use lightcone_core::spec::LabSpec;
@@ -17,12 +18,10 @@ pub(super) fn render_details(spec: &LabSpec, json: &str) -> Html {
         return html! {};
     }
     let row = |(name, value): &(String, String)| {
-        html! {
-            <>
-                <dt>{ spec.plain_name(&name.replace(' ', "_")) }</dt>
-                <dd>{ shorten(value, CHARS_MAX) }</dd>
-            </>
-        }
+        definition(
+            spec.plain_name(&name.replace(' ', "_")),
+            shorten(value, CHARS_MAX),
+        )
     };
     html! {
         <>

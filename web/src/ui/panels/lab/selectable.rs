@@ -1,6 +1,7 @@
 //! Selectable items such as cache lines. A click shows one on the lanes; hovering highlights it in
 //! all panels.
 
+use crate::ui::controls::send;
 use lightcone_core::base::json::quote;
 use lightcone_core::trace::frame::SelectableRow;
 use lightcone_model::command::Command;
@@ -28,9 +29,7 @@ impl SelectionContext {
             return name;
         };
         let json = quote(if selected { "" } else { key });
-        let onclick = self
-            .on_command
-            .reform(move |_: MouseEvent| Command::SetSetupField(field, json.clone()));
+        let onclick = send(&self.on_command, Command::SetSetupField(field, json));
         let title = if selected {
             "Shown on the lanes. Click to deselect."
         } else {
@@ -112,19 +111,12 @@ impl SelectionContext {
     }
 
     pub(super) fn render_row(&self, row: &SelectableRow) -> Html {
-        let cell = |c: &lightcone_core::trace::frame::Cell| {
-            html! {
-                <td class={super::highlight_class(c.mark)}>
-                    { super::text_with_why_link(&c.text, c.why, &self.on_command) }
-                </td>
-            }
-        };
         html! {
             <tr class={self.item_classes(&row.key, row.chosen)} data-thing={row.key.clone()}>
                 <th scope="row">
                     { self.render_item_button(row.name.as_str().into(), &row.key, row.chosen) }
                 </th>
-                { for row.cells.iter().map(cell) }
+                { for row.cells.iter().map(|cell| super::render_cell(cell, &self.on_command)) }
             </tr>
         }
     }
