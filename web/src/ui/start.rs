@@ -41,7 +41,8 @@ pub(crate) fn StartScreen(
     use_effect_with(steps.setter(), |set| {
         let set = set.clone();
         platform::fetch_files(["guides/index.json"], move |files| {
-            let counts = files.and_then(|[json]| serde_json::from_slice(&json).ok());
+            let counts =
+                files.and_then(|[json]| serde_json::from_str(&String::from_utf8_lossy(&json)).ok());
             set.set(counts.unwrap_or_default());
         });
     });

@@ -330,10 +330,9 @@ impl Session {
         };
         self.playback.set_last_violation_stop(Some(first.id));
         self.run.seek(first.id + 1);
-        self.playback.set_view_us(self.run.now_us() as f64);
         self.playback.pause();
         self.selection.select(first.events.last().copied());
-        self.on_cursor_moved();
+        self.show_run_time();
     }
 
     /// Pauses at the start or the end.

@@ -21,13 +21,13 @@ fn match_count(tab: &mut Tab) -> usize {
         tab.session()
             .search
             .as_ref()
-            .is_some_and(|search| search.done)
+            .is_some_and(|search| !search.is_searching())
     });
     tab.session()
         .search
         .as_ref()
         .expect("a search")
-        .search
+        .results()
         .hits()
         .len()
 }

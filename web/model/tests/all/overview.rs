@@ -157,10 +157,11 @@ fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps()
 #[test]
 fn the_choice_of_the_summary_is_part_of_a_link() {
     let mut tab = after_five_actions();
-    assert!(Tab::open(&tab.share()).session().is_overview());
+    assert!(Tab::open(&tab.share()).session().viewport.is_overview());
     tab.run(Command::View(ViewCommand::ToggleOverview));
     assert!(
-        !tab.session().viewport.is_overview() && !Tab::open(&tab.share()).session().is_overview()
+        !tab.session().viewport.is_overview()
+            && !Tab::open(&tab.share()).session().viewport.is_overview()
     );
 }
 

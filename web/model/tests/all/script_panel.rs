@@ -104,6 +104,7 @@ fn a_sentence_replaces_only_the_step_of_its_line() {
     let says = |text: &str| {
         started(text)
             .session()
+            .story
             .steps()
             .iter()
             .map(|step| step.event.step.says.clone())

@@ -13,7 +13,7 @@ fn search_hits(tab: &Tab) -> usize {
         .search
         .as_ref()
         .expect("a search is open")
-        .search
+        .results()
         .hits()
         .len()
 }

@@ -188,11 +188,11 @@ impl RandomWalker {
         for _ in 0..count {
             self.session.tick(0.016);
             if let Some(target) = self.target {
-                let has_arrived = self.session.view_us() >= target.at_us as f64;
+                let has_arrived = self.session.playback.view_us() >= target.at_us as f64;
                 if has_arrived {
                     target.jump(&mut self.session);
                 }
-                if has_arrived || !self.session.is_playing() {
+                if has_arrived || !self.session.playback.is_playing() {
                     self.target = None;
                 }
             }
