@@ -248,6 +248,7 @@ pub(crate) fn key_target(e: &Event) -> KeyTarget {
         return KeyTarget::default();
     };
     let matches = |selector| element.matches(selector).unwrap_or(false);
+    // Measuring forces a layout, so only scrolling panes are measured.
     let overflows = || {
         element.scroll_width() > element.client_width() + 1
             || element.scroll_height() > element.client_height() + 1

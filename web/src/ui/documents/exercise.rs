@@ -100,20 +100,17 @@ fn render_options(props: &Props) -> Html {
             }
         })
     };
+    let on_class_sheets = send(
+        &props.on_command,
+        ExerciseCommand::ClassSheets { open: true },
+    );
+    let on_kind = on_select.reform(move |kind| ExerciseId { kind, ..current });
+    let on_level = on_select.reform(move |level| ExerciseId { level, ..current });
+    let on_edition = on_select.reform(move |edition| ExerciseId { edition, ..current });
     html! {
         <>
-            { choice_row(
-                    "Question type",
-                    &kinds,
-                    current.kind,
-                    on_select.reform(move |kind| ExerciseId { kind, ..current }),
-                ) }
-            { choice_row(
-                    "Level",
-                    &LEVELS,
-                    current.level,
-                    on_select.reform(move |level| ExerciseId { level, ..current }),
-                ) }
+            { choice_row("Question type", &kinds, current.kind, on_kind) }
+            { choice_row("Level", &LEVELS, current.level, on_level) }
             <div class="row">
                 <span>{ "Sheet" }</span>
                 <div class="ticks">
@@ -130,20 +127,9 @@ fn render_options(props: &Props) -> Html {
             <div class="row">
                 <span>{ "Edition" }</span>
                 <div class="ticks">
-                    { segmented_buttons(
-                "Edition",
-                &EDITIONS,
-                current.edition,
-                on_select.reform(move |edition| ExerciseId { edition, ..current }),
-            ) }
+                    { segmented_buttons("Edition", &EDITIONS, current.edition, on_edition) }
                     if !props.opened_from_link {
-                        <button
-                            onclick={send(&props.on_command, ExerciseCommand::ClassSheets {
-                                    open: true,
-                                })}
-                        >
-                            { "Make sheets for a class…" }
-                        </button>
+                        <button onclick={on_class_sheets}>{ "Make sheets for a class…" }</button>
                     }
                 </div>
             </div>

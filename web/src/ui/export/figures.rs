@@ -87,8 +87,7 @@ pub(super) fn ViewExport(
         <>
             { picker }
             { choice_row("When", &MOMENTS, *moment, moment.setter().into()) }
-            { size_row(
-            &sizes, options, on_change) }
+            { size_row(&sizes, options, on_change) }
         </>
     };
     let on_export = on_command.reform(move |destination| {
@@ -157,8 +156,7 @@ pub(super) fn FileExport(
                 <div class="pair">{ edge("From step", 0) }{ edge("To step", 1) }</div>
             }
             if file.has_sizes(options.range) {
-                { size_row(
-                    &SIZES, options, on_change) }
+                { size_row(&SIZES, options, on_change) }
             }
         </>
     };

@@ -15,6 +15,10 @@ pub(crate) fn MetricsPanel(props: &ControlProps) -> Html {
     let s = props.model.get();
     let charts = Charts::of(s.run(), s.end_us() as u64);
     let numbers = listed_metrics(s.run());
+    let on_export = send(
+        &props.on_command,
+        Command::QuickExport(QuickExport::Metrics),
+    );
     html! {
         <>
             <h2 class="sr">{ "Metrics" }</h2>
@@ -28,13 +32,7 @@ pub(crate) fn MetricsPanel(props: &ControlProps) -> Html {
                 { for numbers.iter().map(|(name, value)| render_metric(name, *value)) }
             </dl>
             <p>
-                <button
-                    class="link"
-                    onclick={send(&props
-                        .on_command, Command::QuickExport(QuickExport::Metrics))}
-                >
-                    { "Export charts as CSV" }
-                </button>
+                <button class="link" onclick={on_export}>{ "Export charts as CSV" }</button>
             </p>
         </>
     }
