@@ -118,17 +118,6 @@ pub(crate) fn ProgramPanel(
     let opened = editor.clone();
     let go_to =
         Callback::from(move |line| opened.iter().for_each(|editor| editor.go_to_line(line)));
-    let insert = {
-        let (editor, on_command) = (editor.clone(), on_command.clone());
-        move |example: &'static str| {
-            let Some(editor) = &*editor else { return };
-            let (text, line) =
-                source_edit::insert_example(&editor.text(), editor.cursor_line(), example);
-            editor.show(&text);
-            editor.go_to_line(line);
-            on_command.emit(ProgramCommand::Edit(text));
-        }
-    };
     html! {
         <section class="program" aria-label="Program">
             { render_top_bar(&text, &help, on_command) }
@@ -157,7 +146,7 @@ pub(crate) fn ProgramPanel(
                 <TestResults {run} current={rejected.is_none().then_some(program)} {on_command} />
             }
             if *help {
-                <ProgramHelp on_insert={insert} />
+                <ProgramHelp on_insert={insert_example(&editor, on_command)} />
             }
             if rejected.is_none() {
                 { render_disabled_scenarios(program, &go_to) }
@@ -363,4 +352,20 @@ fn raised_error(session: &Session) -> Option<ProgramError> {
     let violations = session.run().violations();
     let raised = violations.iter().find(|v| v.rule == NO_ERRORS)?;
     parse_error_report(&raised.explain)
+}
+
+/// Inserts an example from the help at the editor's cursor and runs the result.
+fn insert_example(
+    editor: &UseStateHandle<Option<Editor>>,
+    on_command: &Callback<ProgramCommand>,
+) -> Callback<&'static str> {
+    let (editor, on_command) = (editor.clone(), on_command.clone());
+    Callback::from(move |example| {
+        let Some(editor) = &*editor else { return };
+        let (text, line) =
+            source_edit::insert_example(&editor.text(), editor.cursor_line(), example);
+        editor.show(&text);
+        editor.go_to_line(line);
+        on_command.emit(ProgramCommand::Edit(text));
+    })
 }
