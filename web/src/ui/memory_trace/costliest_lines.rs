@@ -25,7 +25,9 @@ pub(super) fn render_costliest_lines(
                     <thead>
                         <tr>
                             <th scope="col">{ "Line" }</th>
-                            { for MissCause::ALL.map(|cause| html! { <th scope="col" title={cause.description()}>{ cause.name() }</th> }) }
+                            for cause in MissCause::ALL {
+                                <th scope="col" title={cause.description()}>{ cause.name() }</th>
+                            }
                             <th
                                 scope="col"
                                 title="how often another cache's write invalidated this line"
@@ -99,7 +101,12 @@ fn render_word_uses(words: &[WordAccessCounts]) -> Html {
     let omitted = by_word.len().saturating_sub(WORDS_MAX);
     html! {
         <ul class="scroll" tabindex="0" aria-label="Words in the line">
-            { for by_word.iter().take(WORDS_MAX).map(|(address, uses)| html! { <li><b>{ format!("{address:#x}") }</b>{ format!(": {}", uses.join(", ")) }</li> }) }
+            for (address, uses) in by_word.iter().take(WORDS_MAX) {
+                <li>
+                    <b>{ format!("{address:#x}") }</b>
+                    { format!(": {}", uses.join(", ")) }
+                </li>
+            }
             if omitted > 0 {
                 <li>{ format!("and {omitted} more") }</li>
             }

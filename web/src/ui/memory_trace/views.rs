@@ -18,7 +18,11 @@ pub(super) fn render_current_access(viewer: &MemoryTraceState, analysis: &TraceA
     html! {
         <section aria-label="Current access">
             <h2>{ "Current access" }</h2>
-            { viewer.current_access.as_ref().map_or_else(|| html! { <p class="says">{ "Before the first access: all caches are empty." }</p> }, |s| render_access(s, analysis.position())) }
+            if let Some(access) = &viewer.current_access {
+                { render_access(access, analysis.position()) }
+            } else {
+                <p class="says">{ "Before the first access: all caches are empty." }</p>
+            }
             <FittedDrawing
                 title="Caches"
                 draw={Callback::from(move |(width, _)| draw_cache_cards(&caches, width))}
