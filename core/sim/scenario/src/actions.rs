@@ -1,11 +1,12 @@
-//! Strict parsing of actions.
+//! Strict parsing of actions, and the readers of their values, which commands use too.
 
-use super::{http, local_messages};
+use crate::http;
+use crate::words::join;
 use lightcone_base::json::{InputError, JsonValue, ObjectReader, quote};
 use lightcone_protocol::InvalidValue;
 use lightcone_protocol::erased::DynProtocol;
 use lightcone_spec::{
-    DELAY_US_MIN, Fields, LabSpec, LinkChange, Operation, TIME_US_MAX, read_node,
+    DELAY_US_MIN, Fields, LabSpec, LinkChange, Operation, Param, TIME_US_MAX, Value, read_node,
 };
 use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction, Workload};
 
@@ -14,6 +15,8 @@ pub const WORKLOAD_COUNT_MAX: u64 = 100_000;
 
 /// Maximum requests per second: one per µs, the resolution of virtual time.
 pub const WORKLOAD_RATE_MAX: u64 = 1_000_000;
+
+pub(crate) const NEEDS_ONE_INTERVAL: &str = "exactly one of every_ms and rate must be given";
 
 /// The lab and the processes that user input is parsed against.
 #[derive(Clone, Copy)]
@@ -36,48 +39,154 @@ impl<'a> ParseContext<'a> {
     }
 
     /// Lets the protocol validate a request. Other actions always pass.
-    pub(super) fn validate_request(&self, action: &Action) -> Result<(), InvalidValue> {
-        match (self.machine, action) {
-            (Some(machine), Action::Request(request)) => machine.request(request).map(drop),
-            _ => Ok(()),
+    pub(crate) fn validate(&self, action: Action) -> Result<Action, InvalidValue> {
+        if let (Some(machine), Action::Request(request)) = (self.machine, &action) {
+            machine.request(request)?;
         }
+        Ok(action)
     }
 
-    fn read_any_node(&self, doc: &JsonValue<'_>) -> Result<NodeId, InputError> {
-        read_node(doc, self.names, self.roles, &[])
+    pub(crate) fn find_node(&self, id: &str) -> Option<NodeId> {
+        Some(self.names.iter().position(|name| name == id)? as NodeId)
     }
 
-    fn read_operation(&self, doc: &JsonValue<'_>) -> Result<&'static Operation, InputError> {
+    /// The name and role of each process that has one of `roles`, or of all if there are none.
+    pub(crate) fn processes_with(
+        &self,
+        roles: &[&str],
+    ) -> impl Iterator<Item = (&str, &'static str)> {
+        let names = self.names.iter().map(String::as_str);
+        names
+            .zip(self.roles.iter().copied())
+            .filter(|(_, role)| roles.is_empty() || roles.contains(role))
+    }
+
+    pub(crate) fn operations_of(&self, node: NodeId) -> impl Iterator<Item = &'static Operation> {
+        let role = self.roles[usize::from(node)];
+        self.spec
+            .operations
+            .iter()
+            .filter(move |operation| operation.is_taken_by(role))
+    }
+
+    pub(crate) fn read_node(
+        &self,
+        doc: &JsonValue<'_>,
+        roles: &[&str],
+    ) -> Result<NodeId, InputError> {
+        read_node(doc, self.names, self.roles, roles)
+    }
+
+    pub(crate) fn read_value(
+        &self,
+        doc: &JsonValue<'_>,
+        param: &Param,
+    ) -> Result<Value, InputError> {
+        param.takes.read(doc, self.names, self.roles)
+    }
+
+    /// If the lab takes any request, the operation also has the arguments `keys`.
+    pub(crate) fn read_operation(
+        &self,
+        doc: &JsonValue<'_>,
+        keys: &[String],
+    ) -> Result<&'static Operation, InputError> {
         let name = doc.string()?;
-        let operation_names = || {
-            self.spec
-                .operations
-                .iter()
-                .map(|o| o.name)
-                .collect::<Vec<_>>()
-                .join(", ")
-        };
-        match self.spec.operation(&name) {
-            Some(operation) => Ok(operation),
-            None if self.spec.operations.is_empty() => doc.error(format!(
-                "this lab has no operation {}, nor any other",
-                quote(&name)
-            )),
-            None => doc.error(format!(
-                "this lab has no operation {}; it has {}",
-                quote(&name),
-                operation_names()
-            )),
+        if let Some(operation) = self.operation_with(&name, keys) {
+            return Ok(operation);
         }
+        let others = match self.spec.operations {
+            [] => ", nor any other".into(),
+            all => format!("; it has {}", join(all.iter().map(|o| o.name), ", ")),
+        };
+        doc.error(format!(
+            "this lab has no operation {}{others}",
+            quote(&name)
+        ))
     }
 
-    fn read_node_for(
+    pub(crate) fn read_timer(&self, doc: &JsonValue<'_>) -> Result<&'static str, InputError> {
+        if self.spec.timers.is_empty() && doc.string().is_ok() {
+            return doc.error("this lab has no timers");
+        }
+        read_name_among(
+            doc,
+            "timer",
+            self.spec.timers.iter().map(|timer| timer.name),
+        )
+    }
+
+    /// Reads a member of a partition's group.
+    pub(crate) fn read_member(
+        &self,
+        doc: &JsonValue<'_>,
+        seen: &mut Vec<NodeId>,
+    ) -> Result<NodeId, InputError> {
+        let node = self.read_node(doc, &[])?;
+        if seen.contains(&node) {
+            return doc.error(format!("{} is in two groups", doc.string()?));
+        }
+        seen.push(node);
+        Ok(node)
+    }
+
+    pub(crate) fn read_workload_nodes(
         &self,
         doc: &JsonValue<'_>,
         operation: &Operation,
-    ) -> Result<NodeId, InputError> {
-        read_node(doc, self.names, self.roles, operation.at)
+    ) -> Result<Vec<NodeId>, InputError> {
+        let items = doc.list()?;
+        if items.is_empty() {
+            return doc.error("a workload needs at least one process");
+        }
+        items
+            .iter()
+            .map(|item| self.read_node(item, operation.at))
+            .collect()
     }
+}
+
+pub(crate) fn read_name_among(
+    doc: &JsonValue<'_>,
+    noun: &str,
+    known: impl Iterator<Item = &'static str> + Clone,
+) -> Result<&'static str, InputError> {
+    let name = doc.string()?;
+    match known.clone().find(|known| *known == name) {
+        Some(found) => Ok(found),
+        None => doc.error(format!(
+            "there is no {noun} {} (available: {})",
+            quote(&name),
+            join(known, ", ")
+        )),
+    }
+}
+
+/// Reads the id of a message or a record.
+#[doc(hidden)]
+pub fn read_id(doc: &JsonValue<'_>) -> Result<u32, InputError> {
+    Ok(doc.int(0, u64::from(u32::MAX - 1))? as u32)
+}
+
+pub(crate) fn read_number_on_link(doc: &JsonValue<'_>) -> Result<u32, InputError> {
+    Ok(doc.int(1, u64::from(u32::MAX - 1))? as u32)
+}
+
+pub(crate) fn read_duration_us(doc: &JsonValue<'_>) -> Result<u64, InputError> {
+    doc.millis(DELAY_US_MIN, TIME_US_MAX)
+}
+
+pub(crate) fn read_count(doc: &JsonValue<'_>) -> Result<u64, InputError> {
+    doc.int(1, WORKLOAD_COUNT_MAX)
+}
+
+pub(crate) fn read_interval_us(doc: &JsonValue<'_>) -> Result<u64, InputError> {
+    doc.millis(1, TIME_US_MAX / WORKLOAD_COUNT_MAX)
+}
+
+/// Rounds the interval up, so that the rate is never exceeded.
+pub(crate) fn read_rate_as_interval_us(doc: &JsonValue<'_>) -> Result<u64, InputError> {
+    Ok(WORKLOAD_RATE_MAX.div_ceil(doc.int(1, WORKLOAD_RATE_MAX)?))
 }
 
 /// Reads an action: an object whose only key is the action's kind.
@@ -89,48 +198,37 @@ pub fn read_action(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action,
     };
     let inner_doc = object.need(kind)?;
     if kind == "http" {
-        let action = http::read(&inner_doc, cx)?;
-        cx.validate_request(&action)
-            .map_err(|invalid| InputError::new(inner_doc.path(), invalid.to_string()))?;
-        return Ok(action);
+        return http::validate(http::read(&inner_doc, cx)?, inner_doc.path(), cx);
     }
     let mut inner = inner_doc.object()?;
+    let mut node = |key| cx.read_node(&inner.need(key)?, &[]);
     let action = match kind.as_str() {
-        "crash" => Action::Crash(cx.read_any_node(&inner.need("node")?)?),
-        "restart" => Action::Restart(cx.read_any_node(&inner.need("node")?)?),
-        "pause" => Action::Pause(cx.read_any_node(&inner.need("node")?)?),
-        "resume" => Action::Resume(cx.read_any_node(&inner.need("node")?)?),
+        "crash" => Action::Crash(node("node")?),
+        "restart" => Action::Restart(node("node")?),
+        "pause" => Action::Pause(node("node")?),
+        "resume" => Action::Resume(node("node")?),
         "partition" => Action::Partition(read_groups(&inner.need("groups")?, cx)?),
         "heal" => Action::Heal,
         "settle" => Action::Settle,
-        "link" => {
-            let from = cx.read_any_node(&inner.need("from")?)?;
-            let to = cx.read_any_node(&inner.need("to")?)?;
-            Action::Link {
-                from,
-                to,
-                change: LinkChange::take(&mut inner, true)?,
-            }
-        }
+        "link" => Action::Link {
+            from: node("from")?,
+            to: node("to")?,
+            change: LinkChange::take(&mut inner, true)?,
+        },
         "network" => Action::Network(LinkChange::take(&mut inner, false)?),
-        "message" => read_message_action(&mut inner, cx)?,
-        "timeout" => {
-            let node = cx.read_any_node(&inner.need("node")?)?;
-            Action::Timeout {
-                node,
-                timer: read_timer(&inner.need("timer")?, cx)?,
-            }
-        }
-        "timer" => {
-            let node = cx.read_any_node(&inner.need("node")?)?;
-            let timer = read_timer(&inner.need("timer")?, cx)?;
-            let due_in_us = inner.need("due_in_ms")?.millis(DELAY_US_MIN, TIME_US_MAX)?;
-            Action::Timer {
-                node,
-                timer,
-                due_in_us,
-            }
-        }
+        "message" => Action::Message {
+            which: read_selector(&mut inner, cx)?,
+            surgery: read_message_change(&mut inner)?,
+        },
+        "timeout" => Action::Timeout {
+            node: node("node")?,
+            timer: cx.read_timer(&inner.need("timer")?)?,
+        },
+        "timer" => Action::Timer {
+            node: node("node")?,
+            timer: cx.read_timer(&inner.need("timer")?)?,
+            due_in_us: read_duration_us(&inner.need("due_in_ms")?)?,
+        },
         "request" => read_request(&mut inner, cx)?,
         "workload" => read_workload(&mut inner, cx)?,
         _ => {
@@ -141,36 +239,32 @@ pub fn read_action(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action,
         }
     };
     inner.finish()?;
-    cx.validate_request(&action)
-        .map_err(|invalid| invalid.into_input_error(&format!("{}.args", inner_doc.path())))?;
-    Ok(action)
+    cx.validate(action)
+        .map_err(|invalid| invalid.into_input_error(&format!("{}.args", inner_doc.path())))
 }
 
-/// The `args` object; empty if omitted.
-fn args_object<'a>(inner: &mut ObjectReader<'a>) -> Result<ObjectReader<'a>, InputError> {
-    match inner.take("args") {
-        Some(doc) => doc.object(),
-        None => JsonValue::parse("{}")?
-            .with_path(format!("{}.args", inner.path()))
-            .object(),
+/// The value of an optional key; an empty object if omitted.
+pub(crate) fn take_or_empty<'a>(
+    object: &mut ObjectReader<'a>,
+    key: &str,
+) -> Result<JsonValue<'a>, InputError> {
+    match object.take(key) {
+        Some(doc) => Ok(doc),
+        None => Ok(JsonValue::parse("{}")?.with_path(format!("{}.{key}", object.path()))),
     }
 }
 
 fn read_request(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
+    // A wrong operation is reported first, so the other errors wait.
     let name = inner.need("op")?;
-    let (listed, node, object) = (
-        cx.read_operation(&name),
-        inner.need("node"),
-        args_object(inner),
-    );
+    let node = inner.need("node");
+    let object = take_or_empty(inner, "args")?.object();
     let keys = object.as_ref().map(ObjectReader::keys).unwrap_or_default();
-    let role = node
-        .iter()
-        .find_map(|node| cx.read_any_node(node).ok())
-        .map(|node| cx.roles[usize::from(node)]);
-    let operation =
-        local_messages::for_request(cx.spec, &name.string()?, &keys, role).map_or(listed, Ok)?;
-    let node = cx.read_node_for(&node?, operation)?;
+    let operation = cx.read_operation(&name, &keys)?;
+    let node = node?;
+    let is_given = |name: &str| keys.iter().any(|key| key == name);
+    let operation = cx.narrow(operation, cx.read_node(&node, &[]).ok(), is_given);
+    let node = cx.read_node(&node, operation.at)?;
     let mut object = object?;
     let args = Fields::take(&mut object, operation.args, cx.names, cx.roles)?;
     object.finish()?;
@@ -182,84 +276,52 @@ fn read_request(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<A
 }
 
 fn read_groups(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Vec<Vec<NodeId>>, InputError> {
-    let mut seen = vec![false; cx.names.len()];
-    let mut groups = Vec::new();
-    for group in doc.list()? {
-        let mut members = Vec::new();
-        for member in group.list()? {
-            let node = cx.read_any_node(&member)?;
-            if std::mem::replace(&mut seen[usize::from(node)], true) {
-                return member.error(format!("{} is in two groups", cx.names[usize::from(node)]));
-            }
-            members.push(node);
-        }
-        groups.push(members);
-    }
-    Ok(groups)
+    let mut seen = Vec::new();
+    let mut member = |doc: &JsonValue<'_>| cx.read_member(doc, &mut seen);
+    let group = |doc: &JsonValue<'_>| doc.list()?.iter().map(&mut member).collect();
+    doc.list()?.iter().map(group).collect()
 }
 
-fn read_message_action(
+fn read_selector(
     inner: &mut ObjectReader<'_>,
     cx: &ParseContext<'_>,
-) -> Result<Action, InputError> {
-    let selector = match inner.take("id") {
-        Some(id) => {
-            let id = id.int(0, u64::from(u32::MAX - 1))? as u32;
-            match inner.take("copy") {
-                Some(copy) => MessageSelector::Copy(id, copy.int(1, u64::from(u16::MAX))? as u16),
-                None => MessageSelector::Id(id),
-            }
-        }
-        None => MessageSelector::OnLink {
-            from: cx.read_any_node(&inner.need("from")?)?,
-            to: cx.read_any_node(&inner.need("to")?)?,
-            n: inner.need("n")?.int(1, u64::from(u32::MAX - 1))? as u32,
-        },
+) -> Result<MessageSelector, InputError> {
+    let Some(id) = inner.take("id") else {
+        return Ok(MessageSelector::OnLink {
+            from: cx.read_node(&inner.need("from")?, &[])?,
+            to: cx.read_node(&inner.need("to")?, &[])?,
+            n: read_number_on_link(&inner.need("n")?)?,
+        });
     };
-    let path = inner.path().to_string();
+    let id = read_id(&id)?;
+    Ok(match inner.take("copy") {
+        Some(copy) => MessageSelector::Copy(id, copy.int(1, u64::from(u16::MAX))? as u16),
+        None => MessageSelector::Id(id),
+    })
+}
+
+fn read_message_change(inner: &mut ObjectReader<'_>) -> Result<MessageChange, InputError> {
     let mut changes = Vec::new();
-    for key in ["drop", "duplicate"] {
+    for (key, change) in [
+        ("drop", MessageChange::Drop),
+        ("duplicate", MessageChange::Duplicate),
+    ] {
         if let Some(doc) = inner.take(key) {
             if !doc.bool()? {
                 return doc.error("the only valid value is true");
             }
-            changes.push(if key == "drop" {
-                MessageChange::Drop
-            } else {
-                MessageChange::Duplicate
-            });
+            changes.push(change);
         }
     }
     if let Some(doc) = inner.take("deliver_in_ms") {
-        changes.push(MessageChange::DeliverIn(
-            doc.millis(DELAY_US_MIN, TIME_US_MAX)?,
-        ));
+        changes.push(MessageChange::DeliverIn(read_duration_us(&doc)?));
     }
-    match changes.as_slice() {
-        [change] => Ok(Action::Message {
-            which: selector,
-            surgery: *change,
-        }),
+    match changes[..] {
+        [change] => Ok(change),
         _ => Err(InputError::new(
-            path,
+            inner.path(),
             "exactly one of drop, duplicate and deliver_in_ms must be given",
         )),
-    }
-}
-
-fn read_timer(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<&'static str, InputError> {
-    let name = doc.string()?;
-    match cx.spec.timers.iter().find(|t| t.name == name) {
-        Some(timer) => Ok(timer.name),
-        None if cx.spec.timers.is_empty() => doc.error("this lab has no timers"),
-        None => {
-            let names: Vec<&str> = cx.spec.timers.iter().map(|t| t.name).collect();
-            doc.error(format!(
-                "there is no timer {} (available: {})",
-                quote(&name),
-                names.join(", ")
-            ))
-        }
     }
 }
 
@@ -267,36 +329,23 @@ fn read_workload(
     inner: &mut ObjectReader<'_>,
     cx: &ParseContext<'_>,
 ) -> Result<Action, InputError> {
-    let (name, object) = (inner.need("op")?, args_object(inner));
+    let name = inner.need("op")?;
+    let object = take_or_empty(inner, "args")?.object();
     let keys = object.as_ref().map(ObjectReader::keys).unwrap_or_default();
-    let unlisted = local_messages::with_added_arguments(cx.spec, &name.string()?, &keys);
-    let operation = unlisted.map_or_else(|| cx.read_operation(&name), Ok)?;
-    let nodes_doc = inner.need("nodes")?;
-    let mut nodes = Vec::new();
-    for node in nodes_doc.list()? {
-        nodes.push(cx.read_node_for(&node, operation)?);
-    }
-    if nodes.is_empty() {
-        return nodes_doc.error("a workload needs at least one process");
-    }
-    let count = inner.need("count")?.int(1, WORKLOAD_COUNT_MAX)?;
+    let operation = cx.read_operation(&name, &keys)?;
+    let nodes = cx.read_workload_nodes(&inner.need("nodes")?, operation)?;
+    let count = read_count(&inner.need("count")?)?;
     let every_us = match (inner.take("every_ms"), inner.take("rate")) {
-        (Some(every), None) => every.millis(1, TIME_US_MAX / WORKLOAD_COUNT_MAX)?,
-        // Round the interval up, so that the rate is never exceeded.
-        (None, Some(rate)) => WORKLOAD_RATE_MAX.div_ceil(rate.int(1, WORKLOAD_RATE_MAX)?),
-        _ => {
-            return Err(InputError::new(
-                inner.path(),
-                "exactly one of every_ms and rate must be given",
-            ));
-        }
+        (Some(every), None) => read_interval_us(&every)?,
+        (None, Some(rate)) => read_rate_as_interval_us(&rate)?,
+        _ => return Err(InputError::new(inner.path(), NEEDS_ONE_INTERVAL)),
     };
     let mut object = object?;
     // All arguments are optional here: missing ones are generated.
     let mut args = Fields::default();
     for param in operation.args {
         if let Some(value) = object.take(param.name) {
-            args.set(param.name, param.takes.read(&value, cx.names, cx.roles)?);
+            args.set(param.name, cx.read_value(&value, param)?);
         }
     }
     object.finish()?;

@@ -111,13 +111,8 @@ impl Scenario {
             .unwrap_or_default();
         let entry = |(event, name): (&str, &str)| {
             let (id, number) = event.rsplit_once('#')?;
-            Some((
-                (
-                    ids.iter().position(|known| known == id)? as NodeId,
-                    number.parse().ok()?,
-                ),
-                name.into(),
-            ))
+            let node = ids.iter().position(|known| known == id)? as NodeId;
+            Some(((node, number.parse().ok()?), name.into()))
         };
         self.annotation_pairs(EVENT_NAMES)
             .filter_map(entry)
@@ -226,18 +221,15 @@ impl Scenario {
                 .map(|doc| read_nonempty_line(&doc))
                 .transpose()?,
         );
-        object
-            .take(NAMES)
-            .map(|doc| self.read_user_names(&doc))
-            .transpose()?;
-        object
-            .take(EVENT_NAMES)
-            .map(|doc| self.read_event_names(&doc))
-            .transpose()?;
-        object
-            .take(SENTENCES)
-            .map(|doc| self.read_sentences(&doc))
-            .transpose()?;
+        if let Some(doc) = object.take(NAMES) {
+            self.read_user_names(&doc)?;
+        }
+        if let Some(doc) = object.take(EVENT_NAMES) {
+            self.read_event_names(&doc)?;
+        }
+        if let Some(doc) = object.take(SENTENCES) {
+            self.read_sentences(&doc)?;
+        }
         self.set_script(object.take(SCRIPT).map(|doc| doc.string()).transpose()?);
         Ok(())
     }

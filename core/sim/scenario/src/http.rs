@@ -8,66 +8,36 @@
 //! URL, `application/x-www-form-urlencoded`).
 
 use crate::ParseContext;
-use lightcone_base::json::{InputError, JsonValue, ObjectReader, quote};
-use lightcone_spec::{
-    Fields, HttpRoute, HttpTarget, LabSpec, Operation, Param, ParamType, Value, read_node,
-};
+use crate::words::{Fragment, join, to_json};
+use lightcone_base::json::{InputError, JsonValue, quote};
+use lightcone_spec::{Fields, HttpKey, HttpRoute, HttpTarget, Param, ParamType, Value};
 use lightcone_trace::{Action, NodeId, RequestAction};
 
-/// The forms of a lab in one list, for errors.
-fn format_routes(spec: &LabSpec) -> String {
-    spec.http
-        .iter()
-        .map(HttpRoute::usage)
-        .collect::<Vec<_>>()
-        .join("; ")
-}
-
-/// A part of a line, with its location for error messages.
-struct LinePart {
-    text: String,
-    location: String,
-}
-
-impl LinePart {
-    fn error<T>(&self, message: impl Into<String>) -> Result<T, InputError> {
-        Err(InputError::new(self.location.clone(), message))
-    }
-}
-
-/// The parts of a line.
-struct ParsedLine<'a> {
-    method: LinePart,
-    node: LinePart,
-    target: LinePart,
-    body: Option<JsonValue<'a>>,
-    /// The location to report if the body is missing.
-    body_location: String,
+/// Whether a word has the form of a method.
+#[doc(hidden)]
+pub fn is_method(word: &str) -> bool {
+    word.len() > 2 && word.bytes().all(|b| b.is_ascii_uppercase())
 }
 
 /// Parses a request line. Errors give the column.
 pub fn parse(line: &str, cx: &ParseContext<'_>) -> Result<Action, InputError> {
-    read_line(
-        line,
-        &|offset| format!("column {}", column(line, offset)),
-        cx,
-    )
+    read_line(line, &|column| format!("column {column}"), cx)
 }
 
-/// Column of a byte in a line: characters, counted from 1.
-pub(crate) fn column(line: &str, offset: usize) -> usize {
-    line.char_indices()
-        .take_while(|(at, _)| *at < offset)
-        .count()
-        + 1
+pub(crate) fn validate(
+    action: Action,
+    location: &str,
+    cx: &ParseContext<'_>,
+) -> Result<Action, InputError> {
+    cx.validate(action)
+        .map_err(|invalid| InputError::new(location, invalid.to_string()))
 }
 
 /// Reads a scenario's `"http"` value: a line, or an object with `method`, `node`, `path` and an
 /// optional `body`.
 pub(crate) fn read(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
     if doc.is_string() {
-        let path = doc.path().to_string();
-        return read_line(&doc.string()?, &|_| path.clone(), cx);
+        return read_line(&doc.string()?, &|_| doc.path().into(), cx);
     }
     if !doc.is_object() {
         return doc.error(
@@ -80,341 +50,231 @@ pub(crate) fn read(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action,
         let doc = object.need(key)?;
         Ok(LinePart {
             text: doc.string()?,
-            location: doc.path().to_string(),
+            location: doc.path().into(),
         })
     };
-    let (method, node, target) = (part("method")?, part("node")?, part("path")?);
+    let parts = [part("method")?, part("node")?, part("path")?];
     let body = object.take("body");
     object.finish()?;
-    build_request(
-        ParsedLine {
-            method,
-            node,
-            target,
-            body,
-            body_location: format!("{}.body", doc.path()),
-        },
-        cx,
-    )
+    build_request(parts, body, format!("{}.body", doc.path()), cx)
 }
 
+/// `location` describes a column for error messages.
 fn read_line(
     line: &str,
     location: &dyn Fn(usize) -> String,
     cx: &ParseContext<'_>,
 ) -> Result<Action, InputError> {
-    let mut rest = line;
-    let mut next_part = || {
-        let start = rest.trim_start();
-        let end = start.find(char::is_whitespace).unwrap_or(start.len());
-        let (text, after) = start.split_at(end);
-        let offset = line.len() - start.len();
+    let mut rest = Fragment::of(line).skip(0);
+    let [method, node, target] = std::array::from_fn(|_| {
+        let location = location(rest.column);
+        let (text, after) = rest.split_first();
         rest = after;
         LinePart {
-            text: text.to_string(),
-            location: location(offset),
+            text: text.into(),
+            location,
         }
-    };
-    let (method, node, target) = (next_part(), next_part(), next_part());
-    let body = rest.trim();
-    let body_location = format!(
-        "{}{}",
-        location(line.len() - rest.trim_start().len()),
-        BODY_LOCATION_SUFFIX
-    );
+    });
     if target.text.is_empty() && !cx.spec.http.is_empty() {
-        let message = format!(
+        return target.error(format!(
             "expected a method, a process and a path: {}",
-            format_routes(cx.spec)
-        );
-        return target.error(message);
+            format_routes(cx)
+        ));
     }
-    let body = match body {
+    let body_location = location(rest.column) + ".body";
+    let body = match rest.text.trim_end() {
         "" => None,
-        text => match JsonValue::parse(text) {
-            Ok(doc) => Some(doc.with_path(body_location.clone())),
-            Err(e) => return Err(InputError::new(body_location, e.what)),
-        },
+        text => Some(JsonValue::parse(text).map_err(|e| InputError::new(&body_location, e.what))?),
     };
-    build_request(
-        ParsedLine {
-            method,
-            node,
-            target,
-            body,
-            body_location,
-        },
-        cx,
-    )
+    build_request([method, node, target], body, body_location, cx)
 }
 
-/// Suffix of error locations in the body.
-const BODY_LOCATION_SUFFIX: &str = ".body";
+/// The forms of a lab in one list, for errors.
+fn format_routes(cx: &ParseContext<'_>) -> String {
+    join(cx.spec.http.iter().map(HttpRoute::usage), "; ")
+}
 
-fn build_request(parsed: ParsedLine<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
-    let ParsedLine {
-        method,
-        node,
-        target,
-        body,
-        body_location,
-    } = parsed;
+fn build_request(
+    [method, node, target]: [LinePart; 3],
+    body: Option<JsonValue<'_>>,
+    body_location: String,
+    cx: &ParseContext<'_>,
+) -> Result<Action, InputError> {
     if cx.spec.http.is_empty() {
         return method.error("this lab has no HTTP forms; use \"request\" instead");
     }
     let (path, query) = target.text.split_once('?').unwrap_or((&target.text, ""));
-    let fits =
-        |route: &&HttpRoute| route.method == method.text && route.capture_args(path).is_some();
-    let Some(route) = cx.spec.http.iter().find(fits) else {
-        let message = format!(
-            "this lab has no {} {}; it has {}",
+    let mut routes = cx
+        .spec
+        .http
+        .iter()
+        .filter(|route| route.method == method.text);
+    let Some((route, captured)) = routes.find_map(|route| Some((route, route.capture_args(path)?)))
+    else {
+        return target.error(format!(
+            "this lab has no {} {path}; it has {}",
             method.text,
-            path,
-            format_routes(cx.spec)
-        );
-        return target.error(message);
+            format_routes(cx)
+        ));
     };
-    let server = resolve_node(&quote(&node.text), &node.location, route.at, cx)?;
+    let server = node.read_node(route.at, cx)?;
     let operation = cx
         .spec
         .operation(route.operation)
         .expect("an HTTP form names an operation of its lab");
-    let mut query = Query::parse(query, &target.location)?;
-    let empty_body = JsonValue::parse("{}")?.with_path(body_location);
-    if let Some(body) = body.as_ref().filter(|_| !route.takes_body()) {
+    let mut query = Query::parse(query, &target)?;
+    let has_body = body.is_some();
+    let body = body
+        .unwrap_or(JsonValue::parse("{}")?)
+        .with_path(body_location);
+    if has_body && !route.takes_body() {
         return body.error(format!("{} takes no body", route.usage()));
     }
-    let mut body = body.as_ref().unwrap_or(&empty_body).object()?;
+    let mut body = body.object()?;
+
     let mut args = Fields::default();
     for param in operation.args {
-        if let Some(value) = read_argument(
-            route, param, path, &target, server, &mut query, &mut body, cx,
-        )? {
-            args.set(param.name, value);
-        }
-    }
-    let performer = resolve_performer(route, server, &mut query, &mut body, cx)?;
-    query.finish(route)?;
-    body.finish()?;
-    assert_performer_accepts_operation(operation, performer, cx);
-    Ok(Action::Request(RequestAction {
-        node: performer,
-        operation,
-        args,
-    }))
-}
-
-/// The value of an argument, if the line gives one.
-#[expect(
-    clippy::too_many_arguments,
-    reason = "an argument may come from any part of the line"
-)]
-fn read_argument(
-    route: &HttpRoute,
-    param: &Param,
-    path: &str,
-    target: &LinePart,
-    server: NodeId,
-    query: &mut Query,
-    body: &mut ObjectReader<'_>,
-    cx: &ParseContext<'_>,
-) -> Result<Option<Value>, InputError> {
-    if route.asked == Some(param.name) {
-        return Ok(Some(Value::Node(server)));
-    }
-    let captured = route
-        .capture_args(path)
-        .unwrap_or_default()
-        .into_iter()
-        .find(|(name, _)| *name == param.name);
-    if let Some((_, text)) = captured {
-        return parse_text_value(
-            &percent_decode(text, false, &target.location)?,
-            param,
-            &target.location,
-            cx,
-        )
-        .map(Some);
-    }
-    if let Some(key) = route.query.iter().find(|key| key.name == param.name) {
-        return match query.take(key.name) {
-            Some(text) => parse_text_value(&text, param, &query.location, cx).map(Some),
-            None if key.required => {
-                let message = format!(
-                    "the key {} is missing from the query: {}",
-                    quote(key.name),
-                    route.usage()
-                );
-                Err(InputError::new(query.location.clone(), message))
+        let is_param = |key: &&HttpKey| key.name == param.name;
+        let value = if route.asked == Some(param.name) {
+            Value::Node(server)
+        } else if let Some((_, text)) = captured.iter().find(|(name, _)| *name == param.name) {
+            target.decode(text, false)?.read_value(param, cx)?
+        } else if let Some(key) = route.query.iter().find(is_param) {
+            match query.take(key.name) {
+                Some(value) => value.read_value(param, cx)?,
+                None if key.required => {
+                    return target.error(format!(
+                        "the key {} is missing from the query: {}",
+                        quote(key.name),
+                        route.usage()
+                    ));
+                }
+                None => continue,
             }
-            None => Ok(None),
+        } else {
+            match route.body.iter().find(is_param) {
+                Some(key) if key.required => cx.read_value(&body.need(key.name)?, param)?,
+                Some(key) if let Some(doc) = body.take(key.name) => cx.read_value(&doc, param)?,
+                _ => continue,
+            }
+        };
+        args.set(param.name, value);
+    }
+
+    // The process in the line performs the operation, or else the named client, or the first one.
+    let mut node = server;
+    if let HttpTarget::Client { role, key } = route.performer {
+        node = if let Some(doc) = body.take(key) {
+            cx.read_node(&doc, &[role])?
+        } else if !route.takes_body()
+            && let Some(name) = query.take(key)
+        {
+            name.read_node(&[role], cx)?
+        } else if let Some(first) = cx.roles.iter().position(|r| *r == role) {
+            first as NodeId
+        } else {
+            return target.error(format!("there is no {role} to send this request"));
         };
     }
-    let Some(key) = route.body.iter().find(|key| key.name == param.name) else {
-        return Ok(None);
-    };
-    let doc = if key.required {
-        Some(body.need(key.name)?)
-    } else {
-        body.take(key.name)
-    };
-    doc.map(|doc| param.takes.read(&doc, cx.names, cx.roles))
-        .transpose()
-}
-
-/// The process that performs the operation: the one in the line, the named client, or the first
-/// client.
-fn resolve_performer(
-    route: &HttpRoute,
-    server: NodeId,
-    query: &mut Query,
-    body: &mut ObjectReader<'_>,
-    cx: &ParseContext<'_>,
-) -> Result<NodeId, InputError> {
-    let HttpTarget::Client { role, key } = route.performer else {
-        return Ok(server);
-    };
-    if let Some(doc) = if route.takes_body() {
-        body.take(key)
-    } else {
-        None
-    } {
-        return read_node(&doc, cx.names, cx.roles, &[role]);
-    }
-    if let Some(text) = if route.takes_body() {
-        None
-    } else {
-        query.take(key)
-    } {
-        return resolve_node(&quote(&text), &query.location, &[role], cx);
-    }
-    match cx.roles.iter().position(|r| *r == role) {
-        Some(first) => Ok(first as NodeId),
-        None => Err(InputError::new(
-            query.location.clone(),
-            format!("there is no {role} to send this request"),
-        )),
-    }
-}
-
-/// Panics if the performer's role does not accept the operation, which is a bug in the lab's table.
-fn assert_performer_accepts_operation(
-    operation: &Operation,
-    performer: NodeId,
-    cx: &ParseContext<'_>,
-) {
-    let role = cx.roles[usize::from(performer)];
+    query.finish(route)?;
+    body.finish()?;
+    // This would be a bug in the lab's table.
+    let role = cx.roles[usize::from(node)];
     assert!(
         operation.is_taken_by(role),
         "{role}s do not perform {}",
         operation.name
     );
+    Ok(Action::Request(RequestAction {
+        node,
+        operation,
+        args,
+    }))
 }
 
-/// Resolves a process name given as a JSON string.
-fn resolve_node(
-    json: &str,
-    location: &str,
-    allowed: &[&str],
-    cx: &ParseContext<'_>,
-) -> Result<NodeId, InputError> {
-    read_node(
-        &JsonValue::parse(json)?.with_path(location.to_string()),
-        cx.names,
-        cx.roles,
-        allowed,
-    )
-}
-
-/// A value from a path or a query, where everything is text.
-fn parse_text_value(
-    text: &str,
-    param: &Param,
-    location: &str,
-    cx: &ParseContext<'_>,
-) -> Result<Value, InputError> {
-    let quoted = quote(text);
-    let doc = match param.takes {
-        ParamType::Int { .. }
-        | ParamType::Millis { .. }
-        | ParamType::MillisRange { .. }
-        | ParamType::Bool => JsonValue::parse(text),
-        _ => JsonValue::parse(&quoted),
-    };
-    let doc = doc
-        .or_else(|_| JsonValue::parse(&quoted))?
-        .with_path(format!("{location}.{}", param.name));
-    param.takes.read(&doc, cx.names, cx.roles)
-}
-
-/// The keys of a query that have not been taken yet.
-struct Query {
-    fields: Vec<(String, String)>,
+/// A part of a line, with its location for error messages.
+struct LinePart {
+    text: String,
     location: String,
 }
 
-impl Query {
-    fn parse(text: &str, location: &str) -> Result<Query, InputError> {
-        let mut fields: Vec<(String, String)> = Vec::new();
-        for pair in text.split('&').filter(|pair| !pair.is_empty()) {
-            let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
-            let (key, value) = (
-                percent_decode(key, true, location)?,
-                percent_decode(value, true, location)?,
-            );
-            if fields.iter().any(|(known, _)| *known == key) {
-                let message = format!("the key {} appears twice in the query", quote(&key));
-                return Err(InputError::new(location, message));
-            }
-            fields.push((key, value));
+impl LinePart {
+    fn error<T>(&self, message: impl Into<String>) -> Result<T, InputError> {
+        Err(InputError::new(&self.location, message))
+    }
+
+    fn read_node(&self, roles: &[&str], cx: &ParseContext<'_>) -> Result<NodeId, InputError> {
+        cx.read_node(&JsonValue::parse(&quote(&self.text))?, roles)
+            .or_else(|e| self.error(e.what))
+    }
+
+    /// Reads a value from a path or a query, where everything is text.
+    fn read_value(&self, param: &Param, cx: &ParseContext<'_>) -> Result<Value, InputError> {
+        let json = match param.takes {
+            ParamType::Int { .. }
+            | ParamType::Millis { .. }
+            | ParamType::MillisRange { .. }
+            | ParamType::Bool => to_json(&self.text),
+            _ => quote(&self.text),
+        };
+        let location = format!("{}.{}", self.location, param.name);
+        cx.read_value(&JsonValue::parse(&json)?.with_path(location), param)
+    }
+
+    /// Undoes percent-encoding in a piece of this part: `%20` is a space.
+    fn decode(&self, piece: &str, plus_is_space: bool) -> Result<LinePart, InputError> {
+        // The library would leave a malformed escape as it is.
+        let mut escapes = piece.split('%').skip(1);
+        if escapes.any(|rest| rest.bytes().take_while(u8::is_ascii_hexdigit).count() < 2) {
+            return self.error(format!("expected two hex digits after each % in {piece}"));
         }
-        Ok(Query {
-            fields,
-            location: location.to_string(),
-        })
-    }
-
-    fn take(&mut self, key: &str) -> Option<String> {
-        let at = self.fields.iter().position(|(known, _)| known == key)?;
-        Some(self.fields.remove(at).1)
-    }
-
-    fn finish(self, route: &HttpRoute) -> Result<(), InputError> {
-        let Some((key, _)) = self.fields.first() else {
-            return Ok(());
-        };
-        let known: Vec<&str> = route.keys(false).map(|key| key.name).collect();
-        let hint = if known.is_empty() {
-            "no keys are allowed here".into()
-        } else {
-            format!("valid keys: {}", known.join(", "))
-        };
-        Err(InputError::new(
-            self.location,
-            format!("unknown key {} in the query ({hint})", quote(key)),
-        ))
+        let spaced = piece.replace('+', if plus_is_space { " " } else { "+" });
+        match percent_encoding::percent_decode_str(&spaced).decode_utf8() {
+            Ok(text) => Ok(LinePart {
+                text: text.into(),
+                location: self.location.clone(),
+            }),
+            Err(_) => self.error(format!("{piece} does not decode to valid UTF-8")),
+        }
     }
 }
 
-/// Undoes percent-encoding: `%20` is a space.
-fn percent_decode(text: &str, plus_is_space: bool, location: &str) -> Result<String, InputError> {
-    // The library would leave a malformed escape as it is.
-    if text
-        .split('%')
-        .skip(1)
-        .any(|rest| rest.bytes().take_while(u8::is_ascii_hexdigit).count() < 2)
-    {
-        return Err(InputError::new(
-            location,
-            format!("expected two hex digits after each % in {text}"),
-        ));
+/// The keys of a query that have not been taken yet.
+struct Query(Vec<(String, LinePart)>);
+
+impl Query {
+    fn parse(text: &str, target: &LinePart) -> Result<Query, InputError> {
+        let mut query = Query(Vec::new());
+        for pair in text.split('&').filter(|pair| !pair.is_empty()) {
+            let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
+            let key = target.decode(key, true)?.text;
+            let value = target.decode(value, true)?;
+            if query.take(&key).is_some() {
+                return target.error(format!(
+                    "the key {} appears twice in the query",
+                    quote(&key)
+                ));
+            }
+            query.0.push((key, value));
+        }
+        Ok(query)
     }
-    let spaced = if plus_is_space {
-        text.replace('+', " ")
-    } else {
-        text.to_string()
-    };
-    let bytes = percent_encoding::percent_decode_str(&spaced).collect();
-    let to_error = |_| InputError::new(location, format!("{text} does not decode to valid UTF-8"));
-    String::from_utf8(bytes).map_err(to_error)
+
+    fn take(&mut self, key: &str) -> Option<LinePart> {
+        let at = self.0.iter().position(|(known, _)| known == key)?;
+        Some(self.0.remove(at).1)
+    }
+
+    fn finish(self, route: &HttpRoute) -> Result<(), InputError> {
+        let Some((key, value)) = self.0.first() else {
+            return Ok(());
+        };
+        let known = join(route.keys(false).map(|key| key.name), ", ");
+        let hint = if known.is_empty() {
+            "no keys are allowed here".into()
+        } else {
+            format!("valid keys: {known}")
+        };
+        value.error(format!("unknown key {} in the query ({hint})", quote(key)))
+    }
 }

@@ -23,8 +23,10 @@ mod local_messages;
 mod setup;
 mod steps;
 mod suggest;
+#[doc(hidden)]
+pub mod words;
 
-pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action};
+pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action, read_id};
 pub use annotations::{EventKey, check_name};
 pub use labs::Labs;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
@@ -167,27 +169,26 @@ impl Scenario {
     /// Whether this has the title of a built-in scenario, and differs from it in more than its seed
     /// and its end.
     pub fn is_changed(&self) -> bool {
-        let mut same = self
-            .comparable_builtins()
-            .filter(|(_, found)| found.title == self.title)
-            .peekable();
-        same.peek().is_some()
-            && !same.any(|(_, found)| {
-                Scenario {
-                    seed: self.seed,
-                    ..found
-                } == *self
-            })
+        self.differs_from_namesakes(Some(self.seed))
     }
 
     /// Like [`Scenario::is_changed`], but another seed counts too, since it may give another
     /// outcome.
     pub fn has_outdated_title(&self) -> bool {
-        let mut same = self
-            .comparable_builtins()
-            .filter(|(_, found)| found.title == self.title)
-            .peekable();
-        same.peek().is_some() && !same.any(|(_, found)| found == *self)
+        self.differs_from_namesakes(None)
+    }
+
+    /// `seed` replaces those of the built-in scenarios.
+    fn differs_from_namesakes(&self, seed: Option<u64>) -> bool {
+        let mut has_namesake = false;
+        for (_, mut found) in self.comparable_builtins() {
+            found.seed = seed.unwrap_or(found.seed);
+            if found == *self {
+                return false;
+            }
+            has_namesake |= found.title == self.title;
+        }
+        has_namesake
     }
 
     /// Parses a scenario for one of `labs`. Errors give the JSON path.
@@ -217,10 +218,7 @@ impl Scenario {
         if let Some(seed) = object.take("seed") {
             scenario.seed = seed.int(0, u64::MAX)?;
         }
-        let setup = object.take("setup").map_or_else(
-            || JsonValue::parse("{}").map(|doc| doc.with_path("$.setup".into())),
-            Ok,
-        )?;
+        let setup = actions::take_or_empty(&mut object, "setup")?;
         (scenario.lab, scenario.setup) = setup::read(&setup, lab)?;
         if let Some(network) = object.take("network") {
             let mut fields = network.object()?;
@@ -241,14 +239,11 @@ impl Scenario {
             Some(until) => until.millis(0, TIME_US_MAX)?,
             // Extend the default end time to cover the last action.
             None => {
-                let at = |planned: &PlannedAction| {
-                    if let ActionTime::At(us) = planned.when {
-                        Some(us)
-                    } else {
-                        None
-                    }
+                let at = |planned: &PlannedAction| match planned.when {
+                    ActionTime::At(us) => us,
+                    ActionTime::After(_) => 0,
                 };
-                let last_us = scenario.acts.iter().filter_map(at).max().unwrap_or(0);
+                let last_us = scenario.acts.iter().map(at).max().unwrap_or(0);
                 if last_us < UNTIL_US_DEFAULT {
                     UNTIL_US_DEFAULT
                 } else {
@@ -399,15 +394,8 @@ impl Scenario {
         let names = self.names();
         let mut o = self.header_json();
         if !self.acts.is_empty() {
-            o.raw(
-                "acts",
-                &list(
-                    self.acts
-                        .iter()
-                        .map(|a| planned_action_json(a, &names))
-                        .collect(),
-                ),
-            );
+            let actions = self.acts.iter().map(|a| planned_action_json(a, &names));
+            o.raw("acts", &list(actions.collect()));
         }
         let steps = self.own_steps();
         if !steps.is_empty() {
@@ -444,21 +432,17 @@ impl Scenario {
         let (old, new, mut setup) = (self.lab.spec(), lab.spec(), self.setup.clone());
         let param_type =
             |params: &[Param], name| params.iter().find(|p| p.name == name).map(|p| p.takes);
-        for name in self
-            .setup
-            .fields
-            .names()
-            .filter(|name| param_type(old.setup, *name) != param_type(new.setup, *name))
-        {
-            setup.fields.unset(name);
+        for name in self.setup.fields.names() {
+            if param_type(old.setup, name) != param_type(new.setup, name) {
+                setup.fields.unset(name);
+            }
         }
         setup
             .broken
             .retain(|name| new.switches.iter().any(|switch| switch.name == *name));
-        while let Err(invalid) = lab.machine(&setup) {
-            if setup.fields.explicit_value(invalid.name).is_none() {
-                break;
-            }
+        while let Err(invalid) = lab.machine(&setup)
+            && setup.fields.explicit_value(invalid.name).is_some()
+        {
             setup.fields.unset(invalid.name);
         }
         self.with_lab_and_setup(lab, setup)
@@ -544,7 +528,7 @@ fn read_actions(
         let mut object = item.object()?;
         let when = match (object.take("at_ms"), object.take("after_event")) {
             (Some(at), None) => ActionTime::At(at.millis(0, TIME_US_MAX)?),
-            (None, Some(id)) => ActionTime::After(id.int(0, u64::from(u32::MAX - 1))? as u32),
+            (None, Some(id)) => ActionTime::After(read_id(&id)?),
             _ => return item.error("exactly one of at_ms and after_event must be given"),
         };
         let action = read_action(&object.need("act")?, &cx)?;

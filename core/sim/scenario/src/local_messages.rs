@@ -1,55 +1,60 @@
 //! Requests for programs whose operations are only guessed, so that no name and no argument can be
 //! called wrong.
 
-use lightcone_spec::{LabSpec, Operation, Param, ParamType};
+use crate::ParseContext;
+use lightcone_spec::{Operation, Param, ParamType};
+use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-/// The operation of that name, with the listed arguments and then any others of `keys`. Every
-/// process accepts it. `None` if the lab has a fixed list of operations.
-pub(crate) fn with_added_arguments(
-    spec: &LabSpec,
-    name: &str,
-    keys: &[String],
-) -> Option<&'static Operation> {
-    spec.program.filter(|program| program.takes_any_request())?;
-    let listed = spec
-        .operation(name)
-        .map_or(&[][..], |operation| operation.args);
-    let added = keys
-        .iter()
-        .filter(|key| listed.iter().all(|param| param.name != *key));
-    let args = listed
-        .iter()
-        .map(|param| param.name)
-        .chain(added.map(String::as_str));
-    Some(intern(name, args.map(String::from).collect()))
-}
+impl ParseContext<'_> {
+    fn takes_any_request(&self) -> bool {
+        self.spec
+            .program
+            .is_some_and(|program| program.takes_any_request())
+    }
 
-/// An operation with exactly these arguments, if the lab takes any request and the listed operation
-/// does not fit.
-pub(crate) fn for_request(
-    spec: &'static LabSpec,
-    name: &str,
-    keys: &[String],
-    role: Option<&str>,
-) -> Option<&'static Operation> {
-    let complete = with_added_arguments(spec, name, keys)?;
-    let is_given = |param: &&Param| keys.iter().any(|key| key == param.name);
-    let fits = |listed: &Operation| {
-        listed.args.len() == complete.args.len()
-            && listed
-                .args
-                .iter()
-                .all(|param| param.default.is_some() || is_given(&param))
-            && role.is_none_or(|role| listed.is_taken_by(role))
-    };
-    let given = complete
-        .args
-        .iter()
-        .filter(is_given)
-        .map(|param| param.name.into());
-    (!spec.operation(name).is_some_and(fits)).then(|| intern(name, given.collect()))
+    /// The operation of that name. In such a program, it has the listed arguments and then any
+    /// others of `keys`, and every process accepts it.
+    pub(crate) fn operation_with(&self, name: &str, keys: &[String]) -> Option<&'static Operation> {
+        let listed = self.spec.operation(name);
+        if !self.takes_any_request() {
+            return listed;
+        }
+        let params = listed.iter().flat_map(|operation| operation.args);
+        let mut args: Vec<String> = params.map(|param| param.name.into()).collect();
+        for key in keys {
+            if !args.contains(key) {
+                args.push(key.clone());
+            }
+        }
+        Some(intern(name, args))
+    }
+
+    /// For one request: the listed operation if it fits, or else one with the given arguments only.
+    pub(crate) fn narrow(
+        &self,
+        complete: &'static Operation,
+        node: Option<NodeId>,
+        is_given: impl Fn(&str) -> bool,
+    ) -> &'static Operation {
+        if !self.takes_any_request() {
+            return complete;
+        }
+        let has_value = |param: &Param| param.default.is_some() || is_given(param.name);
+        if let Some(listed) = self.spec.operation(complete.name)
+            && listed.args.len() == complete.args.len()
+            && listed.args.iter().all(has_value)
+            && node.is_none_or(|node| listed.is_taken_by(self.roles[usize::from(node)]))
+        {
+            return listed;
+        }
+        let given = complete.args.iter().filter(|param| is_given(param.name));
+        intern(
+            complete.name,
+            given.map(|param| param.name.into()).collect(),
+        )
+    }
 }
 
 /// Actions refer to `&'static` operations, so each distinct one is leaked once.

@@ -3,6 +3,7 @@
 //! In a programmable lab it holds the program, and the program's own fields are one level down, in
 //! `settings`.
 
+use crate::actions::read_name_among;
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, quote};
 use lightcone_protocol::{Lab, Language};
 use lightcone_spec::{Fields, HoldPeriod, LabSpec, Setup};
@@ -35,28 +36,12 @@ pub(crate) fn read(
     let mut broken = Vec::new();
     if let Some(switches) = object.take("broken") {
         for item in switches.list()? {
-            let name = item.string()?;
-            let switch_names = || {
-                lab.spec()
-                    .switches
-                    .iter()
-                    .map(|s| s.name)
-                    .collect::<Vec<_>>()
-                    .join(", ")
-            };
-            match lab.spec().switches.iter().find(|s| s.name == name) {
-                Some(switch) if broken.contains(&switch.name) => {
-                    return item.error("this switch is listed twice");
-                }
-                Some(switch) => broken.push(switch.name),
-                None => {
-                    return item.error(format!(
-                        "there is no switch {} (available: {})",
-                        quote(&name),
-                        switch_names()
-                    ));
-                }
+            let known = lab.spec().switches.iter().map(|switch| switch.name);
+            let switch = read_name_among(&item, "switch", known)?;
+            if broken.contains(&switch) {
+                return item.error("this switch is listed twice");
             }
+            broken.push(switch);
         }
     }
     let mut setup = Setup { fields, broken };

@@ -124,16 +124,11 @@ impl Scenario {
 
     pub(crate) fn builtin_steps(&self) -> Option<Vec<Step>> {
         let builtin = self.builtin()?;
-        match builtin.steps_json() {
-            Some(steps) => read(&JsonValue::parse(steps).ok()?).ok(),
-            None => read(
-                &JsonValue::parse(self.lab.spec().steps)
-                    .ok()?
-                    .object()
-                    .ok()?
-                    .take(builtin.id)?,
-            )
-            .ok(),
-        }
+        let steps = match builtin.steps_json() {
+            Some(own) => JsonValue::parse(own),
+            None => JsonValue::parse(self.lab.spec().steps)
+                .and_then(|all| all.object()?.need(builtin.id)),
+        };
+        read(&steps.ok()?).ok()
     }
 }

@@ -69,13 +69,7 @@ pub(super) fn most_frequent_value(actions: &[PlannedAction], param: &Param) -> O
             None => counts.push((text, 1)),
         }
     }
-    let max_count = counts
-        .iter()
-        .map(|(_, times)| *times)
-        .max()
-        .filter(|&max_count| max_count > 1)?;
-    counts
-        .into_iter()
-        .find(|(_, times)| *times == max_count)
-        .map(|(name, _)| name.into())
+    // Of equal maxima, `max_by_key` takes the last.
+    let (name, times) = counts.into_iter().rev().max_by_key(|(_, times)| *times)?;
+    (times > 1).then(|| name.into())
 }

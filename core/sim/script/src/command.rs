@@ -1,26 +1,64 @@
-//! Reads one command. Those that stand for an action are rewritten with ids, and passed to the
-//! console's parser.
+//! Reads one command. For one that stands for an action, it replaces the user's names and
+//! spellings, and passes the words to the grammar in [`console`].
 
 use crate::Result;
 use crate::messages::{MessageFate, MessageQuery};
-use crate::vocabulary::{Vocabulary, command_keywords, usage};
-use crate::words::{Word, cite, find_keyword, join_words};
+use crate::vocabulary::{MESSAGE_VERBS, VERBS, Vocabulary, command_keywords, usage};
+use crate::words::{Word, cite, find_meaning, join, join_words};
 use lightcone_base::json::{JsonValue, list, quote};
-use lightcone_scenario::console;
+use lightcone_scenario::console::{self, Keyword};
+use lightcone_scenario::http;
 use lightcone_spec::{LinkChange, Operation, Param, ParamType, Value};
 use lightcone_trace::{Action, NodeId};
 
-/// Commands that may also follow their process, as in `S1 crashes`.
-const PROCESS_COMMANDS: [&str; 5] = ["crash", "restart", "pause", "resume", "timeout"];
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Verb {
-    Keyword(&'static str),
+    Action(Keyword),
+    Hold,
+    Continue,
+    Wait,
+    Until,
+    Delay,
     /// `None` for an operation that the lab does not list.
     Request(Option<&'static Operation>),
     Message(MessageFate),
     Http,
     Json,
+}
+
+impl Verb {
+    pub(crate) const TIMEOUT: Verb = Verb::Action(Keyword::Timeout);
+
+    /// Empty unless the verb is a keyword.
+    fn name(self) -> &'static str {
+        VERBS
+            .iter()
+            .find(|(_, verb)| *verb == self)
+            .map_or("", |(name, _)| name)
+    }
+
+    /// As in `S1 crashes`.
+    fn may_follow_process(self) -> bool {
+        use Keyword::{Crash, Pause, Restart, Resume, Timeout};
+        matches!(
+            self,
+            Verb::Action(Crash | Restart | Pause | Resume | Timeout)
+        )
+    }
+
+    pub(crate) fn only_configures(self) -> bool {
+        matches!(
+            self,
+            Verb::Delay | Verb::Action(Keyword::Network | Keyword::Link | Keyword::Timer)
+        )
+    }
+
+    pub(crate) fn changes_message(self) -> bool {
+        matches!(
+            self,
+            Verb::Action(Keyword::Drop | Keyword::Duplicate | Keyword::Deliver)
+        )
+    }
 }
 
 /// A command whose processes have not been looked up yet, because a role depends on the moment.
@@ -47,40 +85,20 @@ pub(crate) enum Effect {
 }
 
 /// Looks up a process or a role.
-pub(crate) type Resolver<'a> = &'a dyn Fn(&Word) -> Result<NodeId>;
+type Resolver<'a> = &'a dyn Fn(&Word) -> Result<NodeId>;
 
-pub(crate) fn message_fate(word: &str) -> Option<MessageFate> {
-    let keyword = find_keyword(word, ["receive", "recv", "lose"])?;
-    Some(if keyword == "lose" {
-        MessageFate::Lose
-    } else {
-        MessageFate::Receive
-    })
-}
-
-/// Makes each `|` of `P1|P2` a word.
+/// An error in any side of `P1|P2` points to the start of the word.
 fn split_sides(word: &Word) -> Vec<Word> {
-    if word.is_quoted() || word.key.is_some() {
-        return vec![word.clone()];
+    let mut sides = word.split_sides();
+    for side in &mut sides {
+        side.column = word.column;
     }
-    let mut start = word.span.start;
-    let pieces = word.text.split_inclusive('|').flat_map(|side| {
-        side.strip_suffix('|')
-            .map_or([side, ""], |name| [name, "|"])
-    });
-    let piece = |text: &str| {
-        start += text.len();
-        Word {
-            span: start - text.len()..start,
-            ..word.with_text(text)
-        }
-    };
-    pieces.filter(|text| !text.is_empty()).map(piece).collect()
+    sides
 }
 
 /// The members of `nodes=P1,P2`, or else the word itself.
 pub(crate) fn list_members(word: &Word) -> Vec<Word> {
-    if word.key.as_deref() == Some("nodes") {
+    if word.has_key("nodes") {
         word.text
             .split(',')
             .map(|name| word.with_text(name))
@@ -93,37 +111,33 @@ pub(crate) fn list_members(word: &Word) -> Vec<Word> {
 /// Finds the verb, and puts a keyword first.
 fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
     let first = words[0].value();
+    let node = vocabulary.find(&first);
     if vocabulary.find_exactly(&first).is_none() && !words[0].is_quoted() {
-        let is_method = first.len() > 2 && first.bytes().all(|b| b.is_ascii_uppercase());
-        match find_keyword(&words[0].to_source(), command_keywords()) {
-            Some(keyword) => return Verb::Keyword(keyword),
-            None if first.starts_with('{') => return Verb::Json,
-            None if is_method
-                && vocabulary.find(&first).is_none()
-                && vocabulary.role(&words[0]).is_none() =>
-            {
-                return Verb::Http;
-            }
-            None => {}
+        if let Some(verb) = find_meaning(&words[0].to_source(), &VERBS) {
+            return verb;
+        } else if first.starts_with('{') {
+            return Verb::Json;
+        } else if http::is_method(&first) && node.is_none() && vocabulary.role(&words[0]).is_none()
+        {
+            return Verb::Http;
         }
     }
     let Some(second) = words.get(1).map(Word::value) else {
         return Verb::Request(None);
     };
-    let node = vocabulary.find(&first);
     let is_operation = vocabulary
         .operations_of(node)
         .any(|operation| operation.name == second);
-    if let Some(fate) = message_fate(&second).filter(|_| !is_operation) {
+    if !is_operation && let Some(fate) = find_meaning(&second, &MESSAGE_VERBS) {
         return Verb::Message(fate);
     }
     match (
         vocabulary.operation(node, &second),
-        find_keyword(&second, PROCESS_COMMANDS),
+        find_meaning(&second, &VERBS),
     ) {
-        (None, Some(keyword)) => {
+        (None, Some(verb)) if verb.may_follow_process() => {
             words.swap(0, 1);
-            Verb::Keyword(keyword)
+            verb
         }
         (operation, _) => Verb::Request(operation),
     }
@@ -136,6 +150,7 @@ impl Command {
             words[0].span.end -= 1;
         }
         let verb = find_verb(&mut words, vocabulary);
+        let has_preposition = words.iter().any(|word| word.is("as") || word.is("to"));
         let mut command = Command {
             verb,
             words,
@@ -143,25 +158,19 @@ impl Command {
             receivers: Vec::new(),
         };
         match verb {
-            Verb::Keyword("partition") => {
+            Verb::Action(Keyword::Partition) => {
                 command.words = command.words.iter().flat_map(split_sides).collect()
             }
-            Verb::Keyword("wait" | "until" | "delay") => {
+            Verb::Wait | Verb::Until | Verb::Delay => {
                 drop(command.words.pop_if(|word| word.is("ms")))
             }
-            Verb::Keyword("timeout") | Verb::Message(_) => command.take_event_name(),
+            Verb::TIMEOUT | Verb::Message(_) => command.take_event_name(),
             // `as` and `to` may also be a request's payload.
             Verb::Request(operation)
-                if command
-                    .words
-                    .iter()
-                    .any(|word| word.is("as") || word.is("to")) =>
+                if has_preposition && command.read_without_roles(vocabulary).is_err() =>
             {
-                let as_written = command.read(vocabulary, &|word| vocabulary.process(word), 0);
-                if as_written.is_err() {
-                    command.take_event_name();
-                    command.take_receivers(operation);
-                }
+                command.take_event_name();
+                command.take_receivers(operation);
             }
             _ => {}
         }
@@ -234,14 +243,10 @@ impl Command {
                     .is_none()
         };
         match self.verb {
-            Verb::Keyword("partition") => index > 0 && !word.is("|"),
-            Verb::Keyword("link" | "delay") => is_among_first(2),
-            Verb::Keyword("workload") => {
-                word.key.as_deref() == Some("nodes") && !word.text.starts_with('[')
-            }
-            Verb::Keyword(keyword) => {
-                (keyword == "timer" || PROCESS_COMMANDS.contains(&keyword)) && is_among_first(1)
-            }
+            Verb::Action(Keyword::Partition) => index > 0 && !word.is("|"),
+            Verb::Action(Keyword::Link) | Verb::Delay => is_among_first(2),
+            Verb::Action(Keyword::Workload) => word.has_key("nodes") && !word.text.starts_with('['),
+            Verb::Action(Keyword::Timer) => is_among_first(1),
             Verb::Request(_) => match self.param_at(index).map(|param| param.takes) {
                 Some(ParamType::Node(_)) => true,
                 Some(ParamType::NodeOr { words, .. }) => !words.contains(&word.value().as_str()),
@@ -249,7 +254,7 @@ impl Command {
             },
             Verb::Message(_) => index == 0 || self.words[index - 1].is("from"),
             Verb::Http => index == 1,
-            Verb::Json => false,
+            verb => verb.may_follow_process() && is_among_first(1),
         }
     }
 
@@ -262,7 +267,10 @@ impl Command {
         };
         let machine = &vocabulary.machine;
         let is_id = |json: &str| machine.names().iter().any(|id| quote(id) == json);
-        let generates_id = || matches!(machine.random_argument(operation.name, param.name, 0), Some(Value::Json(value)) if is_id(value.json()));
+        let generates_id = || {
+            let sample = machine.random_argument(operation.name, param.name, 0);
+            matches!(sample, Some(Value::Json(value)) if is_id(value.json()))
+        };
         param.takes == ParamType::Json
             && (param.name == "to" || param.default.is_some_and(is_id) || generates_id())
     }
@@ -293,6 +301,11 @@ impl Command {
         is_process.then_some(word)
     }
 
+    /// Like [`Command::read`], outside any run, where nobody has a role.
+    pub(crate) fn read_without_roles(&self, vocabulary: &Vocabulary) -> Result<Effect> {
+        self.read(vocabulary, &|word| vocabulary.process(word), 0)
+    }
+
     /// `number` is the value of a write that gives none.
     pub(crate) fn read(
         &self,
@@ -315,12 +328,12 @@ impl Command {
     ) -> Result<Effect> {
         let first = &self.words[0];
         Ok(match (self.verb, &self.words[1..]) {
-            (Verb::Keyword("hold"), []) => Effect::Hold(true),
-            (Verb::Keyword("continue"), []) => Effect::Hold(false),
-            (Verb::Keyword("wait"), []) => Effect::Wait(None),
-            (Verb::Keyword("wait"), [time]) => Effect::Wait(Some(time.time_us()?)),
-            (Verb::Keyword("until"), [time]) => Effect::Until(time.time_us()?),
-            (Verb::Keyword("delay"), [a, b, delay]) => {
+            (Verb::Hold, []) => Effect::Hold(true),
+            (Verb::Continue, []) => Effect::Hold(false),
+            (Verb::Wait, []) => Effect::Wait(None),
+            (Verb::Wait, [time]) => Effect::Wait(Some(time.time_us()?)),
+            (Verb::Until, [time]) => Effect::Until(time.time_us()?),
+            (Verb::Delay, [a, b, delay]) => {
                 let (a, b) = (resolve(a)?, resolve(b)?);
                 let change = LinkChange {
                     delay: Some(crate::header::read_delay(delay)?),
@@ -332,9 +345,12 @@ impl Command {
                         .into(),
                 )
             }
-            (Verb::Keyword("timeout"), [process]) => Effect::Timeout(resolve(process)?, None),
-            (Verb::Keyword(keyword), _) if !usage(keyword).is_empty() => {
-                return first.error(format!("expected a command such as: {}", usage(keyword)));
+            (Verb::TIMEOUT, [process]) => Effect::Timeout(resolve(process)?, None),
+            (Verb::Hold | Verb::Continue | Verb::Wait | Verb::Until | Verb::Delay, _) => {
+                return first.error(format!(
+                    "expected a command such as: {}",
+                    usage(self.verb.name())
+                ));
             }
             (Verb::Request(_) | Verb::Message(_), _)
                 if vocabulary.find(&first.whole_value()).is_none()
@@ -345,17 +361,14 @@ impl Command {
                      a line such as: {}",
                     cite(&first.whole_value()),
                     vocabulary.names.join(", "),
-                    command_keywords().collect::<Vec<_>>().join(", "),
+                    join(command_keywords(), ", "),
                     usage("names"),
                 ));
             }
             (Verb::Message(fate), _) => {
                 Effect::Message(self.read_query(fate, vocabulary, resolve)?)
             }
-            _ => match parse_console_words(
-                &self.to_console_words(vocabulary, resolve, number)?,
-                vocabulary,
-            )? {
+            _ => match self.read_action(vocabulary, resolve, number)? {
                 Action::Timeout { node, timer } => Effect::Timeout(node, Some(timer)),
                 action => Effect::Actions(vec![action]),
             },
@@ -368,22 +381,21 @@ impl Command {
         vocabulary: &Vocabulary,
         resolve: Resolver<'_>,
     ) -> Result<MessageQuery> {
-        let mut rest = &self.words[2..];
+        let mut rest: Vec<&Word> = self.words[2..].iter().collect();
         let ordinal = rest
             .last()
             .and_then(|word| word.text.strip_prefix('#')?.parse().ok())
             .filter(|ordinal| *ordinal > 0);
-        rest = &rest[..rest.len() - usize::from(ordinal.is_some())];
+        if ordinal.is_some() {
+            rest.pop();
+        }
         // Errors and the page write a message as `Name (payload)`.
         let payload = rest
             .get(1)
             .and_then(|word| Some(word.text.strip_prefix('(')?.strip_suffix(')')?.to_string()));
-        let rest: Vec<&Word> = rest
-            .iter()
-            .enumerate()
-            .filter(|(i, _)| *i != 1 || payload.is_none())
-            .map(|(_, word)| word)
-            .collect();
+        if payload.is_some() {
+            rest.remove(1);
+        }
         let (what, from) = match rest[..] {
             [] => (None, None),
             [from] if self.lone_sender(vocabulary).is_some() => (None, Some(from)),
@@ -396,74 +408,65 @@ impl Command {
                 );
             }
         };
-        let (to, from) = (resolve(&self.words[0])?, from.map(resolve).transpose()?);
         Ok(MessageQuery {
             fate,
-            to,
-            from,
+            to: resolve(&self.words[0])?,
+            from: from.map(resolve).transpose()?,
             what: what.cloned(),
             payload,
             ordinal: ordinal.unwrap_or(1),
         })
     }
 
-    fn to_console_words(
+    fn read_action(
         &self,
         vocabulary: &Vocabulary,
         resolve: Resolver<'_>,
         number: usize,
-    ) -> Result<Vec<Word>> {
-        let ids = |words: &[Word]| {
-            words
-                .iter()
-                .map(|word| Ok(vocabulary.id(resolve(word)?)))
-                .collect::<Result<Vec<_>>>()
-        };
+    ) -> Result<Action> {
+        let id = |word: &Word| resolve(word).map(|node| vocabulary.id(node));
+        let ids = |words: &[Word]| words.iter().map(id).collect::<Result<Vec<_>>>();
         let mut words = self.words.clone();
-        for (_, word) in words
-            .iter_mut()
-            .enumerate()
-            .filter(|(i, _)| self.is_process_at(*i))
-        {
-            word.text = ids(&list_members(word))?.join(",");
-        }
         for (i, word) in words.iter_mut().enumerate() {
-            let replacement = match self.verb {
-                Verb::Keyword("drop" | "duplicate" | "deliver") => {
-                    link_with_ids(&word.text, vocabulary)
-                }
-                _ if !self.may_be_process_at(i, vocabulary) => None,
-                _ if vocabulary.role(word).is_some() => Some(quote(vocabulary.id(resolve(word)?))),
-                _ => argument_with_ids(word, vocabulary),
+            let with_ids = if self.is_process_at(i) {
+                Some(ids(&list_members(word))?.join(","))
+            } else if self.verb.changes_message() {
+                link_with_ids(word, vocabulary)
+            } else if !self.may_be_process_at(i, vocabulary) {
+                None
+            } else if vocabulary.role(word).is_some() {
+                Some(quote(id(word)?))
+            } else {
+                argument_with_ids(word, vocabulary)
             };
-            word.text = replacement.unwrap_or_else(|| word.text.clone());
+            if let Some(text) = with_ids {
+                word.text = text;
+            }
+            // `network.loss` is a key only after `set`.
+            if word.key.as_ref().is_some_and(|key| key.contains('.')) {
+                *word = word.with_text(word.to_source());
+            }
         }
         match self.verb {
-            Verb::Keyword(keyword) => words[0].text = keyword.into(),
+            Verb::Http | Verb::Json => return parse_as_text(&words, vocabulary),
+            Verb::Action(_) => words[0].text = self.verb.name().into(),
             Verb::Request(Some(operation)) => {
-                words[1].text = operation.name.into();
-                let is_value =
-                    |param: &Param| param.default.is_none() && param.takes == ParamType::Json;
-                if operation.args.get(words.len() - 2).is_some_and(is_value) {
-                    words.push(words[1].with_text(number.to_string()));
-                }
+                console::expand_request(&mut words, operation, number)
             }
             _ => {}
         }
         if let Some(first) = self.receivers.first() {
-            words.push(Word {
-                key: Some("to".into()),
-                ..first.with_text(list(ids(&self.receivers)?.into_iter().map(quote)))
-            });
+            let mut receivers = first.with_text(list(ids(&self.receivers)?.into_iter().map(quote)));
+            receivers.key = Some("to".into());
+            words.push(receivers);
         }
-        Ok(words)
+        Ok(console::parse_words(&words, &vocabulary.context())?)
     }
 }
 
 /// `A->B#3` with ids.
-fn link_with_ids(text: &str, vocabulary: &Vocabulary) -> Option<String> {
-    let (link, number) = text.split_once('#')?;
-    let (from, to) = link.split_once("->")?;
+fn link_with_ids(word: &Word, vocabulary: &Vocabulary) -> Option<String> {
+    let (from, to, number) = word.split_link()?;
     let id = |name| vocabulary.find(name).map(|node| vocabulary.id(node));
     Some(format!("{}->{}#{number}", id(from)?, id(to)?))
 }
@@ -489,24 +492,20 @@ fn argument_with_ids(word: &Word, vocabulary: &Vocabulary) -> Option<String> {
     ))
 }
 
-fn parse_console_words(words: &[Word], vocabulary: &Vocabulary) -> Result<Action> {
+/// JSON and HTTP are not made of words, so their readers get the text, and report a column in it.
+fn parse_as_text(words: &[Word], vocabulary: &Vocabulary) -> Result<Action> {
     console::parse(&join_words(words), &vocabulary.context()).or_else(|error| {
         let place = error.path.trim_start_matches("column ");
         let inner_path = place.trim_start_matches(|c: char| c.is_ascii_digit());
         let mut column: usize = place[..place.len() - inner_path.len()].parse().unwrap_or(1);
         let mut faulty = words[0].clone();
         for word in words {
-            faulty = Word {
-                column: word.column + column.saturating_sub(1),
-                ..word.clone()
-            };
-            let Some(rest) = column
-                .checked_sub(word.to_source().chars().count() + 1)
-                .filter(|rest| *rest > 0)
-            else {
+            faulty.column = word.column + column - 1;
+            let width = word.to_source().chars().count() + 1;
+            if column <= width {
                 break;
-            };
-            column = rest;
+            }
+            column -= width;
         }
         faulty.error(match inner_path.trim_start_matches('.') {
             "" => error.what.clone(),

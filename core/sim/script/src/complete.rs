@@ -1,12 +1,11 @@
 //! Suggests how the text at the caret can go on.
 
-use crate::command::message_fate;
 use crate::header::{NETWORK_KEYS, lab_ids};
 use crate::messages::message_reference;
 use crate::parse::{Script, split_time};
 use crate::source::{LineKind, lines};
-use crate::vocabulary::{KEYWORDS, literal};
-use crate::words::{Commas, Fragment, Word};
+use crate::vocabulary::{KEYWORDS, MESSAGE_VERBS, keyword_of, literal};
+use crate::words::{Dialect, Fragment, Word, find_meaning};
 use lightcone_engine::Run;
 use lightcone_scenario::console::{self, Completion};
 use lightcone_scenario::{Labs, ParseContext, Scenario};
@@ -44,27 +43,23 @@ pub fn complete(
     let (current, others): (Vec<_>, Vec<_>) = lines(text)
         .into_iter()
         .partition(|line| (line_start..=head.len()).contains(&line.whole.offset));
-    let line = Fragment {
-        offset: line_start,
-        ..Fragment::of(&head[line_start..])
-    }
-    .skip(0);
+    let line = Fragment::of(head).skip(line_start);
     let kind = current
         .first()
         .filter(|_| word_start > line.offset)
         .map_or(LineKind::Body, |line| line.kind);
     match (kind, Script::without_statements(labs, &others, previous)) {
-        (LineKind::Header("lab"), _) => lab_ids(labs)
-            .into_iter()
-            .for_each(|id| completer.offer(id, "")),
+        (LineKind::Header("lab"), _) => {
+            for id in lab_ids(labs) {
+                completer.offer(id, "");
+            }
+        }
         (LineKind::Header("set"), Ok(script)) => completer.complete_setting(&script.scenario),
-        (LineKind::Header("break"), Ok(script)) => script
-            .scenario
-            .lab
-            .spec()
-            .switches
-            .iter()
-            .for_each(|switch| completer.offer(switch.name, switch.says)),
+        (LineKind::Header("break"), Ok(script)) => {
+            for switch in script.scenario.lab.spec().switches {
+                completer.offer(switch.name, switch.says);
+            }
+        }
         (LineKind::Body, Ok(script)) => completer
             .complete_body(line, &script, text)
             .unwrap_or_default(),
@@ -122,13 +117,13 @@ impl Completer<'_> {
                 ParamType::Choice(choices) => choices,
                 _ => param.default.as_slice(),
             };
-            values
-                .iter()
-                .for_each(|value| self.offer(format!("{}={value}", param.name), param.says));
+            for value in values {
+                self.offer(format!("{}={value}", param.name), param.says);
+            }
         }
-        NETWORK_KEYS
-            .iter()
-            .for_each(|key| self.offer(format!("{key}="), "A setting of all links."));
+        for key in NETWORK_KEYS {
+            self.offer(format!("{key}="), "A setting of all links.");
+        }
     }
 
     fn complete_body(&mut self, line: Fragment<'_>, script: &Script, text: &str) -> Option<()> {
@@ -138,7 +133,7 @@ impl Completer<'_> {
             .filter(|_| script.scenario.lab.script_profile().rows.is_some())
             .map(|(_, rest)| rest);
         let rest = row.or_else(|| Some(split_time(line, vocabulary).ok()?.1))?;
-        let words = rest.words(Commas::Separate).ok()?;
+        let words = rest.words(Dialect::Script).ok()?;
         let command = words
             .rsplit(|word| word.is_comma() || word.is("&"))
             .next()?;
@@ -152,9 +147,10 @@ impl Completer<'_> {
         let names: Vec<String> = vocabulary.names.iter().map(|name| literal(name)).collect();
         let offer_names =
             |completer: &mut Self| names.iter().for_each(|name| completer.offer(name, ""));
+        let is_arrival = |word: &Word| find_meaning(&word.text, &MESSAGE_VERBS).is_some();
         if row.is_some() {
             match finished[..] {
-                [.., last] if message_fate(&last.text).is_some() => script
+                [.., last] if is_arrival(last) => script
                     .rows
                     .sent_messages()
                     .take(MESSAGES_MAX)
@@ -172,25 +168,23 @@ impl Completer<'_> {
             names: &names,
             ..vocabulary.context()
         };
-        let of_console = console::complete(&self.head[start..], self.head.len() - start, &cx);
-        self.completions
-            .extend(of_console.into_iter().map(|completion| Completion {
-                from: start + completion.from,
-                ..completion
-            }));
+        for mut completion in console::complete(&self.head[start..], self.head.len() - start, &cx) {
+            completion.from += start;
+            self.completions.push(completion);
+        }
         match finished[..] {
             [] => {
                 offer_names(self);
-                KEYWORDS
-                    .iter()
-                    .for_each(|(keyword, _, says)| self.offer(*keyword, says));
+                for (usage, says) in KEYWORDS {
+                    self.offer(keyword_of(usage), says);
+                }
             }
             [first] | [first, _] if first.is("delay") => offer_names(self),
             [first] if vocabulary.find(&first.value()).is_some() => {
                 self.offer("receive", "A held message arrives.");
                 self.offer("lose", "A held message is lost.");
             }
-            [receiver, verb, ..] if message_fate(&verb.text).is_some() => {
+            [receiver, verb, ..] if is_arrival(verb) => {
                 let run = run_before(&self.head[..start], text, script)?;
                 let from = command
                     .get(2)

@@ -5,8 +5,8 @@ use crate::header::lab_ids;
 use crate::notation::arrows::{is_diagram_start, is_plain_arrow};
 use crate::notation::compact::split_event;
 use crate::parse::{Script, Statement, read_statements};
-use crate::rows::ROW_VERBS;
-use crate::source::{Line, LineKind, lines, with_keyword};
+use crate::rows::is_row_verb;
+use crate::source::{Line, LineKind, body, lines, with_keyword};
 use crate::words::find_keyword;
 use lightcone_base::decode::truncate_to_bytes;
 use lightcone_scenario::Labs;
@@ -52,11 +52,7 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
             .nth(1);
         return after_front_matter.is_some_and(|line| is_diagram_start(line.whole.text));
     }
-    let body: Vec<Line<'_>> = lines
-        .iter()
-        .copied()
-        .filter(|line| line.kind == LineKind::Body)
-        .collect();
+    let body: Vec<Line<'_>> = body(&lines).collect();
     !first.starts_with(['<', '{'])
         && (is_diagram_start(first)
             || has_header(labs, &lines)
@@ -84,11 +80,6 @@ fn has_data(line: &Line<'_>) -> bool {
     line.whole.text.contains(['{', '['])
 }
 
-fn words<'a>(body: &[Line<'a>]) -> impl Iterator<Item = &'a str> {
-    body.iter()
-        .flat_map(|line| line.whole.text.split([' ', '\t', ',', ':']))
-}
-
 fn are_arrows(body: &[Line<'_>]) -> bool {
     let is_arrow = |line: &Line<'_>| is_plain_arrow(line.whole.text) && !has_data(line);
     let is_declaration = |line: &Line<'_>| {
@@ -101,24 +92,17 @@ fn are_arrows(body: &[Line<'_>]) -> bool {
 }
 
 fn are_compact_rows(body: &[Line<'_>]) -> bool {
-    let events = |line: &Line<'_>| {
-        let words: Vec<&str> = line
-            .whole
-            .split_label()?
-            .1
-            .text
-            .split_whitespace()
-            .collect();
-        let is_compact = !has_data(line)
-            && words
-                .iter()
-                .all(|word| word.chars().count() <= "NULL".len());
-        is_compact.then(|| words.into_iter().filter_map(split_event).count())
-    };
-    body.iter()
-        .map(events)
-        .sum::<Option<usize>>()
-        .is_some_and(|count| count > 0)
+    let mut events = Vec::new();
+    for line in body {
+        match line.whole.split_label() {
+            Some((_, rest)) if !has_data(line) => events.extend(rest.text.split_whitespace()),
+            _ => return false,
+        }
+    }
+    let are_short = events
+        .iter()
+        .all(|word| word.chars().count() <= "NULL".len());
+    are_short && events.iter().any(|word| split_event(word).is_some())
 }
 
 #[split_point("script")]
@@ -129,7 +113,10 @@ fn are_rows_or_commands(labs: Labs, body: &[Line<'_>]) -> bool {
     else {
         return false;
     };
-    let has_row_verb = words(body).any(|word| find_keyword(word, ROW_VERBS).is_some());
+    let has_row_verb = body
+        .iter()
+        .flat_map(|line| line.whole.text.split([' ', '\t', ',', ':']))
+        .any(is_row_verb);
     let is_command = |statement: &Statement| {
         statement.command.verb != Verb::Json && statement.is_valid(&vocabulary)
     };

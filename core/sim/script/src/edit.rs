@@ -9,13 +9,13 @@ pub use names::{rename_event, rename_process};
 pub use rows::with_rows_of;
 
 use crate::parse::Script;
-use crate::print::{header_lines, print, settings, with_time, write_action};
+use crate::print::{changed_settings, header_lines, print, sort_key, with_time, write_action};
 use crate::source::{LineKind, fragments, lines, with_keyword};
 use crate::vocabulary::Vocabulary;
 use crate::{CompiledScript, Result, compile_script};
 use lightcone_base::json::millis_text;
 use lightcone_scenario::{Labs, Scenario};
-use lightcone_trace::{ActionTime, PlannedAction};
+use lightcone_trace::PlannedAction;
 use std::ops::Range;
 
 /// Of spans that overlap, the first counts.
@@ -31,12 +31,15 @@ pub(crate) fn replace_spans(text: &str, mut replacements: Vec<(Range<usize>, Str
     result + &text[copied..]
 }
 
+fn replace_span(text: &str, span: Range<usize>, replacement: &str) -> String {
+    [&text[..span.start], replacement, &text[span.end..]].concat()
+}
+
 /// The line that contains a byte, with its line break.
 fn line_around(text: &str, offset: usize) -> Range<usize> {
-    text[..offset].rfind('\n').map_or(0, |end| end + 1)
-        ..text[offset..]
-            .find('\n')
-            .map_or(text.len(), |len| offset + len + 1)
+    let (before, after) = text.split_at(offset);
+    let start = before.rfind('\n').map_or(0, |end| end + 1);
+    start..after.find('\n').map_or(text.len(), |len| offset + len + 1)
 }
 
 /// `offset` is the start of a line, or the end of the text.
@@ -82,34 +85,31 @@ fn add_header_line(text: &str, line: &str) -> String {
 /// Replaces all lines with a keyword by one, or by none if the value is empty.
 fn set_header_line(text: &str, keyword: &'static str, value: &str) -> String {
     let mut line = (!value.is_empty()).then(|| format!("{keyword} {value}\n"));
-    let replaced = with_keyword(&lines(text), keyword)
-        .map(|old| {
-            (
-                line_around(text, old.whole.offset),
-                line.take().unwrap_or_default(),
-            )
-        })
-        .collect();
-    line.map_or_else(
-        || replace_spans(text, replaced),
-        |line| add_header_line(text, line.trim_end()),
-    )
+    let mut replaced = Vec::new();
+    for old in with_keyword(&lines(text), keyword) {
+        replaced.push((
+            line_around(text, old.whole.offset),
+            line.take().unwrap_or_default(),
+        ));
+    }
+    match line {
+        Some(line) => add_header_line(text, line.trim_end()),
+        None => replace_spans(text, replaced),
+    }
 }
 
-fn set_setting(text: &str, key: &str, value: &str) -> Result<String> {
-    let words = crate::header::words_after(&lines(text), "set")?;
-    let is_key = |typed: &String| {
-        typed.eq_ignore_ascii_case(key) || (key.contains('.') && typed.starts_with(key))
-    };
-    Ok(
-        match words
-            .iter()
-            .find(|word| word.key.as_ref().is_some_and(is_key))
-        {
-            Some(word) => replace_spans(text, vec![(word.span.clone(), format!("{key}={value}"))]),
-            None => add_header_line(text, &format!("set {key}={value}")),
-        },
-    )
+fn update_settings(mut text: String, old: &Scenario, new: &Scenario) -> Result<String> {
+    for (key, value) in changed_settings(old, new) {
+        let words = crate::header::words_after(&lines(&text), "set")?;
+        let is_key = |typed: &String| {
+            typed.eq_ignore_ascii_case(key) || (key.contains('.') && typed.starts_with(key))
+        };
+        text = match words.into_iter().find(|word| word.key.iter().any(is_key)) {
+            Some(word) => replace_span(&text, word.span, &format!("{key}={value}")),
+            None => add_header_line(&text, &format!("set {key}={value}")),
+        };
+    }
+    Ok(text)
 }
 
 /// The scenario's last script, with the title, seed, settings and switches that the scenario has
@@ -125,11 +125,7 @@ pub fn with_current_settings(labs: Labs, scenario: &Scenario) -> Result<String> 
             text = set_header_line(&text, keyword, &value);
         }
     }
-    let old_settings = settings(&written);
-    let mut changed = settings(scenario)
-        .into_iter()
-        .filter(|setting| !old_settings.contains(setting));
-    changed.try_fold(text, |text, (key, value)| set_setting(&text, key, &value))
+    update_settings(text, &written, scenario)
 }
 
 /// Compiles a scenario's script again after a change of its seed, settings or switches, so that its
@@ -138,28 +134,18 @@ pub fn recompile(labs: Labs, scenario: Scenario) -> Result<Scenario> {
     if scenario.last_script().is_none() || scenario.script().is_some() {
         return Ok(scenario);
     }
-    Ok(compile_script(
-        labs,
-        &with_current_settings(labs, &scenario)?,
-        Some(&scenario),
-    )?
-    .scenario)
+    Ok(compile_current(labs, &scenario)?.scenario)
 }
 
 fn in_order(scenario: &Scenario) -> Vec<&PlannedAction> {
     let mut actions: Vec<&PlannedAction> = scenario.acts.iter().collect();
-    actions.sort_by_key(|planned| {
-        if let ActionTime::At(us) = planned.when {
-            us
-        } else {
-            u64::MAX
-        }
-    });
+    actions.sort_by_key(|planned| sort_key(planned.when));
     actions
 }
 
-fn has_same_actions(a: &Scenario, b: &Scenario) -> bool {
-    in_order(a) == in_order(b) && a.setup.hold_periods() == b.setup.hold_periods()
+fn compile_current(labs: Labs, scenario: &Scenario) -> Result<CompiledScript> {
+    let text = with_current_settings(labs, scenario)?;
+    compile_script(labs, &text, Some(scenario))
 }
 
 /// The script that gives exactly this run. It is the user's own if a few more lines can make it
@@ -183,30 +169,31 @@ pub fn script_of(labs: Labs, scenario: &Scenario) -> Result<CompiledScript> {
 pub fn updated_script(labs: Labs, scenario: &Scenario) -> Option<CompiledScript> {
     scenario.last_script()?;
     let fits = |compiled: &CompiledScript| {
-        has_same_actions(&compiled.scenario, scenario)
-            && compiled.scenario.until_us == scenario.until_us
+        let new = &compiled.scenario;
+        in_order(new) == in_order(scenario)
+            && new.setup.hold_periods() == scenario.setup.hold_periods()
+            && new.until_us == scenario.until_us
     };
-    let mut text = with_current_settings(labs, scenario).ok()?;
-    let compiled = compile_script(labs, &text, Some(scenario)).ok()?;
+    let compiled = compile_current(labs, scenario).ok()?;
     if fits(&compiled) {
         return Some(compiled);
     }
-    let end = fragments(&text)
-        .last()
-        .filter(|line| line.split_first().0 == "until");
-    text = replace_spans(
-        &text,
-        Vec::from_iter(end.map(|line| (line_around(&text, line.offset), String::new()))),
-    );
+    let mut text = compiled.text().to_string();
+    if let Some(last) = fragments(compiled.text()).last()
+        && last.split_first().0 == "until"
+    {
+        text.drain(line_around(&text, last.offset));
+    }
     let vocabulary = Vocabulary::of(scenario);
-    let added = scenario.acts.get(compiled.scenario.acts.len()..)?.iter();
-    let added: String = added
-        .map(|planned| with_time(planned.when, &write_action(&planned.act, &vocabulary)) + "\n")
-        .collect();
-    text = append_line(
-        &text,
-        &format!("{added}until {}", millis_text(scenario.until_us)),
-    );
+    let mut added = Vec::new();
+    for planned in scenario.acts.get(compiled.scenario.acts.len()..)? {
+        added.push(with_time(
+            planned.when,
+            &write_action(&planned.act, &vocabulary),
+        ));
+    }
+    added.push(format!("until {}", millis_text(scenario.until_us)));
+    text = append_line(&text, &added.join("\n"));
     compile_script(labs, &text, Some(scenario))
         .ok()
         .filter(fits)

@@ -3,7 +3,7 @@
 use crate::Result;
 use crate::source::{Line, with_keyword};
 use crate::vocabulary::Vocabulary;
-use crate::words::{Commas, Fragment, Word, cite};
+use crate::words::{Dialect, Fragment, Word, cite, find_keyword, unknown};
 use lightcone_base::json::{JsonObject, JsonValue, Payload, quote};
 use lightcone_lab_common::peers::PROCESSES_MAX;
 use lightcone_protocol::Lab;
@@ -66,7 +66,7 @@ pub(crate) fn words_after(lines: &[Line<'_>], keyword: &'static str) -> Result<V
         }
         words.extend(
             line.rest
-                .words(Commas::Separate)?
+                .words(Dialect::Script)?
                 .into_iter()
                 .filter(|word| !word.is_comma()),
         );
@@ -123,19 +123,14 @@ fn read_lab(
     if let Some(lab) = attached.or_else(|| labs.find(&id)) {
         return Ok(lab);
     }
-    let all = lab_ids(labs);
+    let mut all = lab_ids(labs);
     if all.contains(&id) {
         return text.error("this lab needs the Python interpreter, which is not available");
     }
-    let is_offered = |known: &&String| {
+    all.retain(|known| {
         known.contains('/') == id.contains('/') || known.ends_with(&format!("/{id}"))
-    };
-    let offered: Vec<&str> = all.iter().filter(is_offered).map(String::as_str).collect();
-    text.error(format!(
-        "there is no lab {} (available: {})",
-        cite(text.text),
-        offered.join(", ")
-    ))
+    });
+    text.error(unknown("lab", text.text, &all))
 }
 
 /// `5..20` as the JSON list of its ends.
@@ -150,22 +145,22 @@ pub(crate) fn read_delay(word: &Word) -> Result<Delay> {
         || word.text.trim_end_matches("ms").into(),
         |range| format!("{{\"uniform\":{range}}}"),
     );
-    word.with_text(json).read(Delay::read)
+    Ok(word.with_text(json).read(Delay::read)?)
 }
 
 fn read_setting(param: &Param, word: &Word) -> Result<Value> {
     let json = match param.takes {
         ParamType::Text { .. } => quote(&word.value()),
-        ParamType::Choice(choices) => quote(
-            crate::words::find_keyword(&word.value(), choices.iter().copied())
-                .unwrap_or(&word.value()),
-        ),
+        ParamType::Choice(choices) => {
+            quote(find_keyword(&word.value(), choices.iter().copied()).unwrap_or(&word.value()))
+        }
         ParamType::Bool => word.text.to_lowercase(),
         ParamType::MillisRange { .. } if let Some(range) = range_json(word) => range,
         _ => word.text.clone(),
     };
-    word.with_text(json)
-        .read(|doc| param.takes.read(doc, &[], &[]))
+    Ok(word
+        .with_text(json)
+        .read(|doc| param.takes.read(doc, &[], &[]))?)
 }
 
 /// What the names of one role have in common, such as `s` for S1 and `client_` for client_A.
@@ -185,30 +180,36 @@ fn with_ids_as_keys(value: &Value, names: &BTreeMap<String, String>) -> Option<V
         names
             .iter()
             .find(|(_, name)| *name == key)
-            .map(|(id, _)| id.clone())
+            .map(|(id, _)| id)
     })
 }
 
 /// `None` unless the value is an object and `replacement` changes one of its keys.
-pub(crate) fn map_keys(
+pub(crate) fn map_keys<'a>(
     value: &Value,
-    replacement: impl Fn(&str) -> Option<String>,
+    replacement: impl Fn(&str) -> Option<&'a String>,
 ) -> Option<Value> {
     let Value::Json(payload) = value else {
         return None;
     };
-    let (mut object, mut mapped) = (
-        JsonValue::parse(payload.json()).ok()?.object().ok()?,
-        JsonObject::new(),
-    );
+    let mut object = JsonValue::parse(payload.json()).ok()?.object().ok()?;
+    let mut mapped = JsonObject::new();
     object.keys().iter().find_map(|key| replacement(key))?;
     for key in object.keys() {
         mapped.raw(
-            replacement(&key).as_ref().unwrap_or(&key),
+            replacement(&key).unwrap_or(&key),
             object.take(&key)?.payload().ok()?.json(),
         );
     }
     Payload::from_json(&mapped.end()).ok().map(Value::Json)
+}
+
+fn set_count(setup: &mut Setup, param: &Param, count: u64) {
+    let value = match Payload::from_json(&count.to_string()) {
+        Ok(json) if param.takes == ParamType::Json => Value::Json(json),
+        _ => Value::Int(count),
+    };
+    setup.fields.set(param.name, value);
 }
 
 impl Header {
@@ -244,11 +245,7 @@ impl Header {
                 Some(name) if scenario.setup.broken.contains(name) => {}
                 Some(name) => scenario.setup.broken.push(name),
                 None => {
-                    return word.error(format!(
-                        "there is no switch {} (available: {})",
-                        cite(&word.text),
-                        switches.join(", ")
-                    ));
+                    return word.error(unknown("switch", &word.text, &switches));
                 }
             }
         }
@@ -257,19 +254,17 @@ impl Header {
             settings: Vec::new(),
             names: words_after(lines, "names")?,
         };
-        words_after(lines, "set")?
-            .into_iter()
-            .try_for_each(|word| header.set(word))?;
+        for word in words_after(lines, "set")? {
+            header.set(word)?;
+        }
         Ok(header)
     }
 
     fn setting(&self, name: &str) -> Option<&Word> {
-        self.settings
-            .iter()
-            .find(|word| word.key.as_deref() == Some(name))
+        self.settings.iter().find(|word| word.has_key(name))
     }
 
-    fn set(&mut self, word: Word) -> Result<()> {
+    fn set(&mut self, mut word: Word) -> Result<()> {
         let params = self.scenario.lab.spec().setup;
         let keys: Vec<&str> = params
             .iter()
@@ -287,12 +282,8 @@ impl Header {
         } else {
             key
         };
-        let Some(key) = crate::words::find_keyword(key, keys.iter().copied()) else {
-            return word.error(format!(
-                "there is no setting {} (available: {})",
-                cite(key),
-                keys.join(", ")
-            ));
+        let Some(key) = find_keyword(key, keys.iter().copied()) else {
+            return word.error(unknown("setting", key, &keys));
         };
         if let Some(earlier) = self.setting(key) {
             return word.error(format!(
@@ -316,31 +307,23 @@ impl Header {
             }
             None => network.fifo = word.read(|doc| doc.bool())?,
         }
-        self.settings.push(Word {
-            key: Some(key.into()),
-            ..word
-        });
+        word.key = Some(key.into());
+        self.settings.push(word);
         Ok(())
     }
 
     /// The settings that count processes and have no `set` line, each with its value and its
     /// maximum.
-    fn open_sizes(&self) -> Vec<(&'static str, u64, u64)> {
-        let (params, sizes) = (
-            self.scenario.lab.spec().setup,
-            self.scenario.lab.script_profile().size_settings,
-        );
-        let size = |param: &Param| match (
-            param.takes,
-            self.scenario.setup.fields.value(params, param.name),
-        ) {
-            (ParamType::Int { max, .. }, Value::Int(count)) => Some((param.name, count, max)),
-            // A program may list its processes instead, so its count is JSON.
-            (_, Value::Json(count)) => {
-                Some((param.name, count.json().parse().ok()?, PROCESSES_MAX))
-            }
-            _ => None,
-        };
+    fn open_sizes(&self) -> Vec<(&'static Param, u64, u64)> {
+        let Scenario { lab, setup, .. } = &self.scenario;
+        let (params, sizes) = (lab.spec().setup, lab.script_profile().size_settings);
+        let size =
+            |param: &'static Param| match (param.takes, setup.fields.value(params, param.name)) {
+                (ParamType::Int { max, .. }, Value::Int(count)) => Some((param, count, max)),
+                // A program may list its processes instead, so its count is JSON.
+                (_, Value::Json(count)) => Some((param, count.json().parse().ok()?, PROCESSES_MAX)),
+                _ => None,
+            };
         params
             .iter()
             .filter(|param| sizes.contains(&param.name) && self.setting(param.name).is_none())
@@ -348,40 +331,21 @@ impl Header {
             .collect()
     }
 
-    fn size_value(&self, name: &str, count: u64) -> Value {
-        let is_json = self
-            .scenario
-            .lab
-            .spec()
-            .setup
-            .iter()
-            .any(|param| param.name == name && param.takes == ParamType::Json);
-        Payload::from_json(&count.to_string())
-            .ok()
-            .filter(|_| is_json)
-            .map_or(Value::Int(count), Value::Json)
-    }
-
     /// The ids with one size changed. Other settings are left out, since they may only fit the
     /// final size.
-    fn ids_with(&self, size: Option<(&'static str, u64)>) -> Vec<String> {
-        let (lab, mut setup) = (self.scenario.lab, Setup::default());
+    fn ids_with(&self, size: Option<(&Param, u64)>) -> Vec<String> {
+        let Scenario { lab, setup, .. } = &self.scenario;
+        let mut sizes = Setup::default();
         for name in lab.script_profile().size_settings {
-            let changed = size
-                .filter(|(changed, _)| changed == name)
-                .map(|(_, count)| self.size_value(name, count));
-            if let Some(value) =
-                changed.or_else(|| self.scenario.setup.fields.explicit_value(name).cloned())
-            {
-                setup.fields.set(name, value);
+            if let Some(value) = setup.fields.explicit_value(name) {
+                sizes.fields.set(name, value.clone());
             }
         }
-        let machine = lab
-            .machine(&setup)
-            .or_else(|_| lab.machine(&self.scenario.setup));
-        machine
-            .map(|machine| machine.names().to_vec())
-            .unwrap_or_default()
+        if let Some((param, count)) = size {
+            set_count(&mut sizes, param, count);
+        }
+        let machine = lab.machine(&sizes).or_else(|_| lab.machine(setup));
+        machine.map_or(Vec::new(), |machine| machine.names().to_vec())
     }
 
     /// The ids that the first size allows at its maximum.
@@ -389,17 +353,14 @@ impl Header {
         self.ids_with(
             self.open_sizes()
                 .first()
-                .map(|(name, _, max)| (*name, *max)),
+                .map(|&(param, _, max)| (param, max)),
         )
     }
 
     /// Sets the number of the lab's main processes, unless the script does.
     pub(crate) fn set_size(&mut self, count: usize) {
-        if let Some(&(name, _, max)) = self.open_sizes().first() {
-            self.scenario
-                .setup
-                .fields
-                .set(name, self.size_value(name, (count as u64).min(max)));
+        if let Some(&(param, _, max)) = self.open_sizes().first() {
+            set_count(&mut self.scenario.setup, param, max.min(count as u64));
         }
     }
 
@@ -421,9 +382,9 @@ impl Header {
         {
             self.set_size(name_count);
         }
-        self.names
-            .iter()
-            .for_each(|word| drop(wanted.take(&word.value())));
+        for word in &self.names {
+            wanted.remove(&word.value());
+        }
         wanted.extend(self.names.iter().filter_map(|word| word.key.clone()));
         let has = |ids: &[String], name: &str| ids.iter().any(|id| id.eq_ignore_ascii_case(name));
         let ids = self.ids_with(None);
@@ -434,18 +395,15 @@ impl Header {
         if let Some(roles) = self.grown_roles(&wanted) {
             self.scenario.setup.fields.set(ROLES_SETTING, roles);
         }
-        for (setting, current, max) in self.open_sizes() {
+        for (param, current, max) in self.open_sizes() {
             for count in current + 1..=max {
                 if wanted.is_empty() {
                     return;
                 }
-                let (ids, wanted_count) = (self.ids_with(Some((setting, count))), wanted.len());
+                let (ids, wanted_count) = (self.ids_with(Some((param, count))), wanted.len());
                 wanted.retain(|name| !has(&ids, name));
                 if wanted.len() < wanted_count {
-                    self.scenario
-                        .setup
-                        .fields
-                        .set(setting, self.size_value(setting, count));
+                    set_count(&mut self.scenario.setup, param, count);
                 }
             }
         }
@@ -464,10 +422,8 @@ impl Header {
         let default = param
             .default
             .filter(|_| !wanted.is_empty() && self.setting(ROLES_SETTING).is_none())?;
-        let (mut roles, mut grown) = (
-            JsonValue::parse(default).ok()?.object().ok()?,
-            JsonObject::new(),
-        );
+        let mut roles = JsonValue::parse(default).ok()?.object().ok()?;
+        let mut grown = JsonObject::new();
         for role in roles.keys() {
             let numbers = wanted
                 .iter()
@@ -551,7 +507,8 @@ pub(crate) fn read_event_name(
     line: Line<'_>,
     vocabulary: &Vocabulary,
 ) -> Result<(EventKey, Word, Word)> {
-    let Ok([process, number, name]) = <[Word; 3]>::try_from(line.rest.words(Commas::AreText)?)
+    let Ok([process, number, name]) =
+        <[Word; 3]>::try_from(line.rest.words(Dialect::SingleCommand)?)
     else {
         return line
             .rest

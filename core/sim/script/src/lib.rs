@@ -36,6 +36,7 @@ pub use placement::Placement;
 pub use print::{action_command, print};
 pub use reference::reference;
 
+use lightcone_scenario::words::TextError;
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_split::split_point;
 use std::fmt;
@@ -67,6 +68,21 @@ impl fmt::Display for ScriptError {
 }
 
 impl std::error::Error for ScriptError {}
+
+impl From<TextError> for ScriptError {
+    fn from(error: TextError) -> Self {
+        let message = match error.path.trim_start_matches('.') {
+            "" => error.message,
+            path => format!("{path}: {}", error.message),
+        };
+        ScriptError {
+            line: error.line,
+            column: error.column,
+            message,
+            command: None,
+        }
+    }
+}
 
 type Result<T> = std::result::Result<T, ScriptError>;
 

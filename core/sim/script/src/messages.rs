@@ -31,8 +31,8 @@ pub(crate) struct MessageQuery {
     pub(crate) ordinal: usize,
 }
 
-fn name(run: &Run, node: NodeId) -> String {
-    run.display_names()[usize::from(node)].clone()
+fn name(run: &Run, node: NodeId) -> &str {
+    &run.display_names()[usize::from(node)]
 }
 
 /// The messages that a word picks, oldest first. A payload comes before a name, and an exact name
@@ -57,44 +57,45 @@ fn matches<'a>(
 }
 
 fn list(items: impl ExactSizeIterator<Item = String>) -> String {
-    let more = items
-        .len()
-        .checked_sub(LISTED_MAX)
-        .filter(|more| *more > 0)
-        .map(|more| format!("{more} more"));
-    join_with_and(items.take(LISTED_MAX).chain(more))
+    let more = (items.len() > LISTED_MAX).then(|| format!("{} more", items.len() - LISTED_MAX));
+    format!(
+        "there is {}",
+        join_with_and(items.take(LISTED_MAX).chain(more))
+    )
 }
 
 impl MessageQuery {
     /// An error lists what could happen instead.
-    pub(crate) fn find(&self, run: &Run) -> Result<MessageInTransit, String> {
+    pub(crate) fn find(&self, run: &Run, place: &Word) -> crate::Result<MessageInTransit> {
         let mut candidates = run.in_transit_to(self.to);
-        candidates.retain(|message| self.from.is_none_or(|from| from == message.from));
-        candidates.retain(|message| {
-            self.payload
-                .as_ref()
-                .is_none_or(|payload| run.message_payloads(message.id).contains(payload))
-        });
-        let found = match self.what.as_ref().map(Word::whole_value) {
-            Some(what) => matches(run, &candidates, &what)
-                .nth(self.ordinal - 1)
-                .copied(),
-            None => candidates.get(self.ordinal - 1).copied(),
+        if let Some(from) = self.from {
+            candidates.retain(|message| message.from == from);
+        }
+        if let Some(payload) = &self.payload {
+            candidates.retain(|message| run.message_payloads(message.id).contains(payload));
+        }
+        let what = self.what.as_ref().map(Word::whole_value);
+        let found = match &what {
+            Some(what) => matches(run, &candidates, what).nth(self.ordinal - 1),
+            None => candidates.get(self.ordinal - 1),
         };
-        let message = found.ok_or_else(|| self.describe_absence(run))?;
-        describe_obstacle(run, message)
-            .filter(|_| self.fate == MessageFate::Receive)
-            .map_or(Ok(message), Err)
+        let Some(&message) = found else {
+            return place.error(self.describe_absence(run, what.as_deref()));
+        };
+        match describe_obstacle(run, message) {
+            Some(obstacle) if self.fate == MessageFate::Receive => place.error(obstacle),
+            _ => Ok(message),
+        }
     }
 
-    fn describe_absence(&self, run: &Run) -> String {
-        let (what, waiting) = (
-            self.what.as_ref().map(Word::whole_value),
-            run.in_transit_to(self.to),
-        );
+    fn describe_absence(&self, run: &Run, what: Option<&str>) -> String {
+        let waiting = run.in_transit_to(self.to);
         let alike: Vec<&MessageInTransit> = what
             .iter()
             .flat_map(|what| matches(run, &waiting, what))
+            .collect();
+        let others: Vec<MessageInTransit> = (0..run.names().len() as NodeId)
+            .flat_map(|to| run.in_transit_to(to))
             .collect();
         let with_sender = |message: &MessageInTransit| {
             format!(
@@ -103,49 +104,35 @@ impl MessageQuery {
                 name(run, message.from)
             )
         };
-        let others: Vec<MessageInTransit> = (0..run.names().len() as NodeId)
-            .flat_map(|to| run.in_transit_to(to))
-            .collect();
         let instead = if !alike.is_empty() && self.payload.is_none() {
-            format!(
-                "there is {}",
-                list(
-                    alike
-                        .iter()
-                        .map(|message| format!("one from {}", name(run, message.from)))
-                )
+            list(
+                alike
+                    .iter()
+                    .map(|message| format!("one from {}", name(run, message.from))),
             )
         } else if !waiting.is_empty() {
-            format!("there is {}", list(waiting.iter().map(with_sender)))
+            list(waiting.iter().map(with_sender))
         } else if !others.is_empty() {
-            format!(
-                "there is {}",
-                list(others.iter().map(|message| format!(
-                    "{} to {}",
-                    with_sender(message),
-                    name(run, message.to)
-                )))
+            list(
+                others
+                    .iter()
+                    .map(|message| with_sender(message) + " to " + name(run, message.to)),
             )
         } else {
             "nothing is in transit, so a request or a timeout must come first".into()
         };
-        let what = what.map_or("message".into(), |what| shorten(&what, PAYLOAD_CHARS_MAX));
-        let from = self
-            .from
-            .map(|from| format!(" from {}", name(run, from)))
-            .unwrap_or_default();
-        let ordinal = if self.ordinal > 1 {
-            format!(" #{}", self.ordinal)
-        } else {
-            String::new()
-        };
-        let payload = self
-            .payload
-            .as_ref()
-            .map(|payload| format!(" ({payload})"))
-            .unwrap_or_default();
+        let mut wanted = shorten(what.unwrap_or("message"), PAYLOAD_CHARS_MAX);
+        if let Some(payload) = &self.payload {
+            wanted += &format!(" ({payload})");
+        }
+        if let Some(from) = self.from {
+            wanted += &format!(" from {}", name(run, from));
+        }
+        if self.ordinal > 1 {
+            wanted += &format!(" #{}", self.ordinal);
+        }
         format!(
-            "no {what}{payload}{from}{ordinal} is on its way to {}; {instead}",
+            "no {wanted} is on its way to {}; {instead}",
             name(run, self.to)
         )
     }
@@ -248,7 +235,7 @@ pub(crate) fn message_reference(run: &Run, message: MessageInTransit) -> String 
     } else {
         String::new()
     };
-    format!("{what}from {}{ordinal}", literal(&name(run, message.from)))
+    format!("{what}from {}{ordinal}", literal(name(run, message.from)))
 }
 
 /// The line that delivers or loses a held message.
@@ -261,7 +248,7 @@ pub fn message_command(run: &Run, message: MessageInTransit, fate: MessageFate) 
     let verb = verbs[usize::from(run.scenario().lab.spec().operation(verbs[0]).is_some())];
     format!(
         "{} {verb} {}",
-        literal(&name(run, message.to)),
+        literal(name(run, message.to)),
         message_reference(run, message)
     )
 }

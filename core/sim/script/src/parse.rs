@@ -3,12 +3,12 @@
 use crate::Result;
 use crate::command::{Command, list_members};
 use crate::header::{Header, read_event_name, read_sentence, textbook_scenario};
-use crate::rows::{ROW_VERBS, Rows};
-use crate::source::{Line, LineKind, lines, with_keyword};
+use crate::rows::{Rows, is_row_verb};
+use crate::source::{Line, LineKind, body, lines, with_keyword};
 use crate::vocabulary::{Vocabulary, usage};
-use crate::words::{Commas, Fragment, Word, find_keyword, span_of};
+use crate::words::{Dialect, Fragment, Word, find_keyword, span_of};
 use lightcone_base::format::with_thousands;
-use lightcone_scenario::{ACTIONS_MAX, EventKey, Labs, Scenario};
+use lightcone_scenario::{ACTIONS_MAX, EventKey, Labs, Scenario, read_id};
 use lightcone_trace::ActionTime;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -32,13 +32,12 @@ pub(crate) struct Statement {
 
 impl Statement {
     pub(crate) fn new(words: Vec<Word>, vocabulary: &Vocabulary) -> Statement {
-        let (span, command) = (span_of(&words), Command::new(words, vocabulary));
         Statement {
-            command,
+            span: span_of(&words),
+            command: Command::new(words, vocabulary),
             time: None,
             is_simultaneous: false,
             sentence: None,
-            span,
             is_in_row: false,
             number: 0,
         }
@@ -56,9 +55,7 @@ impl Statement {
     }
 
     pub(crate) fn is_valid(&self, vocabulary: &Vocabulary) -> bool {
-        self.command
-            .read(vocabulary, &|word| vocabulary.process(word), 0)
-            .is_ok()
+        self.command.read_without_roles(vocabulary).is_ok()
     }
 }
 
@@ -82,25 +79,37 @@ impl Script {
             let (event, _, name) = read_event_name(line, &script.vocabulary)?;
             script.event_names.insert(event, name.name()?);
         }
+        script.read_body(&lines)?;
+        // A scenario with the most actions is printed with its end.
+        if let Some(excess) = script.statements.get(ACTIONS_MAX + 1) {
+            return excess.first_word().error(too_many_actions());
+        }
+        for (number, statement) in (1..).zip(&mut script.statements) {
+            statement.number = number;
+        }
+        Ok(script)
+    }
+
+    /// The groups of statements that are joined by `&`.
+    pub(crate) fn instants(&self) -> impl Iterator<Item = &[Statement]> {
+        self.statements.chunk_by(|_, next| next.is_simultaneous)
+    }
+
+    fn read_body(&mut self, lines: &[Line<'_>]) -> Result<()> {
         // The statement that a sentence would be about.
         let mut latest = None;
         let mut row_ends = BTreeMap::new();
-        for line in &lines {
+        for line in lines {
             match line.kind {
-                LineKind::Body if script.rows.has_line(line) => {
-                    if script.rows.starts_at(line) {
-                        let (start, lowered) = (
-                            script.statements.len(),
-                            script.rows.lower(&script.vocabulary)?,
-                        );
-                        row_ends = (start..)
-                            .zip(&lowered)
-                            .map(|(i, statement)| (statement.first_word().line, i))
-                            .collect();
-                        script.statements.extend(lowered);
-                    } else if script.statements.last().is_some_and(|last| !last.is_in_row)
-                        && !row_ends.is_empty()
-                    {
+                LineKind::Body if self.rows.has_line(line) => {
+                    let follows_command =
+                        self.statements.last().is_some_and(|last| !last.is_in_row);
+                    if self.rows.starts_at(line) {
+                        for statement in self.rows.lower(&self.vocabulary)? {
+                            row_ends.insert(statement.first_word().line, self.statements.len());
+                            self.statements.push(statement);
+                        }
+                    } else if follows_command && !row_ends.is_empty() {
                         return line.whole.error(
                             "rows must stand together; move the commands above or below them",
                         );
@@ -108,41 +117,31 @@ impl Script {
                     latest = row_ends.get(&line.whole.line).copied();
                 }
                 LineKind::Body => {
-                    let statements = read_statements(line.whole, &script.vocabulary)?;
-                    if line.whole.split_label().is_some()
-                        && statements.iter().any(|statement| {
-                            find_keyword(&statement.first_word().text, ROW_VERBS).is_some()
-                        })
-                    {
-                        return line.whole.error(
-                            "this lab has no rows; start each command with its process, in the \
-                             order in which they happen",
-                        );
+                    for statement in read_statements(line.whole, &self.vocabulary)? {
+                        if is_row_verb(&statement.first_word().text)
+                            && line.whole.split_label().is_some()
+                        {
+                            return line.whole.error(
+                                "this lab has no rows; start each command with its process, in \
+                                 the order in which they happen",
+                            );
+                        }
+                        latest = Some(self.statements.len());
+                        self.statements.push(statement);
                     }
-                    script.statements.extend(statements);
-                    latest = script.statements.len().checked_sub(1);
                 }
                 LineKind::Sentence => {
-                    let slot = latest.map_or(&mut script.opening_sentence, |i| {
-                        &mut script.statements[i].sentence
-                    });
+                    let slot = match latest {
+                        Some(i) => &mut self.statements[i].sentence,
+                        None => &mut self.opening_sentence,
+                    };
                     let joined = format!("{} {}", slot.take().unwrap_or_default(), line.rest.text);
-                    *slot = Some(read_sentence(Fragment {
-                        text: joined.trim(),
-                        ..line.rest
-                    })?);
+                    *slot = Some(read_sentence(line.rest.with_text(joined.trim()))?);
                 }
                 LineKind::Comment | LineKind::Header(_) => {}
             }
         }
-        // A scenario with the most actions is printed with its end.
-        if let Some(excess) = script.statements.get(ACTIONS_MAX + 1) {
-            return excess.first_word().error(too_many_actions());
-        }
-        (1..)
-            .zip(&mut script.statements)
-            .for_each(|(number, statement)| statement.number = number);
-        Ok(script)
+        Ok(())
     }
 
     /// Finds the settings and the processes. Mistakes in commands do not matter yet.
@@ -163,27 +162,18 @@ impl Script {
         // Where a command has its processes does not depend on how many there are.
         let provisional = Vocabulary::of(&textbook_scenario(header.scenario.lab));
         let mut named = BTreeSet::new();
-        for line in lines
-            .iter()
-            .filter(|line| line.kind == LineKind::Body && !rows.has_line(line))
-        {
+        for line in body(lines).filter(|line| !rows.has_line(line)) {
             for statement in read_statements(line.whole, &provisional).unwrap_or_default() {
-                named.extend(
-                    statement
-                        .command
-                        .process_words(&provisional)
-                        .flat_map(list_members)
-                        .map(|word| word.value()),
-                );
+                let words = statement.command.process_words(&provisional);
+                named.extend(words.flat_map(list_members).map(|word| word.value()));
             }
         }
         header.grow_to_include(named);
         let scenario = header.finish()?;
-        let vocabulary = Vocabulary::of(&scenario);
         Ok(Script {
             labs,
+            vocabulary: Vocabulary::of(&scenario),
             scenario,
-            vocabulary,
             rows,
             statements: Vec::new(),
             opening_sentence: None,
@@ -216,14 +206,10 @@ pub(crate) fn split_time<'a>(
             usage(keyword)
         ));
     };
-    let word = Fragment {
-        text: number.trim_end(),
-        ..rest
-    }
-    .to_word();
+    let word = rest.with_text(number.trim_end()).to_word();
     let time = match keyword {
         "at" => ActionTime::At(word.time_us()?),
-        _ => ActionTime::After(word.read(|doc| doc.int(0, u64::from(u32::MAX - 1)))? as u32),
+        _ => ActionTime::After(word.read(read_id)?),
     };
     Ok((Some(time), rest.skip(number.len() + 1)))
 }
@@ -235,7 +221,8 @@ pub(crate) fn read_statements(
 ) -> Result<Vec<Statement>> {
     let (time, rest) = split_time(line, vocabulary)?;
     let separated = rest
-        .words(Commas::Separate)
+        .words(Dialect::Script)
+        .map_err(Into::into)
         .and_then(|words| split_commands(&words, time, vocabulary));
     if separated.as_ref().is_ok_and(Vec::is_empty) {
         return rest.error("expected a command");
@@ -244,7 +231,7 @@ pub(crate) fn read_statements(
         return separated;
     }
     // A single command may have these signs in a payload without quotes.
-    let whole = rest.words(Commas::AreText).map(|words| Statement {
+    let whole = rest.words(Dialect::SingleCommand).map(|words| Statement {
         time,
         ..Statement::new(words, vocabulary)
     });

@@ -4,11 +4,11 @@ use crate::command::{Command, Effect};
 use crate::header::{NETWORK_KEYS, map_keys, textbook_scenario};
 use crate::parse::read_statements;
 use crate::vocabulary::{Vocabulary, literal};
-use crate::words::{Commas, Fragment, join_words, leading_key};
+use crate::words::{Dialect, Fragment, join, join_words, leading_key};
 use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text};
 use lightcone_program::Edition;
 use lightcone_scenario::{EventKey, Labs, Scenario, console};
-use lightcone_spec::{Delay, Param};
+use lightcone_spec::Param;
 use lightcone_trace::{Action, ActionTime};
 
 /// The header lines of which a script needs at most one, with their texts. An empty text needs no
@@ -58,29 +58,25 @@ fn names(scenario: &Scenario) -> String {
     if named.len() < count && keyed.iter().all(|word| leading_key(word).is_some()) {
         return keyed.join(" ");
     }
-    names[..count]
-        .iter()
-        .map(|name| literal(name))
-        .collect::<Vec<_>>()
-        .join(" ")
+    join(names[..count].iter().map(|name| literal(name)), " ")
+}
+
+/// The settings of `new` that `old` does not have.
+pub(crate) fn changed_settings(old: &Scenario, new: &Scenario) -> Vec<(&'static str, String)> {
+    let (old, mut changed) = (settings(old), settings(new));
+    changed.retain(|setting| !old.contains(setting));
+    changed
 }
 
 /// Every key of `set`, with its value.
-pub(crate) fn settings(scenario: &Scenario) -> Vec<(&'static str, String)> {
+fn settings(scenario: &Scenario) -> Vec<(&'static str, String)> {
     let (params, network) = (scenario.lab.spec().setup, scenario.network);
-    let (mut fields, names) = (
-        scenario.setup.fields.with_defaults(params),
-        scenario.user_names(),
-    );
-    for param in params {
-        if let Some(named) = fields
-            .explicit_value(param.name)
-            .and_then(|value| map_keys(value, |id| names.get(id).cloned()))
-        {
+    let mut fields = scenario.setup.fields.with_defaults(params);
+    let names = scenario.user_names();
+    let setting = |param: &Param| {
+        if let Some(named) = map_keys(fields.explicit_value(param.name)?, |id| names.get(id)) {
             fields.set(param.name, named);
         }
-    }
-    let setting = |param: &Param| {
         let mut object = JsonObject::new();
         fields.write_one(param, &mut object);
         let json = object.end();
@@ -95,14 +91,8 @@ pub(crate) fn settings(scenario: &Scenario) -> Vec<(&'static str, String)> {
             .or_else(|_| value.payload().map(|payload| payload.json().into()));
         Some((param.name, text.ok()?))
     };
-    let delay = match network.delay {
-        Delay::Uniform { min_us, max_us } => {
-            format!("{}..{}", millis_text(min_us), millis_text(max_us))
-        }
-        other => other.json(),
-    };
     let values = [
-        delay,
+        console::format_delay(network.delay),
         probability_text(network.loss_ppm),
         probability_text(network.duplicate_ppm),
         network.fifo.to_string(),
@@ -133,10 +123,7 @@ pub(crate) fn write_action(action: &Action, vocabulary: &Vocabulary) -> String {
         let [only] = &statements[..] else {
             return false;
         };
-        match only
-            .command
-            .read(vocabulary, &|word| vocabulary.process(word), 0)
-        {
+        match only.command.read_without_roles(vocabulary) {
             Ok(Effect::Actions(actions)) => actions == [action.clone()],
             Ok(Effect::Timeout(node, Some(timer))) => *action == Action::Timeout { node, timer },
             _ => false,
@@ -154,18 +141,15 @@ pub(crate) fn write_action(action: &Action, vocabulary: &Vocabulary) -> String {
 fn shorten_command(line: &str, vocabulary: &Vocabulary) -> Option<String> {
     /// Later arguments are hard to recognise by their position.
     const POSITIONAL_MAX: usize = 3;
-    let command = Command::new(Fragment::of(line).words(Commas::AreText).ok()?, vocabulary);
+    let command = Command::new(
+        Fragment::of(line).words(Dialect::SingleCommand).ok()?,
+        vocabulary,
+    );
     let mut words = command.words.clone();
-    for (_, word) in words
-        .iter_mut()
-        .enumerate()
-        .filter(|(i, _)| command.is_process_at(*i))
-    {
-        if let Some(node) = vocabulary
-            .machine
-            .names()
-            .iter()
-            .position(|id| *id == word.value())
+    let ids = vocabulary.machine.names();
+    for (i, word) in words.iter_mut().enumerate() {
+        if command.is_process_at(i)
+            && let Some(node) = ids.iter().position(|id| *id == word.value())
         {
             word.text = literal(&vocabulary.names[node]);
         }
@@ -176,7 +160,7 @@ fn shorten_command(line: &str, vocabulary: &Vocabulary) -> Option<String> {
             .zip(operation.args)
             .take(POSITIONAL_MAX);
         arguments
-            .take_while(|(word, param)| word.key.as_deref() == Some(param.name))
+            .take_while(|(word, param)| word.has_key(param.name))
             .for_each(|(word, _)| word.key = None);
     }
     Some(join_words(&words))
@@ -191,69 +175,57 @@ pub(crate) fn with_time(time: ActionTime, command: &str) -> String {
 
 /// A script in which every line has its time. It gives the same run, and so the same hash.
 pub fn print(labs: Labs, scenario: &Scenario) -> String {
-    let (vocabulary, textbook) = (
-        Vocabulary::of(scenario),
-        settings(&textbook_scenario(scenario.lab)),
-    );
-    let header = header_lines(labs, scenario)
-        .into_iter()
-        .filter(|(_, text)| !text.is_empty());
-    let mut lines: Vec<String> = header
-        .map(|(keyword, text)| format!("{keyword} {text}"))
-        .collect();
-    let changed = settings(scenario)
-        .into_iter()
-        .filter(|setting| !textbook.contains(setting));
-    lines.extend(changed.map(|(key, value)| format!("set {key}={value}")));
-    lines.extend(
-        scenario
-            .event_names()
-            .iter()
-            .map(|(event, name)| event_line(&vocabulary, *event, name)),
-    );
+    let vocabulary = Vocabulary::of(scenario);
+    let mut lines = Vec::new();
+    for (keyword, text) in header_lines(labs, scenario) {
+        if !text.is_empty() {
+            lines.push(format!("{keyword} {text}"));
+        }
+    }
+    for (key, value) in changed_settings(&textbook_scenario(scenario.lab), scenario) {
+        lines.push(format!("set {key}={value}"));
+    }
+    for (event, name) in scenario.event_names() {
+        lines.push(event_line(&vocabulary, event, &name));
+    }
     lines.push(String::new());
     lines.extend(timed_lines(scenario, &vocabulary));
     lines.push(format!("until {}\n", millis_text(scenario.until_us)));
     lines.join("\n")
 }
 
+/// Only the run knows when a record happens, so the times after one come last.
+pub(crate) fn sort_key(time: ActionTime) -> u64 {
+    match time {
+        ActionTime::At(us) => us,
+        ActionTime::After(_) => u64::MAX,
+    }
+}
+
 fn timed_lines(scenario: &Scenario, vocabulary: &Vocabulary) -> impl Iterator<Item = String> {
-    let mut commands: Vec<(ActionTime, String)> = Vec::new();
-    for period in scenario.setup.hold_periods() {
-        commands.push((ActionTime::At(period.from_us), "hold".into()));
-        commands.extend(
-            period
-                .until_us
-                .map(|us| (ActionTime::At(us), "continue".into())),
-        );
-    }
-    commands.extend(
-        scenario
-            .acts
-            .iter()
-            .map(|planned| (planned.when, write_action(&planned.act, vocabulary))),
-    );
     let (mut lines, mut sentences) = (Vec::new(), scenario.sentences());
-    for (time, command) in commands {
-        // Only the run knows when a record happens, so these lines come last.
-        let at_us = if let ActionTime::At(us) = time {
-            us
-        } else {
-            u64::MAX
-        };
-        lines.push((at_us, with_time(time, &command)));
-        lines.extend(
-            sentences
-                .remove(&at_us)
-                .map(|sentence| (at_us, format!("> {sentence}"))),
-        );
+    let mut add = |time, command: &str| {
+        let at_us = sort_key(time);
+        lines.push((at_us, with_time(time, command)));
+        if let Some(sentence) = sentences.remove(&at_us) {
+            lines.push((at_us, format!("> {sentence}")));
+        }
+    };
+    for period in scenario.setup.hold_periods() {
+        add(ActionTime::At(period.from_us), "hold");
+        if let Some(us) = period.until_us {
+            add(ActionTime::At(us), "continue");
+        }
     }
-    lines.extend(sentences.iter().map(|(us, sentence)| {
-        (
-            *us,
-            format!("{}\n> {sentence}", with_time(ActionTime::At(*us), "wait")),
-        )
-    }));
+    for planned in &scenario.acts {
+        add(planned.when, &write_action(&planned.act, vocabulary));
+    }
+    for (us, sentence) in sentences {
+        lines.push((
+            us,
+            with_time(ActionTime::At(us), &format!("wait\n> {sentence}")),
+        ));
+    }
     lines.sort_by_key(|(at_us, _)| *at_us);
     lines.into_iter().map(|(_, line)| line)
 }

@@ -1,8 +1,9 @@
 //! The lines that a run's script can have, for help texts.
 
-use crate::vocabulary::{KEYWORDS, Vocabulary, literal};
+use crate::vocabulary::{KEYWORDS, literal};
 use lightcone_scenario::Scenario;
 use lightcone_scenario::console::COMMANDS;
+use lightcone_scenario::words::{join, with_names};
 use lightcone_spec::{HttpKey, HttpRoute};
 
 const ROW: (&str, &str) = (
@@ -24,12 +25,7 @@ const OTHER_LINES: [(&str, &str); 5] = [
 ];
 
 fn http_usage(route: &HttpRoute, process: &str) -> String {
-    let keys = |keys: &[HttpKey], separator: &str| {
-        keys.iter()
-            .map(|key| key.name)
-            .collect::<Vec<_>>()
-            .join(separator)
-    };
+    let keys = |keys: &[HttpKey], separator| join(keys.iter().map(|key| key.name), separator);
     let mut text = format!("{} {process} {}", route.method, route.path);
     if !route.query.is_empty() {
         text += &format!("?{}=…", keys(route.query, "=…&"));
@@ -42,52 +38,31 @@ fn http_usage(route: &HttpRoute, process: &str) -> String {
 
 /// An example and the meaning of each kind of line, with the lab's requests first.
 pub fn reference(scenario: &Scenario) -> Vec<(String, &'static str)> {
-    let (spec, vocabulary) = (scenario.lab.spec(), Vocabulary::of(scenario));
+    let (spec, machine) = (scenario.lab.spec(), scenario.machine());
+    let names: Vec<String> = scenario
+        .display_names()
+        .iter()
+        .map(|name| literal(name))
+        .collect();
     let first_with = |roles: &[&str]| {
-        let node = vocabulary
-            .machine
-            .roles()
-            .iter()
-            .position(|role| roles.contains(role));
-        literal(&vocabulary.names[node.unwrap_or(0)])
+        let node = machine.roles().iter().position(|role| roles.contains(role));
+        &names[node.unwrap_or(0)]
     };
-    let with_names = |(usage, says): (&str, &'static str)| {
-        let name = |word: &str| {
-            vocabulary
-                .names
-                .get(["P1", "P2", "P3"].iter().position(|id| *id == word)?)
-        };
-        let words = usage
-            .split(' ')
-            .map(|word| name(word).map_or_else(|| word.into(), |name| literal(name)));
-        (words.collect::<Vec<_>>().join(" "), says)
-    };
-    let mut lines = Vec::from_iter(scenario.lab.script_profile().rows.map(|_| with_names(ROW)));
+    let example = |(usage, says)| (with_names(usage, &names), says);
+    let mut lines = Vec::from_iter(scenario.lab.script_profile().rows.map(|_| example(ROW)));
     for operation in spec.operations {
-        let arguments: String = operation
-            .args
-            .iter()
-            .map(|param| format!(" {}", param.name.to_uppercase()))
-            .collect();
-        lines.push((
-            format!("{} {}{arguments}", first_with(operation.at), operation.name),
-            operation.says,
-        ));
+        let mut words = vec![first_with(operation.at).clone(), operation.name.into()];
+        words.extend(operation.args.iter().map(|param| param.name.to_uppercase()));
+        lines.push((words.join(" "), operation.says));
     }
-    lines.extend(OTHER_LINES.map(with_names));
-    lines.extend(KEYWORDS.map(|(_, usage, says)| with_names((usage, says))));
-    lines.extend(
-        COMMANDS
-            .iter()
-            .map(|command| with_names((command.usage, command.says))),
-    );
-    let route = |route: &HttpRoute| {
-        (
-            http_usage(route, &first_with(route.at)),
-            spec.operation(route.operation)
-                .map_or("", |operation| operation.says),
-        )
-    };
-    lines.extend(spec.http.iter().map(route));
+    lines.extend(OTHER_LINES.map(example));
+    lines.extend(KEYWORDS.map(example));
+    lines.extend(COMMANDS.map(|command| example((command.usage, command.says))));
+    for route in spec.http {
+        let says = spec
+            .operation(route.operation)
+            .map_or("", |operation| operation.says);
+        lines.push((http_usage(route, first_with(route.at)), says));
+    }
     lines
 }

@@ -4,14 +4,14 @@ mod order;
 
 use crate::Result;
 use crate::header::Header;
-use crate::source::{Line, LineKind};
-use crate::words::{Commas, Word, cite, find_keyword, span_of};
+use crate::source::{Line, body};
+use crate::words::{Dialect, Word, cite, find_keyword, span_of};
 use lightcone_protocol::RowSend;
 use lightcone_scenario::{ParseContext, console};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-pub(crate) const ROW_VERBS: [&str; 7] = [
+const ROW_VERBS: [&str; 7] = [
     "send",
     "multicast",
     "broadcast",
@@ -20,6 +20,10 @@ pub(crate) const ROW_VERBS: [&str; 7] = [
     "lose",
     "local",
 ];
+
+pub(crate) fn is_row_verb(word: &str) -> bool {
+    find_keyword(word, ROW_VERBS).is_some()
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EventKind {
@@ -54,11 +58,9 @@ pub(crate) struct Rows {
 }
 
 /// Whether lines such as `P1: send P2 hello` are all commands, as they were before there were rows.
-pub(crate) fn are_commands(lines: &[&Line<'_>], header: &Header) -> bool {
-    let (machine, ids) = (
-        crate::header::textbook_scenario(header.scenario.lab).machine(),
-        header.possible_ids(),
-    );
+pub(crate) fn are_commands(lines: &[Line<'_>], header: &Header) -> bool {
+    let machine = crate::header::textbook_scenario(header.scenario.lab).machine();
+    let ids = header.possible_ids();
     let roles = vec![machine.roles()[0]; ids.len()];
     let cx = ParseContext {
         spec: machine.spec(),
@@ -66,23 +68,21 @@ pub(crate) fn are_commands(lines: &[&Line<'_>], header: &Header) -> bool {
         roles: &roles,
         machine: None,
     };
-    lines
-        .iter()
+    body(lines)
+        .filter(|line| line.whole.split_label().is_some())
         .all(|line| console::parse_sequence(line.whole.text, &cx).is_ok())
 }
 
 /// Makes two words of `send(m1)`.
 fn split_call(word: &Word) -> Vec<Word> {
-    let call = word
-        .text
-        .strip_suffix(')')
-        .and_then(|call| call.split_once('('));
-    let call = call
-        .filter(|(verb, message)| find_keyword(verb, ROW_VERBS).is_some() && !message.is_empty());
-    call.map_or_else(
-        || vec![word.clone()],
-        |(verb, message)| vec![word.with_text(verb), word.with_text(message)],
-    )
+    if let Some(call) = word.text.strip_suffix(')')
+        && let Some((verb, message)) = call.split_once('(')
+        && is_row_verb(verb)
+        && !message.is_empty()
+    {
+        return vec![word.with_text(verb), word.with_text(message)];
+    }
+    vec![word.clone()]
 }
 
 fn read_event(words: &[Word]) -> Result<RowEvent> {
@@ -141,20 +141,16 @@ impl Rows {
         let Some(send) = header.scenario.lab.script_profile().rows else {
             return Ok(Rows::default());
         };
-        let labelled: Vec<&Line<'_>> = lines
-            .iter()
-            .filter(|line| line.kind == LineKind::Body && line.whole.split_label().is_some())
-            .collect();
         let mut rows = Rows {
             by_line: BTreeMap::new(),
             sends_to_all: send == RowSend::ToAll,
         };
-        if are_commands(&labelled, header) {
+        if are_commands(lines, header) {
             return Ok(rows);
         }
-        for (label, rest) in labelled.iter().filter_map(|line| line.whole.split_label()) {
+        for (label, rest) in body(lines).filter_map(|line| line.whole.split_label()) {
             let words: Vec<Word> = rest
-                .words(Commas::Separate)?
+                .words(Dialect::Script)?
                 .iter()
                 .flat_map(split_call)
                 .collect();

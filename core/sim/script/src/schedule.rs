@@ -10,12 +10,13 @@ pub(crate) use memo::Lookahead;
 
 use crate::command::{Effect, Verb};
 use crate::parse::{Script, Statement};
-use crate::placement::Placement;
+use crate::placement::{Outcome, Placement};
 use crate::words::{Fragment, Word};
 use crate::{CompiledScript, Result, ScriptError};
 use lightcone_base::json::millis_text;
 use lightcone_engine::{Run, ScenarioBuilder};
 use lightcone_scenario::EventKey;
+use lightcone_scenario::console::Keyword;
 use lightcone_spec::TIME_US_MAX;
 use lightcone_trace::{ActionTime, NodeId};
 use std::collections::{BTreeMap, VecDeque};
@@ -67,43 +68,35 @@ struct Scheduler<'a> {
     notes: Vec<String>,
 }
 
-fn has_keyword(statement: &Statement, keywords: &[&str]) -> bool {
-    matches!(statement.command.verb, Verb::Keyword(keyword) if keywords.contains(&keyword))
+fn verbs(statements: &[Statement]) -> impl Iterator<Item = Verb> {
+    statements.iter().map(|statement| statement.command.verb)
 }
 
 fn holds_from_start(script: &Script) -> bool {
-    let mut statements = script.statements.iter();
     // A `continue` before the first `hold` ends the holding that the script began with.
-    let first_switch = statements
-        .clone()
-        .find(|statement| has_keyword(statement, &["hold", "continue"]));
-    first_switch.is_none_or(|statement| has_keyword(statement, &["continue"]))
-        && (!script.rows.is_empty()
-            || statements.any(|statement| matches!(statement.command.verb, Verb::Message(_))))
+    let first_switch =
+        verbs(&script.statements).find(|verb| matches!(verb, Verb::Hold | Verb::Continue));
+    let picks_messages = verbs(&script.statements).any(|verb| matches!(verb, Verb::Message(_)));
+    first_switch != Some(Verb::Hold) && (picks_messages || !script.rows.is_empty())
 }
 
 pub(crate) fn schedule(
     script: &Script,
     earlier: Option<&CompiledScript>,
 ) -> Result<CompiledScript> {
-    let instants: Vec<Instant<'_>> = script
-        .statements
-        .chunk_by(|_, next| next.is_simultaneous)
-        .collect();
-    let mut agenda: Vec<(u64, Instant<'_>)> = instants
-        .iter()
-        .filter_map(|instant| {
-            if let Some(ActionTime::At(us)) = instant[0].time {
-                Some((us, *instant))
-            } else {
-                None
-            }
-        })
-        .collect();
+    let mut agenda = Vec::new();
+    for instant in script.instants() {
+        if let Some(ActionTime::At(us)) = instant[0].time {
+            agenda.push((us, instant));
+        }
+    }
     agenda.sort_by_key(|(us, _)| *us);
     let needs_checks = |statement: &Statement| {
         matches!(statement.time, Some(ActionTime::After(_)))
-            || matches!(statement.command.verb, Verb::Keyword("settle") | Verb::Json)
+            || matches!(
+                statement.command.verb,
+                Verb::Action(Keyword::Settle) | Verb::Json
+            )
     };
     let mut scheduler = Scheduler {
         script,
@@ -130,7 +123,7 @@ pub(crate) fn schedule(
         notes: Vec::new(),
     };
     scheduler.builder.set_holding(holds_from_start(script), 0);
-    for instant in instants {
+    for instant in script.instants() {
         scheduler.current = instant[0].first_word().clone();
         scheduler.add(instant)?;
     }
@@ -146,12 +139,8 @@ impl<'a> Scheduler<'a> {
 
     /// The pause between one command's last consequence and the next command.
     fn gap_us(&self) -> u64 {
-        self.script
-            .scenario
-            .network
-            .delay
-            .mean_us()
-            .clamp(GRID_US, TICK_US)
+        let delay = self.script.scenario.network.delay;
+        delay.mean_us().clamp(GRID_US, TICK_US)
     }
 
     fn add(&mut self, instant: Instant<'a>) -> Result<()> {
@@ -168,7 +157,9 @@ impl<'a> Scheduler<'a> {
             Some(time) => instant
                 .iter()
                 .try_for_each(|statement| self.perform(statement, time)),
-            None if instant.len() == 1 && has_keyword(&instant[0], &["wait", "until"]) => {
+            None if instant.len() == 1
+                && matches!(instant[0].command.verb, Verb::Wait | Verb::Until) =>
+            {
                 self.wait(&instant[0])
             }
             None => self.add_in_sequence(instant),
@@ -178,49 +169,18 @@ impl<'a> Scheduler<'a> {
     fn add_in_sequence(&mut self, instant: Instant<'a>) -> Result<()> {
         self.until_us
             .take_if(|until_us| self.is_end_provisional && self.next == Next::At(*until_us));
-        let all_are = |keywords: &[&str]| {
-            instant
-                .iter()
-                .all(|statement| has_keyword(statement, keywords))
-        };
-        let configures = all_are(&["network", "link", "delay", "timer"]);
         // Nobody has a role before the start-up.
-        if self.next == Next::AfterStartUp
-            && instant
-                .iter()
-                .any(|statement| statement.has_role(&self.script.vocabulary))
-        {
+        let has_role = |statement: &Statement| statement.has_role(&self.script.vocabulary);
+        if self.next == Next::AfterStartUp && instant.iter().any(has_role) {
             self.next = Next::AfterPrevious;
         }
-        let starts_at_once = match self.next {
-            Next::AfterStartUp => {
-                configures
-                    || instant
-                        .iter()
-                        .any(|statement| has_keyword(statement, &["hold"]))
-            }
-            // Once the run has played out, no message would be left to change.
-            Next::AfterPrevious => all_are(&["drop", "duplicate", "deliver"]),
-            Next::AtOnce | Next::At(_) => false,
-        };
-        let mut at_us = match self.next {
-            _ if starts_at_once => self.now_us.max(self.busy_until_us),
-            Next::AfterStartUp if has_keyword(&instant[0], &["timeout"]) => self.now_us,
-            _ => self.next_start_us()?,
-        };
-        if all_are(&["hold"]) && self.next == Next::AfterPrevious && !self.builder.is_holding() {
-            at_us = self.quiet_moment_from(at_us)?;
-        }
+        let configures = verbs(instant).all(Verb::only_configures);
+        let mut at_us = self.start_us(instant, configures)?;
         self.perform_agenda_before(at_us, instant[0].number)?;
         if self.builder.is_holding() {
-            for statement in instant
-                .iter()
-                .filter(|statement| has_keyword(statement, &["timeout"]))
-            {
-                at_us = at_us.max(
-                    self.deadline_us(statement)
-                        .map_err(|error| in_command(error, statement))?,
-                );
+            // A held timer fires no earlier than it would have.
+            for statement in instant {
+                at_us = at_us.max(self.deadline_us(statement).map_err(in_command(statement))?);
             }
             self.perform_agenda_before(at_us, instant[0].number)?;
         }
@@ -233,19 +193,40 @@ impl<'a> Scheduler<'a> {
         Ok(())
     }
 
+    /// When commands without a time of their own start.
+    fn start_us(&mut self, instant: Instant<'_>, configures: bool) -> Result<u64> {
+        let at_once_us = self.now_us.max(self.busy_until_us);
+        let is_hold = |verb| verb == Verb::Hold;
+        let at_us = match self.next {
+            Next::AfterStartUp if configures || verbs(instant).any(is_hold) => at_once_us,
+            Next::AfterStartUp if instant[0].command.verb == Verb::TIMEOUT => self.now_us,
+            // Once the run has played out, no message would be left to change.
+            Next::AfterPrevious if verbs(instant).all(Verb::changes_message) => at_once_us,
+            _ => self.next_start_us()?,
+        };
+        let starts_holding = verbs(instant).all(is_hold) && !self.builder.is_holding();
+        if starts_holding && self.next == Next::AfterPrevious {
+            return self.quiet_moment_from(at_us);
+        }
+        Ok(at_us)
+    }
+
     fn wait(&mut self, statement: &Statement) -> Result<()> {
-        let from_us = if let Next::At(us) = self.next {
-            us
-        } else {
-            self.now_us.max(self.busy_until_us)
+        let from_us = match self.next {
+            Next::At(us) => us,
+            _ => self.now_us.max(self.busy_until_us),
         };
         // A sentence is about what happens meanwhile, not about the command before.
-        self.place_without_action(statement, from_us, from_us + 1);
+        self.add_sentence(statement, from_us + 1);
+        self.place(statement, ActionTime::At(from_us), Outcome::Nothing);
         let effect = self.read(statement)?;
-        self.until_us.take_if(|_| self.is_end_provisional);
+        if self.is_end_provisional {
+            self.until_us = None;
+        }
         self.next = match effect {
             Effect::Until(us) => {
-                (self.until_us, self.is_end_provisional) = (Some(us), statement.number > 1);
+                self.until_us = Some(us);
+                self.is_end_provisional = statement.number > 1;
                 if self.is_end_provisional && us >= from_us {
                     Next::At(us)
                 } else {
@@ -271,23 +252,19 @@ impl<'a> Scheduler<'a> {
         }
     }
 
-    fn perform_agenda(&mut self, until_us: u64) -> Result<()> {
-        self.perform_agenda_before(until_us, usize::MAX)
-    }
-
     /// Statements of one time happen in the order of their numbers.
     fn perform_agenda_before(&mut self, until_us: u64, number: usize) -> Result<()> {
-        while let Some((at_us, instant)) = self
-            .agenda
-            .pop_front_if(|(at_us, instant)| (*at_us, instant[0].number) < (until_us, number))
-        {
+        let is_due = |(at_us, instant): &mut (u64, Instant<'_>)| {
+            (*at_us, instant[0].number) < (until_us, number)
+        };
+        while let Some((at_us, instant)) = self.agenda.pop_front_if(is_due) {
             self.perform_instant(instant, at_us.max(self.now_us))?;
         }
         Ok(())
     }
 
     fn advance_to(&mut self, at_us: u64) -> Result<()> {
-        self.perform_agenda(at_us)?;
+        self.perform_agenda_before(at_us, usize::MAX)?;
         self.now_us = self.now_us.max(at_us);
         Ok(())
     }
@@ -299,27 +276,27 @@ impl<'a> Scheduler<'a> {
             if self.builder.is_holding() {
                 return Ok(self.now_us);
             }
-            let end_us = match self.memo.recall(self.builder.scenario(), self.now_us) {
-                Some(known_us) => known_us,
-                None => self
-                    .builder
-                    .played_out_us(self.now_us)
-                    .or_else(|problem| self.current.error(problem))?,
-            };
-            self.memo
-                .record(self.builder.scenario(), self.now_us, end_us);
-            match self
-                .agenda
-                .front()
-                .filter(|(at_us, _)| *at_us < end_us + self.gap_us())
+            let end_us = self.look_ahead_us()?;
+            if let Some(&(due_us, _)) = self.agenda.front()
+                && due_us < end_us + self.gap_us()
             {
-                Some((at_us, _)) => self.busy_until_us = self.busy_until_us.max(*at_us),
-                None if self.load_until_us <= self.now_us => {
-                    return Ok(end_us.next_multiple_of(GRID_US));
-                }
-                None => {}
+                self.busy_until_us = self.busy_until_us.max(due_us);
+            } else if self.load_until_us <= self.now_us {
+                return Ok(end_us.next_multiple_of(GRID_US));
             }
         }
+    }
+
+    /// When the actions so far have played out.
+    fn look_ahead_us(&mut self) -> Result<u64> {
+        let now_us = self.now_us;
+        let known_us = self.memo.recall(self.builder.scenario(), now_us);
+        let end_us = match known_us.map_or_else(|| self.builder.played_out_us(now_us), Ok) {
+            Ok(us) => us,
+            Err(problem) => return self.current.error(problem),
+        };
+        self.memo.record(self.builder.scenario(), now_us, end_us);
+        Ok(end_us)
     }
 
     fn next_start_us(&mut self) -> Result<u64> {
@@ -327,12 +304,9 @@ impl<'a> Scheduler<'a> {
             Next::At(us) => us.max(self.now_us),
             Next::AtOnce => self.now_us,
             _ => {
-                self.played_out_us()?
-                    + if self.builder.is_holding() {
-                        TICK_US
-                    } else {
-                        self.gap_us()
-                    }
+                let end_us = self.played_out_us()?;
+                let is_holding = self.builder.is_holding();
+                end_us + if is_holding { TICK_US } else { self.gap_us() }
             }
         };
         Ok(start_us.min(TIME_US_MAX))
@@ -353,7 +327,7 @@ impl<'a> Scheduler<'a> {
     }
 
     fn end_us(&mut self) -> Result<u64> {
-        self.perform_agenda(u64::MAX)?;
+        self.perform_agenda_before(u64::MAX, usize::MAX)?;
         Ok(match (self.until_us, self.next) {
             (Some(us), _) | (None, Next::At(us)) => us,
             (None, _) => match self.played_out_us()? {
@@ -364,38 +338,37 @@ impl<'a> Scheduler<'a> {
         })
     }
 
-    fn finish(mut self) -> Result<CompiledScript> {
-        let until_us = self.end_us()?.min(TIME_US_MAX);
-        self.placements
-            .sort_by_key(|placement| placement.span.start);
-        if let Some(late) = self
-            .placements
-            .iter()
-            .find(|placement| matches!(placement.time, ActionTime::At(us) if us > until_us))
-        {
+    /// Notes the first line after the end, and a line that follows an event that never happens.
+    fn note_unreached_lines(&mut self, until_us: u64) {
+        let (mut first_late, mut last_anchor) = (None, None);
+        for &Placement { time, line, .. } in &self.placements {
+            match time {
+                ActionTime::At(us) if us > until_us => first_late = first_late.or(Some(line)),
+                ActionTime::At(_) => {}
+                ActionTime::After(id) => last_anchor = last_anchor.max(Some((id, line))),
+            }
+        }
+        if let Some(line) = first_late {
             self.notes.push(format!(
-                "line {} does not happen, because the run ends at {} ms",
-                late.line,
+                "line {line} does not happen, because the run ends at {} ms",
                 millis_text(until_us)
             ));
         }
-        let anchor = |placement: &Placement| {
-            if let ActionTime::After(id) = placement.time {
-                Some((id, placement.line))
-            } else {
-                None
-            }
-        };
-        if let Some((id, line)) = self.placements.iter().filter_map(anchor).max()
-            && self
-                .builder
-                .run_at(until_us.max(self.now_us))
-                .is_ok_and(|run| run.trace().len() <= id)
+        if let Some((id, line)) = last_anchor
+            && let Ok(run) = self.builder.run_at(until_us.max(self.now_us))
+            && run.trace().len() <= id
         {
             self.notes.push(format!(
                 "line {line} does not happen, because the run has no event {id}"
             ));
         }
+    }
+
+    fn finish(mut self) -> Result<CompiledScript> {
+        let until_us = self.end_us()?.min(TIME_US_MAX);
+        self.placements
+            .sort_by_key(|placement| placement.span.start);
+        self.note_unreached_lines(until_us);
         let mut scenario = self.builder.finish(until_us);
         self.event_names.extend(self.script.event_names.clone());
         scenario.set_event_names(self.event_names);
@@ -410,8 +383,8 @@ impl<'a> Scheduler<'a> {
     }
 }
 
-fn in_command(error: ScriptError, statement: &Statement) -> ScriptError {
-    ScriptError {
+fn in_command(statement: &Statement) -> impl Fn(ScriptError) -> ScriptError {
+    |error| ScriptError {
         command: Some(statement.span.clone()),
         ..error
     }

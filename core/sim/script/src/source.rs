@@ -1,6 +1,6 @@
 //! Splits a script into lines, and tells their kinds apart without knowing the lab.
 
-use crate::words::{Commas, Fragment, find_keyword};
+use crate::words::{Dialect, Fragment, find_keyword};
 
 /// The first words of the lines that describe the whole run, wherever they stand.
 pub(crate) const HEADER_KEYWORDS: [&str; 8] = [
@@ -25,28 +25,18 @@ pub(crate) struct Line<'a> {
 }
 
 /// The trimmed lines, other than blank ones and Markdown fences.
-pub(crate) fn fragments(text: &str) -> impl Iterator<Item = Fragment<'_>> {
+pub(crate) fn fragments<'a>(text: &'a str) -> impl Iterator<Item = Fragment<'a>> {
     let mut offset = 0;
     let line_break = if text.contains('\n') { '\n' } else { '\r' };
-    let fragment = move |(line, text): (usize, _)| {
-        let fragment = Fragment {
-            text: str::trim_end(text),
-            line,
-            column: 1,
-            offset,
-        };
+    let fragment = move |(line, text): (usize, &'a str)| {
+        let mut fragment = Fragment::of(text.trim_end());
+        (fragment.line, fragment.offset) = (line, offset);
         offset += text.len();
-        fragment.skip(if text.starts_with('\u{feff}') {
-            '\u{feff}'.len_utf8()
-        } else {
-            0
-        })
+        let without_mark = text.strip_prefix('\u{feff}').unwrap_or(text);
+        fragment.skip(text.len() - without_mark.len())
     };
     let is_content = |line: &Fragment<'_>| {
-        !line.text.is_empty()
-            && !["```", "~~~"]
-                .iter()
-                .any(|fence| line.text.starts_with(fence))
+        !line.text.is_empty() && !line.text.starts_with("```") && !line.text.starts_with("~~~")
     };
     (1..)
         .zip(text.split_inclusive(line_break))
@@ -58,7 +48,7 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
     let mut lines: Vec<Line<'_>> = fragments(text).map(classify).collect();
     // A process that the user has called "Lab" is an exact match, unlike the keyword.
     let name_words = with_keyword(&lines, "names")
-        .flat_map(|line| line.rest.words(Commas::Separate).unwrap_or_default());
+        .flat_map(|line| line.rest.words(Dialect::Script).unwrap_or_default());
     let names: Vec<String> = name_words
         .map(|word| word.value())
         .filter(|name| header_keyword(name).is_some())
@@ -102,4 +92,12 @@ pub(crate) fn with_keyword<'a>(
         .iter()
         .copied()
         .filter(move |line| line.kind == LineKind::Header(keyword))
+}
+
+/// The lines with commands or rows.
+pub(crate) fn body<'a>(lines: &[Line<'a>]) -> impl Iterator<Item = Line<'a>> {
+    lines
+        .iter()
+        .copied()
+        .filter(|line| line.kind == LineKind::Body)
 }

@@ -1,19 +1,36 @@
 //! The words that a script can use in one run: keywords, processes and roles.
 
-use crate::Result;
+use crate::command::Verb;
 use crate::source::HEADER_KEYWORDS;
-use crate::words::{Word, cite, find_keyword};
+use crate::words::{Word, find_keyword, unknown};
+use crate::{MessageFate, Result};
 use lightcone_base::json::{JsonValue, quote};
 use lightcone_protocol::DynamicRole;
 use lightcone_protocol::erased::DynProtocol;
-use lightcone_scenario::console::COMMANDS;
+use lightcone_scenario::console::Keyword;
 use lightcone_scenario::{ParseContext, Scenario};
 use lightcone_spec::Operation;
 use lightcone_trace::NodeId;
+use std::sync::LazyLock;
 
-/// The commands that scripts add to those that stand for one action.
-pub(crate) const SCRIPT_COMMANDS: [&str; 5] = ["hold", "continue", "wait", "until", "delay"];
-pub(crate) const ROLES: [(&str, DynamicRole); 2] = [
+/// The commands that start with a keyword: those that stand for one action, then the script's own.
+pub(crate) static VERBS: LazyLock<Vec<(&str, Verb)>> = LazyLock::new(|| {
+    let actions = Keyword::all().map(|(name, keyword)| (name, Verb::Action(keyword)));
+    let own = [
+        ("hold", Verb::Hold),
+        ("continue", Verb::Continue),
+        ("wait", Verb::Wait),
+        ("until", Verb::Until),
+        ("delay", Verb::Delay),
+    ];
+    [&actions[..], &own].concat()
+});
+pub(crate) const MESSAGE_VERBS: [(&str, MessageFate); 3] = [
+    ("receive", MessageFate::Receive),
+    ("recv", MessageFate::Receive),
+    ("lose", MessageFate::Lose),
+];
+const ROLES: [(&str, DynamicRole); 2] = [
     ("leader", DynamicRole::Leader),
     ("holder", DynamicRole::Holder),
 ];
@@ -31,81 +48,56 @@ const LINKING_WORDS: [&str; 11] = [
     "local",
 ];
 
-/// Each keyword of scripts, with an example and its meaning.
-pub(crate) const KEYWORDS: [(&str, &str, &str); 15] = [
+/// An example of each keyword of scripts, and its meaning.
+pub(crate) const KEYWORDS: [(&str, &str); 15] = [
     (
-        "hold",
         "hold",
         "Holds all messages and timers until a line chooses one.",
     ),
-    ("continue", "continue", "Lets messages and timers go on."),
+    ("continue", "Lets messages and timers go on."),
     (
-        "wait",
         "wait 200",
         "Lets this many milliseconds pass, or lets the run play out.",
     ),
     (
-        "delay",
         "delay P1 P2 40",
         "Sets the delay between two processes, in both directions.",
     ),
     (
-        "at",
         "at 40: crash P1",
         "Performs a command at this time, in milliseconds.",
     ),
     (
-        "after",
         "after 57: crash P1",
         "Performs a command right after the event with this number.",
     ),
-    ("until", "until 900", "Ends the run at this time."),
-    ("lab", "lab ID", "Chooses the lab."),
-    ("title", "title Homework 2", "Sets the title."),
+    ("until 900", "Ends the run at this time."),
+    ("lab ID", "Chooses the lab."),
+    ("title Homework 2", "Sets the title."),
+    ("subtitle Question 1", "Replaces the closing sentence."),
+    ("names Alice Bob Carol", "Names the processes, in order."),
     (
-        "subtitle",
-        "subtitle Question 1",
-        "Replaces the closing sentence.",
-    ),
-    (
-        "names",
-        "names Alice Bob Carol",
-        "Names the processes, in order.",
-    ),
-    (
-        "event",
         "event P1 2 b",
         "Names an event, by its process and its number there.",
     ),
-    (
-        "set",
-        "set KEY=VALUE",
-        "Changes settings for the whole run.",
-    ),
-    (
-        "seed",
-        "seed 7",
-        "Chooses other random timeouts and delays.",
-    ),
-    (
-        "break",
-        "break SWITCH",
-        "Breaks a rule of the protocol on purpose.",
-    ),
+    ("set KEY=VALUE", "Changes settings for the whole run."),
+    ("seed 7", "Chooses other random timeouts and delays."),
+    ("break SWITCH", "Breaks a rule of the protocol on purpose."),
 ];
+
+pub(crate) fn keyword_of(usage: &str) -> &str {
+    usage.split(' ').next().unwrap_or(usage)
+}
 
 pub(crate) fn usage(keyword: &str) -> &'static str {
     KEYWORDS
         .iter()
-        .find(|(name, ..)| *name == keyword)
-        .map_or("", |(_, usage, _)| usage)
+        .find(|(usage, _)| keyword_of(usage) == keyword)
+        .map_or("", |(usage, _)| usage)
 }
 
 pub(crate) fn command_keywords() -> impl Iterator<Item = &'static str> + Clone {
-    COMMANDS
-        .iter()
-        .map(|command| command.name)
-        .chain(SCRIPT_COMMANDS)
+    VERBS.iter().map(|(name, _)| *name)
 }
 
 /// A user's text as one word that is never taken for a keyword or a number.
@@ -181,14 +173,10 @@ impl Vocabulary {
     }
 
     pub(crate) fn process(&self, word: &Word) -> Result<NodeId> {
-        let unknown = || {
-            word.error(format!(
-                "there is no process {} (available: {})",
-                cite(&word.value()),
-                self.names.join(", ")
-            ))
-        };
-        self.find(&word.value()).map_or_else(unknown, Ok)
+        match self.find(&word.value()) {
+            Some(node) => Ok(node),
+            None => word.error(unknown("process", &word.value(), &self.names)),
+        }
     }
 
     /// The operations that a process takes, or all if it is not known yet.

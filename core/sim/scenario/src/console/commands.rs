@@ -1,6 +1,8 @@
 //! The verbs of the console, as data: the parser, the completion and help texts all read this
 //! table.
 
+use crate::words::Word;
+
 /// A console command that works in every lab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommandSpec {
@@ -10,44 +12,48 @@ pub struct CommandSpec {
     pub says: &'static str,
     /// The kind of action it produces.
     pub action_kind: &'static str,
-    /// Positional arguments.
-    pub(super) positional_args: &'static [PositionalArg],
-    /// A fixed key and JSON value to add to the action.
-    pub(super) fixed_field: Option<(&'static str, &'static str)>,
-    /// Named arguments.
-    pub(super) named_args: &'static [NamedArg],
+    pub(super) keyword: Keyword,
+    pub(super) positional: &'static [ArgType],
 }
 
-/// A positional argument of a verb.
+/// Identifies one of the [`COMMANDS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct PositionalArg {
-    /// Its key in the action's JSON, or the keyword for `PositionalArgType::Keyword`.
-    pub(super) key: &'static str,
-    pub(super) arg_type: PositionalArgType,
+#[non_exhaustive]
+pub enum Keyword {
+    Crash,
+    Restart,
+    Pause,
+    Resume,
+    Partition,
+    Heal,
+    Link,
+    Network,
+    Drop,
+    Duplicate,
+    Deliver,
+    Timeout,
+    Timer,
+    Workload,
+    Settle,
+}
+
+impl Keyword {
+    /// Each keyword with its spelling.
+    pub fn all() -> [(&'static str, Keyword); 15] {
+        COMMANDS.map(|command| (command.name, command.keyword))
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum PositionalArgType {
+pub(super) enum ArgType {
     Node,
     Timer,
     Operation,
-    Number,
-    /// A keyword that only makes the line readable, such as `in`.
-    Keyword,
-}
-
-/// A `name=value` argument of a verb.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct NamedArg {
-    pub(super) name: &'static str,
-    /// Its key in the action's JSON. Also accepted in place of `name`.
-    pub(super) json_key: &'static str,
-    pub(super) arg_type: NamedArgType,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NamedArgType {
-    Number,
+    /// The word `in`, which only makes the line readable.
+    In,
+    /// A string, whose quotes are optional.
+    Text,
+    Json,
     Bool,
     /// A number of milliseconds or `5..20`.
     Delay,
@@ -55,176 +61,178 @@ pub(super) enum NamedArgType {
     Nodes,
 }
 
-const fn positional_arg(key: &'static str, arg_type: PositionalArgType) -> PositionalArg {
-    PositionalArg { key, arg_type }
-}
+/// A `name=value` argument of a verb.
+type NamedArg = (&'static str, ArgType);
 
-const fn named_arg(name: &'static str, json_key: &'static str, arg_type: NamedArgType) -> NamedArg {
-    NamedArg {
-        name,
-        json_key,
-        arg_type,
+/// The last one is only for a single link.
+const LINK_OPTIONS: [NamedArg; 5] = [
+    ("delay", ArgType::Delay),
+    ("loss", ArgType::Json),
+    ("duplicate", ArgType::Json),
+    ("fifo", ArgType::Bool),
+    ("blocked", ArgType::Bool),
+];
+const WORKLOAD_OPTIONS: [NamedArg; 4] = [
+    ("count", ArgType::Json),
+    ("every", ArgType::Json),
+    ("rate", ArgType::Json),
+    ("nodes", ArgType::Nodes),
+];
+
+impl CommandSpec {
+    const fn new(
+        keyword: Keyword,
+        name: &'static str,
+        positional: &'static [ArgType],
+        usage: &'static str,
+        says: &'static str,
+    ) -> Self {
+        let action_kind = match keyword {
+            Keyword::Drop | Keyword::Duplicate | Keyword::Deliver => "message",
+            _ => name,
+        };
+        CommandSpec {
+            name,
+            usage,
+            says,
+            action_kind,
+            keyword,
+            positional,
+        }
     }
-}
 
-const NODE_ARG: [PositionalArg; 1] = [positional_arg("node", PositionalArgType::Node)];
-const MESSAGE_ARG: [PositionalArg; 1] = [positional_arg("id", PositionalArgType::Number)];
-const LINK_ARGS: [NamedArg; 5] = [
-    named_arg("delay", "delay_ms", NamedArgType::Delay),
-    named_arg("loss", "loss", NamedArgType::Number),
-    named_arg("duplicate", "duplicate", NamedArgType::Number),
-    named_arg("fifo", "fifo", NamedArgType::Bool),
-    named_arg("blocked", "blocked", NamedArgType::Bool),
-];
-const NETWORK_ARGS: [NamedArg; 4] = [LINK_ARGS[0], LINK_ARGS[1], LINK_ARGS[2], LINK_ARGS[3]];
-const WORKLOAD_ARGS: [NamedArg; 4] = [
-    named_arg("count", "count", NamedArgType::Number),
-    named_arg("every", "every_ms", NamedArgType::Number),
-    named_arg("rate", "rate", NamedArgType::Number),
-    named_arg("nodes", "nodes", NamedArgType::Nodes),
-];
+    pub(super) fn find(name: &str) -> Option<&'static Self> {
+        COMMANDS.iter().find(|command| command.name == name)
+    }
 
-const fn command_spec(
-    name: &'static str,
-    usage: &'static str,
-    description: &'static str,
-) -> CommandSpec {
-    CommandSpec {
-        name,
-        usage,
-        says: description,
-        action_kind: name,
-        positional_args: &[],
-        fixed_field: None,
-        named_args: &[],
+    pub(super) fn options(&self) -> &'static [NamedArg] {
+        match self.keyword {
+            Keyword::Link => &LINK_OPTIONS,
+            Keyword::Network => &LINK_OPTIONS[..4],
+            Keyword::Workload => &WORKLOAD_OPTIONS,
+            _ => &[],
+        }
+    }
+
+    /// The option that a word gives, by its name or by its key in a scenario.
+    pub(super) fn option(&self, word: &Word) -> Option<NamedArg> {
+        let key = match word.key.as_deref()? {
+            "delay_ms" => "delay",
+            "every_ms" => "every",
+            key => key,
+        };
+        self.options()
+            .iter()
+            .copied()
+            .find(|(name, _)| *name == key)
     }
 }
 
 /// All verbs, in the order in which they are shown.
 pub static COMMANDS: [CommandSpec; 15] = [
-    CommandSpec {
-        positional_args: &NODE_ARG,
-        ..command_spec(
-            "crash",
-            "crash P1",
-            "Crashes a process, which loses its memory.",
-        )
-    },
-    CommandSpec {
-        positional_args: &NODE_ARG,
-        ..command_spec(
-            "restart",
-            "restart P1",
-            "Restarts a crashed process from its disk.",
-        )
-    },
-    CommandSpec {
-        positional_args: &NODE_ARG,
-        ..command_spec(
-            "pause",
-            "pause P1",
-            "Pauses a process, which keeps its state.",
-        )
-    },
-    CommandSpec {
-        positional_args: &NODE_ARG,
-        ..command_spec("resume", "resume P1", "Resumes a paused process.")
-    },
-    command_spec(
+    CommandSpec::new(
+        Keyword::Crash,
+        "crash",
+        &[ArgType::Node],
+        "crash P1",
+        "Crashes a process, which loses its memory.",
+    ),
+    CommandSpec::new(
+        Keyword::Restart,
+        "restart",
+        &[ArgType::Node],
+        "restart P1",
+        "Restarts a crashed process from its disk.",
+    ),
+    CommandSpec::new(
+        Keyword::Pause,
+        "pause",
+        &[ArgType::Node],
+        "pause P1",
+        "Pauses a process, which keeps its state.",
+    ),
+    CommandSpec::new(
+        Keyword::Resume,
+        "resume",
+        &[ArgType::Node],
+        "resume P1",
+        "Resumes a paused process.",
+    ),
+    CommandSpec::new(
+        Keyword::Partition,
         "partition",
+        &[],
         "partition P1 P2 | P3",
         "Partitions the network. Unlisted processes form one more group.",
     ),
-    command_spec(
+    CommandSpec::new(
+        Keyword::Heal,
         "heal",
+        &[],
         "heal",
         "Heals the partition and unblocks all links.",
     ),
-    CommandSpec {
-        positional_args: &[
-            positional_arg("from", PositionalArgType::Node),
-            positional_arg("to", PositionalArgType::Node),
-        ],
-        named_args: &LINK_ARGS,
-        ..command_spec(
-            "link",
-            "link P1 P2 loss=0.1 delay=5..20 duplicate=0 fifo=true blocked=false",
-            "Changes one link.",
-        )
-    },
-    CommandSpec {
-        named_args: &NETWORK_ARGS,
-        ..command_spec(
-            "network",
-            "network loss=0.1 delay=5..20 duplicate=0 fifo=true",
-            "Changes all links that do not have their own settings.",
-        )
-    },
-    CommandSpec {
-        action_kind: "message",
-        positional_args: &MESSAGE_ARG,
-        fixed_field: Some(("drop", "true")),
-        ..command_spec("drop", "drop 17", "Drops a message in transit.")
-    },
-    CommandSpec {
-        action_kind: "message",
-        positional_args: &MESSAGE_ARG,
-        fixed_field: Some(("duplicate", "true")),
-        ..command_spec(
-            "duplicate",
-            "duplicate 17",
-            "Duplicates a message in transit.",
-        )
-    },
-    CommandSpec {
-        action_kind: "message",
-        positional_args: &[
-            MESSAGE_ARG[0],
-            positional_arg("in", PositionalArgType::Keyword),
-            positional_arg("deliver_in_ms", PositionalArgType::Number),
-        ],
-        ..command_spec(
-            "deliver",
-            "deliver 17 in 30",
-            "Makes a message arrive after the given number of milliseconds.",
-        )
-    },
-    CommandSpec {
-        positional_args: &[
-            NODE_ARG[0],
-            positional_arg("timer", PositionalArgType::Timer),
-        ],
-        ..command_spec(
-            "timeout",
-            "timeout S1 election",
-            "Makes a timer expire now.",
-        )
-    },
-    CommandSpec {
-        positional_args: &[
-            NODE_ARG[0],
-            positional_arg("timer", PositionalArgType::Timer),
-            positional_arg("in", PositionalArgType::Keyword),
-            positional_arg("due_in_ms", PositionalArgType::Number),
-        ],
-        ..command_spec(
-            "timer",
-            "timer S1 election in 30",
-            "Makes a timer expire after the given number of milliseconds.",
-        )
-    },
-    CommandSpec {
-        positional_args: &[positional_arg("op", PositionalArgType::Operation)],
-        named_args: &WORKLOAD_ARGS,
-        ..command_spec(
-            "workload",
-            "workload multicast count=20 every=10 nodes=P1,P2",
-            "Generates load: every= sets the interval in milliseconds, or rate= the requests per \
+    CommandSpec::new(
+        Keyword::Link,
+        "link",
+        &[ArgType::Node, ArgType::Node],
+        "link P1 P2 loss=0.1 delay=5..20 duplicate=0 fifo=true blocked=false",
+        "Changes one link.",
+    ),
+    CommandSpec::new(
+        Keyword::Network,
+        "network",
+        &[],
+        "network loss=0.1 delay=5..20 duplicate=0 fifo=true",
+        "Changes all links that do not have their own settings.",
+    ),
+    CommandSpec::new(
+        Keyword::Drop,
+        "drop",
+        &[ArgType::Json],
+        "drop 17",
+        "Drops a message in transit.",
+    ),
+    CommandSpec::new(
+        Keyword::Duplicate,
+        "duplicate",
+        &[ArgType::Json],
+        "duplicate 17",
+        "Duplicates a message in transit.",
+    ),
+    CommandSpec::new(
+        Keyword::Deliver,
+        "deliver",
+        &[ArgType::Json, ArgType::In, ArgType::Json],
+        "deliver 17 in 30",
+        "Makes a message arrive after the given number of milliseconds.",
+    ),
+    CommandSpec::new(
+        Keyword::Timeout,
+        "timeout",
+        &[ArgType::Node, ArgType::Timer],
+        "timeout S1 election",
+        "Makes a timer expire now.",
+    ),
+    CommandSpec::new(
+        Keyword::Timer,
+        "timer",
+        &[ArgType::Node, ArgType::Timer, ArgType::In, ArgType::Json],
+        "timer S1 election in 30",
+        "Makes a timer expire after the given number of milliseconds.",
+    ),
+    CommandSpec::new(
+        Keyword::Workload,
+        "workload",
+        &[ArgType::Operation],
+        "workload multicast count=20 every=10 nodes=P1,P2",
+        "Generates load: every= sets the interval in milliseconds, or rate= the requests per \
              second.",
-        )
-    },
-    command_spec(
+    ),
+    CommandSpec::new(
+        Keyword::Settle,
         "settle",
+        &[],
         "settle",
         "Clears all faults, runs until idle, then checks liveness.",
     ),

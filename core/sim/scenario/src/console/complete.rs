@@ -1,12 +1,12 @@
 //! Completion of console lines.
 
-use super::commands::{NamedArg, NamedArgType, PositionalArgType};
-use super::tokenize::{Token, tokenize};
-use super::{COMMANDS, CommandSpec, accepted_operations};
+use super::commands::{ArgType, COMMANDS, CommandSpec, Keyword};
 use crate::ParseContext;
 use crate::suggest::suggestions;
-use lightcone_base::json::{JsonObject, quote};
+use crate::words::{Dialect, Fragment, Word, join};
+use lightcone_base::json::JsonObject;
 use lightcone_spec::{HttpRoute, HttpTarget, Operation, Param, ParamType};
+use lightcone_trace::NodeId;
 
 /// A suggestion for the word at the cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,304 +22,211 @@ pub struct Completion {
 /// Completions at byte offset `cursor`. Empty if there are none or the text before the cursor is
 /// invalid.
 pub fn complete(line: &str, cursor: usize, cx: &ParseContext<'_>) -> Vec<Completion> {
-    let mut cursor = cursor.min(line.len());
-    while !line.is_char_boundary(cursor) {
-        cursor -= 1;
-    }
-    let head = &line[..cursor];
-    let Ok(mut before) = tokenize(head) else {
+    let head = &line[..line.floor_char_boundary(cursor)];
+    let Ok(mut before) = Fragment::of(head).words(Dialect::Console) else {
         return Vec::new();
     };
-    let empty_token = Token {
-        key: None,
-        text: "",
-        offset: cursor,
-        value_offset: cursor,
-        end: cursor,
-    };
-    let current = if head.ends_with(char::is_whitespace) {
-        empty_token
-    } else {
-        before.pop().unwrap_or(empty_token)
-    };
+    let current = before.pop_if(|last| last.span.end == head.len());
     let mut completer = Completer {
-        current: &current,
-        from: current.value_offset,
+        cx,
+        head,
+        from: head.len() - current.as_ref().map_or(0, |word| word.text.len()),
+        keyed: current.filter(|word| word.key.is_some()),
         completions: Vec::new(),
     };
-    match before.split_first() {
-        None => completer.complete_first_word(cx),
-        Some((first, rest)) if cx.names.iter().any(|name| name == first.text) => {
-            completer.complete_request(first, rest, cx)
+    match &before[..] {
+        [first, rest @ ..] if let Some(node) = cx.find_node(&first.text) => {
+            completer.complete_request(node, rest)
         }
-        Some((first, rest)) => match COMMANDS.iter().find(|command| command.name == first.text) {
-            Some(command) => completer.complete_command(command, rest, cx),
-            None => completer.complete_http(first, rest, cx),
-        },
+        [first, rest @ ..] if let Some(command) = CommandSpec::find(&first.text) => {
+            completer.complete_command(command, rest)
+        }
+        _ if completer.keyed.is_some() => {}
+        [method, rest @ ..] => completer.complete_http(method, rest),
+        [] => completer.complete_first_word(),
     }
     completer.completions
 }
 
-/// The word at the cursor and its completions.
-struct Completer<'w, 'a> {
-    current: &'w Token<'a>,
+struct Completer<'a> {
+    cx: &'a ParseContext<'a>,
+    /// The text before the cursor.
+    head: &'a str,
     /// Byte offset of the part being completed.
     from: usize,
+    /// The word at the cursor, if it has a key.
+    keyed: Option<Word>,
     completions: Vec<Completion>,
 }
 
-impl Completer<'_, '_> {
-    fn offer(&mut self, text: impl Into<String>, description: &'static str) {
-        let text = text.into();
-        let typed = &self.current.text[self.from - self.current.value_offset..];
-        if text.starts_with(typed) && !self.completions.iter().any(|c| c.text == text) {
-            self.completions.push(Completion {
-                text,
-                from: self.from,
-                says: description,
-            });
+impl Completer<'_> {
+    fn offer(&mut self, text: impl Into<String>, says: &'static str) {
+        let (text, from) = (text.into(), self.from);
+        if text.starts_with(&self.head[from..]) && !self.completions.iter().any(|c| c.text == text)
+        {
+            self.completions.push(Completion { text, from, says });
         }
     }
 
-    fn offer_nodes(&mut self, cx: &ParseContext<'_>, roles: &[&str]) {
-        for (name, role) in cx.names.iter().zip(cx.roles) {
-            if roles.is_empty() || roles.contains(role) {
-                self.offer(name.as_str(), role);
-            }
+    fn offer_all(&mut self, words: &[&str], says: &'static str) {
+        for word in words {
+            self.offer(*word, says);
+        }
+    }
+
+    fn offer_nodes(&mut self, roles: &[&str]) {
+        for (name, role) in self.cx.processes_with(roles) {
+            self.offer(name, role);
         }
     }
 
     /// Completes the first word: a process, verb or HTTP method.
-    fn complete_first_word(&mut self, cx: &ParseContext<'_>) {
-        if self.current.key.is_none() {
-            self.offer_nodes(cx, &[]);
-            COMMANDS
-                .iter()
-                .for_each(|command| self.offer(command.name, command.says));
-            cx.spec
-                .http
-                .iter()
-                .for_each(|route| self.offer(route.method, "Sends an HTTP-style request."));
+    fn complete_first_word(&mut self) {
+        self.offer_nodes(&[]);
+        for command in &COMMANDS {
+            self.offer(command.name, command.says);
+        }
+        for route in self.cx.spec.http {
+            self.offer(route.method, "Sends an HTTP-style request.");
         }
     }
 
-    fn complete_request(&mut self, node: &Token<'_>, rest: &[Token<'_>], cx: &ParseContext<'_>) {
+    fn complete_request(&mut self, node: NodeId, rest: &[Word]) {
+        let mut accepted = self.cx.operations_of(node);
         let Some((name, given)) = rest.split_first() else {
-            return accepted_operations(node.text, cx)
-                .for_each(|operation| self.offer(operation.name, operation.says));
+            return accepted.for_each(|operation| self.offer(operation.name, operation.says));
         };
-        let Some(operation) = accepted_operations(node.text, cx).find(|o| o.name == name.text)
-        else {
-            return;
-        };
-        let positional_count = given.iter().filter(|word| word.key.is_none()).count();
-        let is_given = |i: usize, p: &Param| {
-            i < positional_count
-                || given
-                    .iter()
-                    .any(|word| word.key.is_some_and(|key| key == p.name))
-        };
-        if let Some(key) = self.current.key {
-            return self.complete_argument(operation, key, cx);
-        }
-        if let Some(param) = operation
-            .args
-            .get(positional_count)
-            .filter(|p| !is_given(positional_count, p))
-        {
-            self.offer_values(operation, param, cx);
-        }
-        for (i, param) in operation.args.iter().enumerate() {
-            if !is_given(i, param) {
-                self.offer(format!("{}=", param.name), param.says);
-            }
+        if let Some(operation) = accepted.find(|o| o.name == name.text) {
+            let position = given.iter().filter(|word| word.key.is_none()).count();
+            self.complete_argument(operation, given, Some(position));
         }
     }
 
-    /// Completes the value after `key=`, if the key is an argument.
+    /// `position` is that of the next positional argument, if the command takes those.
     fn complete_argument(
         &mut self,
-        operation: &'static Operation,
-        key: &str,
-        cx: &ParseContext<'_>,
+        operation: &Operation,
+        given: &[Word],
+        position: Option<usize>,
     ) {
-        if let Some(param) = operation.args.iter().find(|p| p.name == key) {
-            self.offer_values(operation, param, cx);
+        for (i, param) in operation.args.iter().enumerate() {
+            let is_given = Some(i) < position || given.iter().any(|word| word.has_key(param.name));
+            match &self.keyed {
+                Some(word) if word.has_key(param.name) => self.offer_values(operation, param),
+                None if !is_given => {
+                    if Some(i) == position {
+                        self.offer_values(operation, param);
+                    }
+                    self.offer(format!("{}=", param.name), param.says);
+                }
+                _ => {}
+            }
         }
     }
 
-    fn offer_values(
-        &mut self,
-        operation: &'static Operation,
-        param: &'static Param,
-        cx: &ParseContext<'_>,
-    ) {
-        match param.takes {
-            ParamType::Bool => ["true", "false"]
-                .iter()
-                .for_each(|word| self.offer(*word, param.says)),
-            ParamType::Choice(words) => words.iter().for_each(|word| self.offer(*word, param.says)),
-            ParamType::Node(roles) => self.offer_nodes(cx, roles),
-            ParamType::NodeOr { roles, words } => {
-                self.offer_nodes(cx, roles);
-                words.iter().for_each(|word| self.offer(*word, param.says));
+    fn offer_values(&mut self, operation: &Operation, param: &Param) {
+        match (param.takes, param.default) {
+            (ParamType::Bool, _) => self.offer_all(&["true", "false"], param.says),
+            (ParamType::Choice(words), _) => self.offer_all(words, param.says),
+            (ParamType::Node(roles), _) => self.offer_nodes(roles),
+            (ParamType::NodeOr { roles, words }, _) => {
+                self.offer_nodes(roles);
+                self.offer_all(words, param.says);
             }
-            _ => {
-                if let Some(default) = param.default.filter(|default| *default != "null") {
-                    self.offer(default, param.says);
-                } else if param.default.is_none() {
-                    let names = cx
-                        .machine
-                        .map_or_else(Vec::new, |machine| suggestions(machine, operation, param));
-                    let words = names
-                        .into_iter()
-                        .filter(|name| !name.contains(char::is_whitespace));
-                    words.for_each(|name| self.offer(name, param.says));
+            (_, Some(default)) if default != "null" => self.offer(default, param.says),
+            (_, None) if let Some(machine) = self.cx.machine => {
+                for name in suggestions(machine, operation, param) {
+                    if !name.contains(char::is_whitespace) {
+                        self.offer(name, param.says);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn complete_command(&mut self, command: &CommandSpec, rest: &[Word]) {
+        let positional: Vec<&Word> = rest.iter().filter(|word| word.key.is_none()).collect();
+        let workload = match (command.keyword, positional.first()) {
+            (Keyword::Partition, _) => return self.complete_partition(&positional),
+            (Keyword::Workload, Some(name)) => self.cx.spec.operation(&name.text),
+            _ => None,
+        };
+        let expected = match &self.keyed {
+            Some(word) => command.option(word).map(|(_, arg_type)| arg_type),
+            None => command.positional.get(positional.len()).copied(),
+        };
+        match expected {
+            Some(ArgType::Node) => self.offer_nodes(&[]),
+            Some(ArgType::Timer) => {
+                for timer in self.cx.spec.timers {
+                    self.offer(timer.name, "timer");
+                }
+            }
+            Some(ArgType::Operation) => {
+                for operation in self.cx.spec.operations {
+                    self.offer(operation.name, operation.says);
+                }
+            }
+            Some(ArgType::In) => self.offer("in", command.usage),
+            Some(ArgType::Bool) => self.offer_all(&["true", "false"], ""),
+            Some(ArgType::Nodes) => {
+                // Complete only the name after the last comma.
+                self.from += self.head[self.from..]
+                    .rfind(',')
+                    .map_or(0, |comma| comma + 1);
+                self.offer_nodes(workload.map_or(&[], |operation| operation.at));
+            }
+            Some(ArgType::Text | ArgType::Json | ArgType::Delay) => {}
+            None => {
+                for &option @ (name, _) in command.options() {
+                    let is_given = rest.iter().any(|word| command.option(word) == Some(option));
+                    if self.keyed.is_none() && !is_given {
+                        self.offer(format!("{name}="), command.usage);
+                    }
+                }
+                if let Some(operation) = workload {
+                    self.complete_argument(operation, rest, None);
                 }
             }
         }
     }
 
-    fn complete_command(
-        &mut self,
-        command: &'static CommandSpec,
-        rest: &[Token<'_>],
-        cx: &ParseContext<'_>,
-    ) {
-        let positional: Vec<&Token<'_>> = rest.iter().filter(|word| word.key.is_none()).collect();
-        if command.name == "partition" {
-            return self.complete_partition(&positional, cx);
-        }
-        let workload = match command.positional_args {
-            [slot] if slot.arg_type == PositionalArgType::Operation => {
-                positional.first().and_then(|w| cx.spec.operation(w.text))
+    fn complete_partition(&mut self, before: &[&Word]) {
+        let used: Vec<&str> = before
+            .iter()
+            .flat_map(|word| word.text.split('|'))
+            .collect();
+        for (name, role) in self.cx.processes_with(&[]) {
+            if !used.contains(&name) {
+                self.offer(name, role);
             }
-            _ => None,
-        };
-        if let Some(name) = self.current.key {
-            return match command
-                .named_args
-                .iter()
-                .find(|key| key.name == name || key.json_key == name)
-            {
-                Some(key) => self.complete_named_arg(key, workload, cx),
-                None => workload
-                    .into_iter()
-                    .for_each(|operation| self.complete_argument(operation, name, cx)),
-            };
         }
-        if let Some(slot) = command.positional_args.get(positional.len()) {
-            return match slot.arg_type {
-                PositionalArgType::Node => self.offer_nodes(cx, &[]),
-                PositionalArgType::Timer => cx
-                    .spec
-                    .timers
-                    .iter()
-                    .for_each(|timer| self.offer(timer.name, "timer")),
-                PositionalArgType::Operation => cx
-                    .spec
-                    .operations
-                    .iter()
-                    .for_each(|o| self.offer(o.name, o.says)),
-                PositionalArgType::Keyword => self.offer(slot.key, command.usage),
-                PositionalArgType::Number => {}
-            };
-        }
-        let given = |name: &str| rest.iter().any(|word| word.key == Some(name));
-        for key in command
-            .named_args
-            .iter()
-            .filter(|key| !given(key.name) && !given(key.json_key))
-        {
-            self.offer(format!("{}=", key.name), command.usage);
-        }
-        for param in workload
-            .into_iter()
-            .flat_map(|o| o.args)
-            .filter(|p| !given(p.name))
-        {
-            self.offer(format!("{}=", param.name), param.says);
-        }
-    }
-
-    fn complete_partition(&mut self, before: &[&Token<'_>], cx: &ParseContext<'_>) {
-        let used = |name: &String| {
-            before
-                .iter()
-                .any(|word| word.text.split('|').any(|piece| piece == name))
-        };
-        for (name, role) in cx
-            .names
-            .iter()
-            .zip(cx.roles)
-            .filter(|(name, _)| !used(name))
-        {
-            self.offer(name.as_str(), role);
-        }
-        if before.last().is_some_and(|word| !word.text.ends_with('|')) {
+        if used.last().is_some_and(|name| !name.is_empty()) {
             self.offer("|", "Starts the next group.");
         }
     }
 
-    fn complete_named_arg(
-        &mut self,
-        key: &NamedArg,
-        workload: Option<&'static Operation>,
-        cx: &ParseContext<'_>,
-    ) {
-        match key.arg_type {
-            NamedArgType::Bool => ["true", "false"]
-                .iter()
-                .for_each(|word| self.offer(*word, "")),
-            NamedArgType::Nodes => {
-                // Complete only the name after the last comma.
-                self.from += self.current.text.rfind(',').map_or(0, |comma| comma + 1);
-                self.offer_nodes(cx, workload.map_or(&[], |operation| operation.at));
-            }
-            NamedArgType::Number | NamedArgType::Delay => {}
-        }
-    }
-
     /// `POST node1 /put {…}`: the process, then the path, then a body with the arguments' defaults.
-    fn complete_http(&mut self, method: &Token<'_>, rest: &[Token<'_>], cx: &ParseContext<'_>) {
-        if self.current.key.is_some() {
-            return;
-        }
-        let routes: Vec<&'static HttpRoute> = cx
-            .spec
-            .http
-            .iter()
-            .filter(|route| route.method == method.text)
-            .collect();
-        match rest {
-            [] => routes
-                .iter()
-                .for_each(|route| self.offer_nodes(cx, route.at)),
-            [_] => {
-                for route in routes {
-                    let query: Vec<String> = route
-                        .query
-                        .iter()
-                        .map(|key| format!("{}=", key.name))
-                        .collect();
+    fn complete_http(&mut self, method: &Word, rest: &[Word]) {
+        let spec = self.cx.spec;
+        for route in spec.http.iter().filter(|route| route.method == method.text) {
+            match rest {
+                [] => self.offer_nodes(route.at),
+                [_] => {
+                    let query = join(route.query.iter().map(|key| format!("{}=", key.name)), "&");
                     let separator = if query.is_empty() { "" } else { "?" };
                     let path = route.path.split('{').next().unwrap_or_default();
-                    let description = cx.spec.operation(route.operation).map_or("", |o| o.says);
-                    self.offer(format!("{path}{separator}{}", query.join("&")), description);
+                    let description = spec.operation(route.operation).map_or("", |o| o.says);
+                    self.offer(format!("{path}{separator}{query}"), description);
                 }
-            }
-            [_, path] => {
-                for route in routes
-                    .iter()
-                    .filter(|route| !route.body.is_empty() && route.matches_path(path.text))
-                {
-                    self.offer(
-                        default_body(route, cx),
+                [_, path] if !route.body.is_empty() && route.matches_path(&path.text) => self
+                    .offer(
+                        default_body(route, self.cx),
                         "The request body, with default values.",
-                    );
-                }
+                    ),
+                _ => {}
             }
-            _ => {}
         }
     }
 }
@@ -335,7 +242,7 @@ fn default_body(route: &HttpRoute, cx: &ParseContext<'_>) -> String {
     if let HttpTarget::Client { role, key } = route.performer
         && let Some(first) = cx.roles.iter().position(|r| *r == role)
     {
-        o.raw(key, &quote(&cx.names[first]));
+        o.text(key, &cx.names[first]);
     }
     o.end()
 }

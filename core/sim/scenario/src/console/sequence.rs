@@ -1,11 +1,10 @@
 //! Sequences in textbook notation, such as `C1 R A, C2 W A`.
 
-use super::accepted_operations;
-use super::tokenize::tokenize;
 use crate::ParseContext;
+use crate::words::{Dialect, Fragment, Word};
 use lightcone_base::format::shorten;
 use lightcone_base::json::InputError;
-use lightcone_spec::ParamType;
+use lightcone_spec::{Operation, ParamType};
 use lightcone_trace::Action;
 
 /// Far more than anyone types.
@@ -16,20 +15,15 @@ const STEPS_MAX: usize = 1_000;
 /// (`C1 writes x`), and a missing value is the number of its step.
 pub fn parse_sequence(text: &str, cx: &ParseContext<'_>) -> Result<Vec<Action>, InputError> {
     let step = |(number, line): (usize, &str)| {
+        let action = if number > STEPS_MAX {
+            Err(format!("a sequence can have at most {STEPS_MAX} steps"))
+        } else if let Some(words) = expand_abbreviation(line, number, cx) {
+            super::parse_words(&words, cx).map_err(|error| error.message)
+        } else {
+            super::parse(line, cx).map_err(|error| error.what)
+        };
         let location = format!("step {number}, “{}”", shorten(line, 40));
-        if number > STEPS_MAX {
-            return Err(InputError::new(
-                location,
-                format!("a sequence can have at most {STEPS_MAX} steps"),
-            ));
-        }
-        super::parse(
-            expand_abbreviation(line, number, cx)
-                .as_deref()
-                .unwrap_or(line),
-            cx,
-        )
-        .map_err(|error| InputError::new(location, error.what))
+        action.map_err(|problem| InputError::new(location, problem))
     };
     (1..).zip(split_steps(text)).map(step).collect()
 }
@@ -50,36 +44,35 @@ fn split_steps(text: &str) -> impl Iterator<Item = &str> {
         .filter(|line| !line.is_empty())
 }
 
-/// An abbreviated request as a full console line.
-fn expand_abbreviation(line: &str, number: usize, cx: &ParseContext<'_>) -> Option<String> {
-    let tokens = tokenize(line).ok()?;
-    let [node, name, given @ ..] = &tokens[..] else {
+/// An abbreviated request in full.
+fn expand_abbreviation(line: &str, number: usize, cx: &ParseContext<'_>) -> Option<Vec<Word>> {
+    let mut words = Fragment::of(line).words(Dialect::Console).ok()?;
+    let [process, name, ..] = &mut words[..] else {
         return None;
     };
-    let node = cx
-        .names
-        .iter()
-        .find(|known| known.eq_ignore_ascii_case(node.text.trim_end_matches(':')))?;
+    let label = process.text.trim_end_matches(':');
+    let id = cx.names.iter().find(|id| id.eq_ignore_ascii_case(label))?;
     let typed = name.text.to_lowercase();
-    let abbreviated = || accepted_operations(node, cx).find(|o| o.name.starts_with(&typed));
+    let abbreviated = cx
+        .operations_of(cx.find_node(id)?)
+        .find(|o| o.name.starts_with(&typed));
     let conjugated = || cx.spec.operation(typed.strip_suffix('s')?);
     let operation = cx
         .spec
         .operation(&typed)
-        .or_else(abbreviated)
+        .or(abbreviated)
         .or_else(conjugated)?;
-    let lacks_value = operation
-        .args
-        .get(given.len())
-        .is_some_and(|p| p.default.is_none() && p.takes == ParamType::Json);
-    let value = if lacks_value {
-        number.to_string()
-    } else {
-        String::new()
-    };
-    Some(format!(
-        "{node} {}{} {value}",
-        operation.name,
-        &line[name.end..]
-    ))
+    *process = process.with_text(id);
+    name.key = None;
+    expand_request(&mut words, operation, number);
+    Some(words)
+}
+
+/// Spells out the operation of `C1 W x`, and adds `number` if the value is missing.
+pub fn expand_request(words: &mut Vec<Word>, operation: &Operation, number: usize) {
+    words[1].text = operation.name.into();
+    let next = operation.args.get(words.len() - 2);
+    if next.is_some_and(|param| param.default.is_none() && param.takes == ParamType::Json) {
+        words.push(words[1].with_text(number.to_string()));
+    }
 }

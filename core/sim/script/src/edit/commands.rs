@@ -1,14 +1,15 @@
 //! Adds a command to a script, and drops those that can no longer happen.
 
 use super::{
-    append_line, insert_line, line_around, replace_spans, with_current_settings, with_rows_of,
+    append_line, compile_current, insert_line, line_around, replace_span, replace_spans,
+    with_current_settings, with_rows_of,
 };
 use crate::command::Verb;
-use crate::parse::{Script, Statement};
-use crate::placement::Placement;
+use crate::parse::Script;
 use crate::print::with_time;
 use crate::source::{LineKind, lines};
-use crate::{CompiledScript, Result, compile_script};
+use crate::words::{Fragment, join};
+use crate::{CompiledScript, Placement, Result, compile_script};
 use lightcone_engine::Run;
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_split::split_point;
@@ -44,10 +45,8 @@ pub enum Insertion {
 /// Removes a command with its separator. A line without commands goes too, with its sentence.
 fn remove_command(text: &str, span: Range<usize>) -> String {
     let mut line = line_around(text, span.start);
-    let (before, after) = (
-        text[line.start..span.start].trim_end(),
-        text[span.end..line.end].trim_start(),
-    );
+    let before = text[line.start..span.start].trim_end();
+    let after = text[span.end..line.end].trim_start();
     let next = after
         .strip_prefix([',', ';', '&'])
         .map(str::trim_start)
@@ -56,12 +55,7 @@ fn remove_command(text: &str, span: Range<usize>) -> String {
         (Some(kept), _) if !after.starts_with('&') => line.start + kept.trim_end().len()..span.end,
         (_, Some(next)) => span.start..line.end - next.len(),
         // A row stays, since it names a process.
-        _ if crate::words::Fragment::of(before.trim_start())
-            .split_label()
-            .is_some() =>
-        {
-            span
-        }
+        _ if Fragment::of(before.trim_start()).split_label().is_some() => span,
         _ => {
             while text[line.end..].trim_start_matches(' ').starts_with('>') {
                 line.end = line_around(text, line.end).end;
@@ -69,7 +63,7 @@ fn remove_command(text: &str, span: Range<usize>) -> String {
             line
         }
     };
-    replace_spans(text, vec![(removed, String::new())])
+    replace_span(text, removed, "")
 }
 
 /// The spans of the commands that the run refuses.
@@ -131,25 +125,18 @@ pub fn compile_possible(labs: Labs, scenario: &Scenario) -> Result<EditedScript>
 /// The same script with a line for each instant of its rows, so that another command can go between
 /// them.
 fn without_rows(compiled: &CompiledScript, script: &Script) -> Result<CompiledScript> {
-    let labs = compiled.labs;
     let mut commands = String::from("hold\n");
-    for instant in script
-        .statements
-        .chunk_by(|_, next| next.is_simultaneous)
-        .filter(|instant| instant[0].is_in_row)
-    {
-        commands += &instant
-            .iter()
-            .map(|statement| statement.command.to_source())
-            .collect::<Vec<_>>()
-            .join(" & ");
-        commands.push('\n');
-        commands.extend(
+    for instant in script.instants().filter(|instant| instant[0].is_in_row) {
+        commands += &join(
             instant
                 .iter()
-                .flat_map(|statement| &statement.sentence)
-                .map(|sentence| format!("> {sentence}\n")),
+                .map(|statement| statement.command.to_source()),
+            " & ",
         );
+        commands.push('\n');
+        for sentence in instant.iter().flat_map(|statement| &statement.sentence) {
+            commands += &format!("> {sentence}\n");
+        }
     }
     let (text, mut replacements, mut is_in_row) = (compiled.text(), Vec::new(), false);
     for line in lines(text) {
@@ -163,11 +150,7 @@ fn without_rows(compiled: &CompiledScript, script: &Script) -> Result<CompiledSc
     }
     let mut scenario = compiled.scenario.clone();
     scenario.set_script(Some(replace_spans(text, replacements)));
-    compile_script(
-        labs,
-        &with_current_settings(labs, &scenario)?,
-        Some(&scenario),
-    )
+    compile_current(compiled.labs, &scenario)
 }
 
 /// Puts a line before a command, which may be in the middle of its own line. Returns the text and
@@ -180,7 +163,7 @@ fn insert_before(text: &str, command: &Range<usize>, line: &str) -> (String, usi
     {
         let end = start + kept.len();
         return (
-            replace_spans(text, vec![(end..command.start, format!("\n{line}\n"))]),
+            replace_span(text, end..command.start, &format!("\n{line}\n")),
             end + 1,
         );
     }
@@ -193,10 +176,6 @@ fn insert_before(text: &str, command: &Range<usize>, line: &str) -> (String, usi
         start = line_around(text, start - 1).start;
     }
     (insert_line(text, start, line), start)
-}
-
-fn is_until(statement: &Statement) -> bool {
-    statement.command.verb == Verb::Keyword("until")
 }
 
 /// Adds a command to the script of `run`.
@@ -218,22 +197,21 @@ pub fn insert(
         ActionTime::At(us) => us,
         ActionTime::After(id) => run.trace().record(id).at_us,
     };
-    let is_later = |placement: &&Placement| placement.at_us(run).is_none_or(|us| us > at_us);
-    let end = script.statements.iter().rfind(|statement| {
-        is_until(statement) && [1, script.statements.len()].contains(&statement.number)
+    let statements = &script.statements;
+    let end = statements.iter().rfind(|statement| {
+        statement.command.verb == Verb::Until && [1, statements.len()].contains(&statement.number)
     });
-    let mut later: Vec<Range<usize>> = compiled
-        .placements
+    let mut later = Vec::new();
+    for placement in &compiled.placements {
+        let is_end = end.is_some_and(|end| end.span == placement.span);
+        if !is_end && placement.at_us(run).is_none_or(|us| us > at_us) {
+            later.push(placement.span.clone());
+        }
+    }
+    let splits_rows = statements
         .iter()
-        .filter(is_later)
-        .map(|placement| placement.span.clone())
-        .collect();
-    later.retain(|span| end.is_none_or(|end| end.span != *span));
-    if script
-        .statements
-        .iter()
-        .any(|statement| statement.is_in_row && later.first() == Some(&statement.span))
-    {
+        .any(|statement| statement.is_in_row && later.first() == Some(&statement.span));
+    if splits_rows {
         let edited = insert(&without_rows(compiled, &script)?, run, command, insertion)?;
         return Ok(match with_rows_of(labs, &text, &edited.compiled.scenario) {
             Some(compiled) => EditedScript {
@@ -257,35 +235,31 @@ pub fn insert(
         // The run now ends when the new command has played out.
         later.extend(end.map(|end| end.span.clone()));
         later.sort_by_key(|span| span.start);
-        text = later
-            .drain(..)
-            .rfold(text, |text, span| remove_command(&text, span));
+        while let Some(span) = later.pop() {
+            text = remove_command(&text, span);
+        }
     }
-    let was_refused = if later.is_empty() {
-        Vec::new()
+    let start;
+    let mut edited = if let Some(next) = later.first() {
+        let was_refused = refused_commands(compiled);
+        let is_newly_refused = |command: &str| {
+            was_refused
+                .iter()
+                .all(|span| compiled.text()[span.clone()] != *command)
+        };
+        (text, start) = insert_before(&text, next, &line);
+        compile_dropping(
+            labs,
+            text,
+            scenario,
+            start + line.len(),
+            Some(&is_newly_refused),
+        )?
     } else {
-        refused_commands(compiled)
+        text = append_line(&text, &line);
+        start = text.rfind(&line).unwrap_or(0);
+        compile_dropping(labs, text, scenario, start + line.len(), None)?
     };
-    let is_newly_refused = |command: &str| {
-        was_refused
-            .iter()
-            .all(|span| compiled.text()[span.clone()] != *command)
-    };
-    let (text, start) = later.first().map_or_else(
-        || {
-            let text = append_line(&text, &line);
-            let start = text.rfind(&line).unwrap_or(0);
-            (text, start)
-        },
-        |next| insert_before(&text, next, &line),
-    );
-    let mut edited = compile_dropping(
-        labs,
-        text,
-        scenario,
-        start + line.len(),
-        (!later.is_empty()).then_some(&is_newly_refused),
-    )?;
     edited.added = edited
         .compiled
         .placements

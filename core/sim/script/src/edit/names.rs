@@ -1,17 +1,21 @@
 //! Renames a process or an event where the script names it.
 
-use super::{add_header_line, line_around, replace_spans, script_of, set_header_line, set_setting};
+use super::{
+    add_header_line, line_around, replace_span, replace_spans, script_of, set_header_line,
+    update_settings,
+};
 use crate::command::list_members;
 use crate::header::read_event_name;
 use crate::parse::Script;
-use crate::print::{event_line, header_lines, settings};
+use crate::print::{event_line, header_lines};
 use crate::source::{lines, with_keyword};
 use crate::vocabulary::literal;
-use crate::words::{Fragment, Word, cite};
+use crate::words::{Fragment, Word, cite, join};
 use crate::{CompiledScript, Result, compile_script};
 use lightcone_engine::Run;
 use lightcone_scenario::check_name;
 use lightcone_trace::{NodeId, RecordId};
+use std::ops::Range;
 
 /// An empty name brings back the id.
 pub fn rename_process(
@@ -28,7 +32,9 @@ pub fn rename_process(
     } else {
         name
     };
-    check_name(name).or_else(|problem| Fragment::of("").error(problem))?;
+    if let Err(problem) = check_name(name) {
+        return Fragment::of("").error(problem);
+    }
     if vocabulary.name(node) != name && vocabulary.names.iter().any(|other| other == name) {
         return Fragment::of("").error(format!("another process is called {}", cite(name)));
     }
@@ -57,37 +63,22 @@ pub fn rename_process(
                 member.text
             }
         };
-        let members = list_members(word)
-            .into_iter()
-            .map(member)
-            .collect::<Vec<_>>()
-            .join(",");
+        let members = join(list_members(word).into_iter().map(member), ",");
         let gap = if members.starts_with('"') && text[..word.span.start].ends_with('|') {
             " "
         } else {
             ""
         };
-        (
-            word.span.clone(),
-            Word {
-                text: format!("{gap}{members}"),
-                ..word.clone()
-            }
-            .to_source(),
-        )
+        let mut renamed = word.clone();
+        renamed.text = format!("{gap}{members}");
+        (word.span.clone(), renamed.to_source())
     };
     let mut text = replace_spans(text, mentions.map(renamed).collect());
     if script.rows.is_empty() || with_keyword(&lines, "names").next().is_some() {
         let [.., (keyword, names)] = header_lines(labs, &scenario);
         text = set_header_line(&text, keyword, &names);
     }
-    let old_settings = settings(&compiled.scenario);
-    for (key, value) in settings(&scenario)
-        .into_iter()
-        .filter(|setting| !old_settings.contains(setting))
-    {
-        text = set_setting(&text, key, &value)?;
-    }
+    text = update_settings(text, &compiled.scenario, &scenario)?;
     scenario.set_script(Some(text));
     script_of(labs, &scenario)
 }
@@ -99,88 +90,54 @@ pub fn rename_event(
     id: RecordId,
     name: &str,
 ) -> Result<CompiledScript> {
-    let labs = compiled.labs;
     let (text, record) = (compiled.text(), run.trace().record(id));
-    let (script, key) = (
-        Script::parse(labs, text, Some(&compiled.scenario))?,
-        (record.node, record.tick),
-    );
+    let script = Script::parse(compiled.labs, text, Some(&compiled.scenario))?;
+    let compile = |text: String| compile_script(compiled.labs, &text, Some(&compiled.scenario));
+    let replace = |span, replacement: &str| compile(replace_span(text, span, replacement));
+    let key = (record.node, record.tick);
     let new_line = event_line(&script.vocabulary, key, name);
-    let own_line = with_keyword(&lines(text), "event").find(|line| {
-        read_event_name(*line, &script.vocabulary).is_ok_and(|(event, ..)| event == key)
-    });
-    let placement = compiled
+    for line in with_keyword(&lines(text), "event") {
+        if read_event_name(line, &script.vocabulary)?.0 == key {
+            let replacement = if name.is_empty() {
+                ""
+            } else {
+                &(new_line + "\n")
+            };
+            return replace(line_around(text, line.whole.offset), replacement);
+        }
+    }
+    if let Some(placement) = compiled
         .placements
         .iter()
-        .find(|placement| placement.event(run) == Some(id));
-    let statement = placement.and_then(|placement| {
-        script
+        .find(|placement| placement.event(run) == Some(id))
+        && let Some(statement) = script
             .statements
             .iter()
             .find(|statement| statement.span == placement.span)
-    });
-    let old_name = statement
-        .and_then(|statement| statement.command.event_name.as_ref())
-        .map(|word| word.span.clone());
-    let replacement = match (
-        own_line,
-        statement.map(|statement| statement.span.clone()),
-        old_name,
-    ) {
-        (Some(line), ..) => (
-            line_around(text, line.whole.offset),
-            if name.is_empty() {
-                String::new()
-            } else {
-                new_line + "\n"
-            },
-        ),
-        (_, _, Some(old)) if !name.is_empty() => (old, literal(name)),
-        (_, Some(whole), Some(old)) => {
-            let before = text[whole.start..old.start]
-                .trim_end()
-                .rsplit_once(' ')
-                .map_or("", |(before_as, _)| before_as);
-            let rest = format!("{before}{}", text[old.end..whole.end].trim_start());
-            (
-                whole,
-                if rest.is_empty() {
-                    "local".into()
-                } else {
-                    rest
-                },
-            )
+    {
+        let Range { start, end } = statement.span;
+        match &statement.command.event_name {
+            Some(old) if name.is_empty() => {
+                let before = text[start..old.span.start].trim_end();
+                let (before_as, _) = before.rsplit_once(' ').unwrap_or_default();
+                let rest = [before_as, text[old.span.end..end].trim_start()].concat();
+                return replace(start..end, if rest.is_empty() { "local" } else { &rest });
+            }
+            Some(old) => return replace(old.span.clone(), &literal(name)),
+            None if name.is_empty() => {}
+            None if statement.is_in_row => return replace(start..start, &(literal(name) + " ")),
+            None => {
+                // After some requests, `as` would be an argument.
+                if let Ok(named) = replace(end..end, &format!(" as {}", literal(name)))
+                    && named.scenario.acts == compiled.scenario.acts
+                {
+                    return Ok(named);
+                }
+            }
         }
-        _ if name.is_empty() => return Ok(compiled.clone()),
-        (_, Some(whole), None) if statement.is_some_and(|statement| statement.is_in_row) => {
-            (whole.start..whole.start, literal(name) + " ")
-        }
-        (_, whole, _) => {
-            // After some requests, `as` would be an argument.
-            let inline = whole.map(|whole| {
-                replace_spans(
-                    text,
-                    vec![(whole.end..whole.end, format!(" as {}", literal(name)))],
-                )
-            });
-            let inline =
-                inline.and_then(|text| compile_script(labs, &text, Some(&compiled.scenario)).ok());
-            let inline = inline.filter(|named| named.scenario.acts == compiled.scenario.acts);
-            return inline.map_or_else(
-                || {
-                    compile_script(
-                        labs,
-                        &add_header_line(text, &new_line),
-                        Some(&compiled.scenario),
-                    )
-                },
-                Ok,
-            );
-        }
-    };
-    compile_script(
-        labs,
-        &replace_spans(text, vec![replacement]),
-        Some(&compiled.scenario),
-    )
+    }
+    if name.is_empty() {
+        return Ok(compiled.clone());
+    }
+    compile(add_header_line(text, &new_line))
 }

@@ -22,42 +22,36 @@ fn row_events(run: &Run) -> Option<Vec<Vec<String>>> {
         .collect();
     let mut rows = vec![Vec::new(); names.len()];
     for id in 0..trace.len() {
-        let (record, name) = (trace.record(id), run.event_name(id).map(literal));
+        let record = trace.record(id);
         let payload = || {
             run.message_payloads(record.message)
                 .first()
                 .map(|payload| literal(payload))
         };
-        let (node, event) = match record.kind {
+        let mut node = record.node;
+        let mut words = Vec::from_iter(run.event_name(id).map(literal));
+        match record.kind {
             RecordKind::Boot | RecordKind::Request | RecordKind::Violation => continue,
-            RecordKind::Local => (record.node, name.is_none().then(|| "local".into())),
-            RecordKind::Receive => (record.node, Some(format!("recv {}", payload()?))),
-            RecordKind::Drop => (
-                trace.message(record.message).to,
-                Some(format!("lose {}", payload()?)),
-            ),
+            RecordKind::Local if words.is_empty() => words.push("local".into()),
+            RecordKind::Local => {}
+            RecordKind::Receive => words.push(format!("recv {}", payload()?)),
+            RecordKind::Drop => {
+                node = trace.message(record.message).to;
+                words.push(format!("lose {}", payload()?));
+            }
             RecordKind::Send => {
+                words.push(format!("send {}", payload()?));
                 let waiting = held.range(record.message..record.message + u32::from(record.count));
-                let to: String = waiting
-                    .map(|message| {
-                        format!(
-                            " {}",
-                            literal(&names[usize::from(trace.message(*message).to)])
-                        )
-                    })
-                    .collect();
-                (
-                    record.node,
-                    Some(format!(
-                        "send {}{}{to}",
-                        payload()?,
-                        if to.is_empty() { "" } else { " to" }
-                    )),
-                )
+                for (i, message) in waiting.enumerate() {
+                    if i == 0 {
+                        words.push("to".into());
+                    }
+                    words.push(literal(&names[usize::from(trace.message(*message).to)]));
+                }
             }
             _ => return None,
-        };
-        rows[usize::from(node)].push(name.into_iter().chain(event).collect::<Vec<_>>().join(" "));
+        }
+        rows[usize::from(node)].push(words.join(" "));
     }
     Some(rows)
 }
@@ -84,15 +78,13 @@ pub fn with_rows_of(labs: Labs, text: &str, changed: &Scenario) -> Option<Compil
     let mut rows = run.display_names().iter().zip(row_events(&run)?).map(row);
     // Each row takes the place of one line, so that comments stay with theirs.
     let mut replacements = Vec::new();
-    for line in lines
-        .iter()
-        .filter(|line| matches!(line.kind, LineKind::Body | LineKind::Header("event")))
-    {
-        let row = (line.kind == LineKind::Body).then(|| rows.next()).flatten();
-        replacements.push((
-            line_around(text, line.whole.offset),
-            row.unwrap_or_default(),
-        ));
+    for line in &lines {
+        let row = match line.kind {
+            LineKind::Body => rows.next().unwrap_or_default(),
+            LineKind::Header("event") => String::new(),
+            _ => continue,
+        };
+        replacements.push((line_around(text, line.whole.offset), row));
     }
     replacements.last_mut()?.1.extend(rows);
     compile_script(labs, &replace_spans(text, replacements), Some(changed)).ok()

@@ -1,6 +1,6 @@
 //! `A -> B: text`, and the participants and messages of Mermaid's and PlantUML's sequence diagrams.
 
-use crate::source::{LineKind, fragments, lines};
+use crate::source::{body, fragments, lines};
 use crate::vocabulary::literal;
 use crate::words::{Fragment, cite};
 use crate::{CompiledScript, Result, compile_script};
@@ -118,9 +118,7 @@ pub(crate) fn is_plain_arrow(line: &str) -> bool {
 
 pub(crate) fn is_sequence_diagram(text: &str) -> bool {
     fragments(text).any(|line| is_diagram_start(line.text))
-        || lines(text)
-            .iter()
-            .any(|line| line.kind == LineKind::Body && is_plain_arrow(line.whole.text))
+        || body(&lines(text)).any(|line| is_plain_arrow(line.whole.text))
 }
 
 #[derive(Default)]
@@ -159,8 +157,9 @@ impl<'a> Diagram<'a> {
             return Ok(literal(name));
         }
         let name = plain_text(name);
-        check_name(&name).or_else(|problem| line.error(problem))?;
-        if ["[", "]", "?"].contains(&id) {
+        if let Err(problem) = check_name(&name) {
+            return line.error(problem);
+        } else if ["[", "]", "?"].contains(&id) {
             return line.error("a message needs a participant at each end, as in: A -> B: text");
         } else if self.participants.iter().any(|(_, known)| *known == name) {
             return line.error(format!(
@@ -216,10 +215,8 @@ impl<'a> Diagram<'a> {
             arrow.to
         };
         self.participant(first, first, line)?;
-        let (from, to) = (
-            self.participant(arrow.from, arrow.from, line)?,
-            self.participant(arrow.to, arrow.to, line)?,
-        );
+        let from = self.participant(arrow.from, arrow.from, line)?;
+        let to = self.participant(arrow.to, arrow.to, line)?;
         self.message_count += 1;
         let text = if arrow.text.is_empty() {
             format!("m{}", self.message_count)
@@ -238,13 +235,14 @@ impl<'a> Diagram<'a> {
         let (first, rest) = line.split_first();
         let keyword = first.trim_end_matches(':').to_lowercase();
         let starts_with = |signs: &[&str]| signs.iter().any(|sign| line.text.starts_with(sign));
-        if let Some(end) = self
-            .block_end
-            .filter(|end| (*end, keyword.as_str()) != ("---", "title"))
+        if let Some(end) = self.block_end
+            && !(end == "---" && keyword == "title")
         {
             let is_end = line.text.replace(' ', "").starts_with(end)
                 || (end == "'/" && line.text.ends_with(end));
-            self.block_end.take_if(|_| is_end);
+            if is_end {
+                self.block_end = None;
+            }
             return Ok(());
         }
         match keyword.as_str() {
@@ -312,18 +310,11 @@ pub(super) fn compile(
         fragments(text).any(|line| is_diagram_start(line.text) && !line.text.starts_with('@'));
     let (mut diagram, start) = (Diagram::default(), Fragment::of(""));
     for mut line in fragments(text) {
-        while let Some((first, _)) = line
-            .text
-            .split_once(';')
-            .filter(|(first, rest)| is_plain_arrow(first) && is_plain_arrow(rest.trim_start()))
+        while let Some((first, rest)) = line.text.split_once(';')
+            && is_plain_arrow(first)
+            && is_plain_arrow(rest.trim_start())
         {
-            diagram.add_line(
-                Fragment {
-                    text: first,
-                    ..line
-                },
-                is_mermaid,
-            )?;
+            diagram.add_line(line.with_text(first), is_mermaid)?;
             line = line.skip(first.len() + 1);
         }
         diagram.add_line(line, is_mermaid)?;
@@ -354,8 +345,10 @@ pub(super) fn compile(
     ]
     .concat();
     let text: String = script.iter().map(|(line, _)| format!("{line}\n")).collect();
-    let mut compiled = compile_script(labs, &text, previous)
-        .or_else(|error| script[error.line - 1].1.error(error.message))?;
+    let mut compiled = match compile_script(labs, &text, previous) {
+        Ok(compiled) => compiled,
+        Err(error) => return script[error.line - 1].1.error(error.message),
+    };
     if !diagram.ignored.is_empty() {
         let ignored = join_with_and(
             diagram

@@ -1,10 +1,10 @@
 //! Compact rows, such as `p0: a s1 r3 b`. Courses number either the messages or the other process.
 
 use crate::header::Header;
-use crate::rows::{ROW_VERBS, are_commands};
-use crate::source::{Line, LineKind, lines};
+use crate::rows::{are_commands, is_row_verb};
+use crate::source::{Line, body, lines};
 use crate::vocabulary::literal;
-use crate::words::{Commas, Fragment, Word, find_keyword};
+use crate::words::{Dialect, Fragment, Word, join};
 use crate::{CompiledScript, Result, ScriptError, compile_script};
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_trace::Action;
@@ -32,13 +32,11 @@ pub(crate) fn split_event(word: &str) -> Option<(&'static str, usize)> {
     ))
 }
 
-fn read_row<'a>(line: &Line<'a>) -> Option<CompactRow<'a>> {
+fn read_row(line: Line<'_>) -> Option<CompactRow<'_>> {
     let (label, rest) = line.whole.split_label()?;
-    let mut events = rest.words(Commas::Separate).ok()?;
+    let mut events = rest.words(Dialect::Script).ok()?;
     events.retain(|word| !word.is_comma() && !PADDING.iter().any(|padding| word.is(padding)));
-    let is_compact = !events
-        .iter()
-        .any(|word| find_keyword(&word.text, ROW_VERBS).is_some());
+    let is_compact = !events.iter().any(|word| is_row_verb(&word.text));
     is_compact.then_some(CompactRow {
         label,
         rest,
@@ -58,12 +56,8 @@ fn compile_reading(
         Some((verb, number)) => format!("{} {verb} {}", word.text, object(verb, number)),
         None => word.to_source(),
     };
-    let replacement = |row: &CompactRow<'_>| {
-        (
-            row.rest.span(),
-            row.events.iter().map(event).collect::<Vec<_>>().join(", "),
-        )
-    };
+    let replacement =
+        |row: &CompactRow<'_>| (row.rest.span(), join(row.events.iter().map(event), ", "));
     let script = crate::edit::replace_spans(text, rows.iter().map(replacement).collect());
     compile_script(labs, &script, previous).map_err(|error| {
         let before = script
@@ -84,29 +78,19 @@ fn compile_reading(
     })
 }
 
-/// `None` unless every number is that of a row.
-fn compile_by_process(
-    labs: Labs,
-    text: &str,
-    rows: &[CompactRow<'_>],
-    previous: Option<&Scenario>,
-) -> Option<CompiledScript> {
-    let row_number = |i: usize| {
-        rows[i]
+/// Such as `to B`, for the row with that number. Empty, and so invalid, if there is none.
+fn peer(rows: &[CompactRow<'_>], verb: &str, number: usize) -> String {
+    let preposition = if verb == "send" { "to" } else { "from" };
+    for (position, row) in (1..).zip(rows) {
+        let digits = row
             .label
             .text
-            .trim_start_matches(|c: char| !c.is_ascii_digit())
-            .parse()
-            .unwrap_or(i + 1)
-    };
-    let object = |verb: &str, number: usize| {
-        let peer = (0..rows.len())
-            .find(|i| row_number(*i) == number)
-            .map(|i| literal(&rows[i].label.value()));
-        peer.map(|peer| format!("{} {peer}", if verb == "send" { "to" } else { "from" }))
-            .unwrap_or_default()
-    };
-    compile_reading(labs, text, rows, previous, &object).ok()
+            .trim_start_matches(|c: char| !c.is_ascii_digit());
+        if digits.parse().unwrap_or(position) == number {
+            return format!("{preposition} {}", literal(&row.label.value()));
+        }
+    }
+    String::new()
 }
 
 pub(super) fn compile(
@@ -115,14 +99,7 @@ pub(super) fn compile(
     previous: Option<&Scenario>,
 ) -> Option<Result<CompiledScript>> {
     let lines = lines(text);
-    let body: Vec<&Line<'_>> = lines
-        .iter()
-        .filter(|line| line.kind == LineKind::Body)
-        .collect();
-    let rows: Vec<CompactRow<'_>> = body
-        .iter()
-        .map(|line| read_row(line))
-        .collect::<Option<_>>()?;
+    let rows: Vec<CompactRow<'_>> = body(&lines).map(read_row).collect::<Option<_>>()?;
     let verbs: BTreeSet<&str> = rows
         .iter()
         .flat_map(|row| &row.events)
@@ -133,28 +110,28 @@ pub(super) fn compile(
     if verbs.len() <= usize::from(has_commas) {
         return None;
     }
-    Header::read(labs, &lines, previous).ok().filter(|header| {
-        header.scenario.lab.script_profile().rows.is_some() && !are_commands(&body, header)
-    })?;
+    let header = Header::read(labs, &lines, previous).ok()?;
+    if header.scenario.lab.script_profile().rows.is_none() || are_commands(&lines, &header) {
+        return None;
+    }
     let by_message = compile_reading(labs, text, &rows, previous, &|_, number| {
         format!("m{number}")
     });
+    let by_process = compile_reading(labs, text, &rows, previous, &|verb, number| {
+        peer(&rows, verb, number)
+    });
     let arrivals = |compiled: &CompiledScript| {
-        compiled
-            .scenario
-            .acts
-            .iter()
-            .filter(|planned| matches!(planned.act, Action::Message { .. }))
-            .cloned()
-            .collect::<Vec<_>>()
+        let mut actions = compiled.scenario.acts.clone();
+        actions.retain(|planned| matches!(planned.act, Action::Message { .. }));
+        actions
     };
-    let (mut compiled, note) = match (by_message, compile_by_process(labs, text, &rows, previous)) {
-        (Ok(compiled), Some(other)) if arrivals(&compiled) != arrivals(&other) => (
+    let (mut compiled, note) = match (by_message, by_process) {
+        (Ok(compiled), Ok(other)) if arrivals(&compiled) != arrivals(&other) => (
             compiled,
             "the numbers were read as messages, so r1 receives what s1 sends; if they are \
              processes, write “send to” and “recv from” with their names",
         ),
-        (Err(_), Some(compiled)) => (
+        (Err(_), Ok(compiled)) => (
             compiled,
             "the numbers were read as processes, so s1 sends to process 1; as messages, they do \
              not fit together",

@@ -73,14 +73,16 @@ impl Rows {
 }
 
 impl<'a> Graph<'a> {
-    fn places(&self) -> Vec<(Place, &'a RowEvent, String)> {
-        let of_process = |node: usize| {
-            self.events[node]
-                .iter()
-                .enumerate()
-                .map(move |(i, (event, name))| ((node, i), *event, name.clone()))
-        };
-        (0..self.events.len()).flat_map(of_process).collect()
+    fn places(&self, is_wanted: fn(&RowEvent) -> bool) -> Vec<(Place, &'a RowEvent, String)> {
+        let mut places = Vec::new();
+        for (node, events) in self.events.iter().enumerate() {
+            for (i, (event, name)) in events.iter().enumerate() {
+                if is_wanted(event) {
+                    places.push(((node, i), *event, name.clone()));
+                }
+            }
+        }
+        places
     }
 
     fn name(&self, node: usize) -> &str {
@@ -89,8 +91,7 @@ impl<'a> Graph<'a> {
 
     /// Pairs `send B` in row A with `recv A` in row B, in order.
     fn name_anonymous_messages(&mut self) {
-        let mut places = self.places();
-        places.retain(|(_, event, _)| event.kind != EventKind::Local);
+        let places = self.places(|event| event.kind != EventKind::Local);
         let peer = |(node, _): Place, name: &str| {
             self.vocabulary
                 .find_exactly(name)
@@ -133,11 +134,7 @@ impl<'a> Graph<'a> {
     }
 
     fn find_sends(&mut self) -> Result<()> {
-        for (send, event, name) in self
-            .places()
-            .into_iter()
-            .filter(|(_, event, _)| event.kind == EventKind::Send)
-        {
+        for (send, event, name) in self.places(|event| event.kind == EventKind::Send) {
             let addressee = (name != event.message.whole_value()).then_some(&event.message);
             let receivers = event
                 .peers
@@ -160,11 +157,7 @@ impl<'a> Graph<'a> {
 
     fn find_receivers(&mut self) -> Result<()> {
         let mut arrivals = BTreeSet::new();
-        for (place, event, name) in self
-            .places()
-            .into_iter()
-            .filter(|(_, event, _)| event.is_arrival())
-        {
+        for (place, event, name) in self.places(RowEvent::is_arrival) {
             let Some(message) = self.messages.get_mut(&name) else {
                 let send = if name == event.message.whole_value() {
                     name
@@ -253,51 +246,41 @@ impl<'a> Graph<'a> {
     fn statement(&self, (node, i): Place) -> Result<Statement> {
         let (event, name) = &self.events[node][i];
         let process = |node: &usize| literal(self.name(*node));
-        let mut texts = vec![process(&node)];
-        if event.kind == EventKind::Local {
-            texts.push("local".into());
-        } else if event.is_arrival() {
-            let verb = if event.kind == EventKind::Lose {
-                "lose"
-            } else {
-                "receive"
-            };
-            texts.extend([
-                verb.into(),
-                literal(name),
-                "from".into(),
-                process(&self.messages[name].send.0),
-            ]);
-        } else {
-            let receivers: Vec<String> =
-                self.messages[name].receivers.iter().map(process).collect();
-            match &receivers[..] {
-                [only] => texts.extend(["send".into(), only.clone(), literal(name)]),
-                [] if self.sends_to_all => texts.extend(["multicast".into(), literal(name)]),
-                _ if self.sends_to_all => {
-                    return event.peers[0]
-                        .error("a message goes to one process or to all; name one, or none");
-                }
-                [] => {
-                    return event.message.error(format!(
-                        "no row receives {name}; add “recv {name}” to one, or write “to” and the \
-                         receiver here"
-                    ));
-                }
-                _ => texts.extend(
-                    ["multicast".into(), literal(name), "to".into()]
-                        .into_iter()
-                        .chain(receivers),
-                ),
+        let message = literal(name);
+        let command = match event.kind {
+            EventKind::Local => vec!["local".into()],
+            EventKind::Receive | EventKind::Lose => {
+                let verb = if event.kind == EventKind::Lose {
+                    "lose"
+                } else {
+                    "receive"
+                };
+                let sender = process(&self.messages[name].send.0);
+                vec![verb.into(), message, "from".into(), sender]
             }
-        }
-        let mut statement = Statement::new(
-            texts
-                .into_iter()
-                .map(|text| event.first.with_text(text))
-                .collect(),
-            self.vocabulary,
-        );
+            EventKind::Send => {
+                let receivers: Vec<String> =
+                    self.messages[name].receivers.iter().map(process).collect();
+                match &receivers[..] {
+                    [only] => vec!["send".into(), only.clone(), message],
+                    [] if self.sends_to_all => vec!["multicast".into(), message],
+                    _ if self.sends_to_all => {
+                        return event.peers[0]
+                            .error("a message goes to one process or to all; name one, or none");
+                    }
+                    [] => {
+                        return event.message.error(format!(
+                            "no row receives {name}; add “recv {name}” to one, or write “to” and \
+                             the receiver here"
+                        ));
+                    }
+                    _ => [vec!["multicast".into(), message, "to".into()], receivers].concat(),
+                }
+            }
+        };
+        let texts = std::iter::once(process(&node)).chain(command);
+        let words = texts.map(|text| event.first.with_text(text)).collect();
+        let mut statement = Statement::new(words, self.vocabulary);
         statement.command.event_name.clone_from(&event.name);
         Ok(Statement {
             span: event.span.clone(),

@@ -3,7 +3,6 @@
 
 use crate::CompiledScript;
 use lightcone_scenario::Scenario;
-use lightcone_spec::HoldPeriod;
 
 /// When the run had played out, after so many actions and periods of holding.
 #[derive(Clone, Copy, Debug, Default)]
@@ -38,30 +37,25 @@ impl<'a> Memo<'a> {
     /// The result of the next lookahead, if the scenario so far is the same as it was then.
     pub(super) fn recall(&mut self, scenario: &Scenario, from_us: u64) -> Option<u64> {
         let earlier = self.earlier.take()?;
-        let (next, checked) = (
-            earlier.lookaheads.get(self.lookaheads.len())?,
-            self.lookaheads.last().copied().unwrap_or_default(),
-        );
-        let [periods, earlier_periods]: [&[HoldPeriod]; 2] =
-            [scenario, &earlier.scenario].map(|scenario| scenario.setup.hold_periods());
+        let next = earlier.lookaheads.get(self.lookaheads.len())?;
+        let checked = self.lookaheads.last().copied().unwrap_or_default();
+        let old = &earlier.scenario;
+        let actions = old.acts.get(checked.action_count..next.action_count)?;
+        let periods = old
+            .setup
+            .hold_periods()
+            .get(checked.period_count..next.period_count)?;
         let is_same = next.from_us == from_us
-            && scenario.acts[checked.action_count..]
-                == *earlier
-                    .scenario
-                    .acts
-                    .get(checked.action_count..next.action_count)?
-            && periods[checked.period_count..]
-                == *earlier_periods.get(checked.period_count..next.period_count)?;
+            && scenario.acts[checked.action_count..] == *actions
+            && scenario.setup.hold_periods()[checked.period_count..] == *periods;
         self.earlier = is_same.then_some(earlier);
         is_same.then_some(next.end_us)
     }
 
     pub(super) fn record(&mut self, scenario: &Scenario, from_us: u64, end_us: u64) {
-        let (action_count, period_count) =
-            (scenario.acts.len(), scenario.setup.hold_periods().len());
         self.lookaheads.push(Lookahead {
-            action_count,
-            period_count,
+            action_count: scenario.acts.len(),
+            period_count: scenario.setup.hold_periods().len(),
             from_us,
             end_us,
         });

@@ -21,8 +21,8 @@ const NOTES_MAX: usize = 5;
 /// Equal commands in one instant are told apart among this many.
 const SIMULTANEOUS_MAX: usize = 64;
 
-fn resolve(word: &Word, vocabulary: &Vocabulary, run: &Run) -> Result<NodeId> {
-    let Some(role) = vocabulary.role(word) else {
+fn resolve(word: &Word, vocabulary: &Vocabulary, run: Option<&Run>) -> Result<NodeId> {
+    let (Some(role), Some(run)) = (vocabulary.role(word), run) else {
         return vocabulary.process(word);
     };
     let role_name = word.text.to_lowercase();
@@ -44,24 +44,21 @@ fn resolve(word: &Word, vocabulary: &Vocabulary, run: &Run) -> Result<NodeId> {
 impl Scheduler<'_> {
     pub(super) fn read(&mut self, statement: &Statement) -> Result<Effect> {
         let vocabulary = &self.script.vocabulary;
-        if !statement.has_role(vocabulary) {
-            return statement.command.read(
-                vocabulary,
-                &|word| vocabulary.process(word),
-                statement.number,
-            );
+        // Only a role is worth simulating the run so far.
+        let mut run = None;
+        if statement.has_role(vocabulary) {
+            run = Some(self.run()?);
+            if let Some(ActionTime::After(id)) = statement.time {
+                return statement.first_word().error(format!(
+                    "name the process itself here, or use at in place of after {id}"
+                ));
+            }
         }
-        let run = self.run()?;
-        let Some(ActionTime::After(id)) = statement.time else {
-            return statement.command.read(
-                vocabulary,
-                &|word| resolve(word, vocabulary, run),
-                statement.number,
-            );
-        };
-        statement.first_word().error(format!(
-            "name the process itself here, or use at in place of after {id}"
-        ))
+        statement.command.read(
+            vocabulary,
+            &|word| resolve(word, vocabulary, run),
+            statement.number,
+        )
     }
 
     /// The deadline and the name of a running timer; by default, of the process's next one.
@@ -75,12 +72,10 @@ impl Scheduler<'_> {
         let run = self.run()?;
         let timers = run.running_timers(node);
         let names = || join_with_and(timers.iter().map(|(_, timer)| *timer));
-        match (
-            run.status(node),
-            timers
-                .iter()
-                .find(|(_, timer)| wanted.is_none_or(|wanted| wanted == *timer)),
-        ) {
+        let found = timers
+            .iter()
+            .find(|(_, timer)| wanted.is_none_or(|wanted| wanted == *timer));
+        match (run.status(node), found) {
             (Status::Crashed, _) => word.error(format!("{name} is down; restart it first")),
             (Status::Paused, _) => word.error(format!("{name} is paused; resume it first")),
             (_, Some(found)) => Ok(*found),
@@ -93,36 +88,38 @@ impl Scheduler<'_> {
         }
     }
 
-    pub(super) fn deadline_us(&mut self, timeout: &Statement) -> Result<u64> {
-        let Effect::Timeout(node, timer) = self.read(timeout)? else {
-            return Ok(0);
-        };
-        Ok(self.find_timer(node, timer, timeout.first_word())?.0)
+    /// The deadline of the timer that a `timeout` fires; 0 for other commands.
+    pub(super) fn deadline_us(&mut self, statement: &Statement) -> Result<u64> {
+        if statement.command.verb == Verb::TIMEOUT
+            && let Effect::Timeout(node, timer) = self.read(statement)?
+        {
+            return Ok(self.find_timer(node, timer, statement.first_word())?.0);
+        }
+        Ok(0)
     }
 
-    pub(super) fn perform_instant(&mut self, instant: Instant<'_>, at_us: u64) -> Result<()> {
+    pub(super) fn perform_instant(&mut self, instant: Instant<'_>, mut at_us: u64) -> Result<()> {
         // An action can only make a message arrive later, so it has to come before the instant.
         let is_arrival =
             |statement: &&Statement| statement.command.verb == Verb::Message(MessageFate::Receive);
         let (arrivals, others): (Vec<&Statement>, Vec<&Statement>) =
             instant.iter().partition(is_arrival);
-        let at_us = if arrivals.is_empty() {
-            at_us
-        } else {
-            at_us.max(self.now_us + DELAY_US_MIN)
-        };
+        if !arrivals.is_empty() {
+            at_us = at_us.max(self.now_us + DELAY_US_MIN);
+        }
         let first = self.placements.len();
         self.now_us = self.now_us.max(at_us.saturating_sub(GRID_US));
-        arrivals
-            .iter()
-            .try_for_each(|statement| self.perform(statement, ActionTime::At(at_us)))?;
+        for statement in &arrivals {
+            self.perform(statement, ActionTime::At(at_us))?;
+        }
         self.now_us = at_us;
-        others
-            .iter()
-            .try_for_each(|statement| self.perform(statement, ActionTime::At(at_us)))?;
-        (first..)
-            .zip(arrivals.iter().chain(&others))
-            .try_for_each(|(i, statement)| self.inspect(statement, i))
+        for statement in &others {
+            self.perform(statement, ActionTime::At(at_us))?;
+        }
+        for (i, statement) in arrivals.iter().chain(&others).enumerate() {
+            self.inspect(statement, first + i)?;
+        }
+        Ok(())
     }
 
     /// Names a statement's event and notes its refusal.
@@ -140,20 +137,17 @@ impl Scheduler<'_> {
             .event(run)
             .map(|id| *run.trace().record(id))
             .filter(|record| record.kind.ticks());
-        self.notes
-            .extend(refusal.filter(|_| self.notes.len() < NOTES_MAX));
-        match (&statement.command.event_name, event) {
-            (Some(name), Some(event)) => drop(
-                self.event_names
-                    .insert((event.node, event.tick), name.name()?),
-            ),
-            (Some(name), None) => {
-                let problem = name.error(
-                    "this causes no send, receive, timeout or local event that could have a name",
-                );
-                return problem.map_err(|error| in_command(error, statement));
-            }
-            (None, _) => {}
+        if self.notes.len() < NOTES_MAX {
+            self.notes.extend(refusal);
+        }
+        if let Some(name) = &statement.command.event_name {
+            let Some(event) = event else {
+                let problem =
+                    "this causes no send, receive, timeout or local event that could have a name";
+                return name.error(problem).map_err(in_command(statement));
+            };
+            self.event_names
+                .insert((event.node, event.tick), name.name()?);
         }
         Ok(())
     }
@@ -161,36 +155,22 @@ impl Scheduler<'_> {
     pub(super) fn perform(&mut self, statement: &Statement, time: ActionTime) -> Result<()> {
         let outcome = self
             .add_actions(statement, time)
-            .map_err(|error| in_command(error, statement))?;
+            .map_err(in_command(statement))?;
         if self.builder.scenario().acts.len() > ACTIONS_MAX {
             return statement.first_word().error(too_many_actions());
         }
         self.place(statement, time, outcome);
-        match time {
-            ActionTime::At(us) => self.add_sentence(statement, us),
-            ActionTime::After(_)
-                if statement.sentence.is_some() || statement.command.event_name.is_some() =>
-            {
-                return statement
-                    .first_word()
-                    .error("a line with after cannot have a sentence or a name; use at");
-            }
-            ActionTime::After(_) => {}
+        if let ActionTime::At(us) = time {
+            self.add_sentence(statement, us);
+        } else if statement.sentence.is_some() || statement.command.event_name.is_some() {
+            return statement
+                .first_word()
+                .error("a line with after cannot have a sentence or a name; use at");
         }
         Ok(())
     }
 
-    pub(super) fn place_without_action(
-        &mut self,
-        statement: &Statement,
-        at_us: u64,
-        sentence_us: u64,
-    ) {
-        self.place(statement, ActionTime::At(at_us), Outcome::Nothing);
-        self.add_sentence(statement, sentence_us);
-    }
-
-    fn place(&mut self, statement: &Statement, time: ActionTime, outcome: Outcome) {
+    pub(super) fn place(&mut self, statement: &Statement, time: ActionTime, outcome: Outcome) {
         let simultaneous = self
             .placements
             .iter()
@@ -209,7 +189,7 @@ impl Scheduler<'_> {
         });
     }
 
-    fn add_sentence(&mut self, statement: &Statement, at_us: u64) {
+    pub(super) fn add_sentence(&mut self, statement: &Statement, at_us: u64) {
         if let Some(sentence) = &statement.sentence {
             let append = |earlier: &mut String| {
                 *earlier = shorten(&format!("{earlier} {sentence}"), Step::TEXT_CHARS_MAX - 1)
@@ -282,9 +262,7 @@ impl Scheduler<'_> {
             );
         }
         let run = self.run()?;
-        let message = query
-            .find(run)
-            .or_else(|problem| query.what.as_ref().unwrap_or(word).error(problem))?;
+        let message = query.find(run, query.what.as_ref().unwrap_or(word))?;
         let which = selector(run, message);
         let surgery = match query.fate {
             MessageFate::Receive => MessageChange::DeliverIn(at_us - self.now_us),
