@@ -82,12 +82,10 @@ pub(crate) fn play_steps(
         ));
     }
     let mut page = None;
-    for (i, step) in guide
-        .steps
-        .iter()
-        .enumerate()
-        .take_while(|_| records_processed.get() <= RECORDS_PROCESSED_MAX)
-    {
+    for (i, step) in guide.steps.iter().enumerate() {
+        if records_processed.get() > RECORDS_PROCESSED_MAX {
+            break;
+        }
         if let Some(start) = &step.start {
             page = Some(SimulatedPage::new(labs, start.clone(), &records_processed));
         } else if let Some(reason) = why_needs_scenario(guide, i) {
@@ -183,10 +181,8 @@ impl<'a> SimulatedPage<'a> {
                 LinkTarget::View(title) => view(title).map_err(error_at(*line))?,
             }
         }
-        if let Some(check) = step
-            .check
-            .as_ref()
-            .filter(|check| check.condition != TaskCondition::Tests)
+        if let Some(check) = &step.check
+            && check.condition != TaskCondition::Tests
         {
             self.check_task(check)?;
         }
@@ -198,9 +194,8 @@ impl<'a> SimulatedPage<'a> {
 
     /// Accounts for one pass over the run.
     fn count_pass(&self) -> Result<(), String> {
-        self.records_processed.update(|records_processed| {
-            records_processed + self.complete_run.trace().len().max(self.run.trace().len())
-        });
+        let records = self.complete_run.trace().len().max(self.run.trace().len());
+        self.records_processed.update(|total| total + records);
         if self.records_processed.get() > RECORDS_PROCESSED_MAX {
             return Err(
                 "the guide takes too long to play; shorten its scenarios or split it".into(),
@@ -224,10 +219,9 @@ impl<'a> SimulatedPage<'a> {
     }
 
     fn run_command(&mut self, command: &StepCommand) -> Result<(), String> {
-        command
-            .events()
-            .into_iter()
-            .try_for_each(|event| self.check_event_exists(event))?;
+        for event in command.events() {
+            self.check_event_exists(event)?;
+        }
         match command {
             StepCommand::Load(source) => {
                 *self = SimulatedPage::new(
@@ -338,28 +332,34 @@ impl<'a> SimulatedPage<'a> {
         }
     }
 
-    fn check_question(&self, question: &GuideQuestion) -> Result<Answer, GuideError> {
-        if let Query::Count(event) | Query::Exists(event) = &question.query {
-            check_process_names(event, &self.run).map_err(error_at(question.line))?;
+    fn find_answer(
+        &self,
+        GuideQuestion { query, choices, .. }: &GuideQuestion,
+    ) -> Result<Answer, String> {
+        if let Query::Count(event) | Query::Exists(event) = query {
+            check_process_names(event, &self.run)?;
             crate::spelling::check_label_spelling(
                 event,
                 &self.complete_run,
                 self.records_processed,
-            )
-            .map_err(error_at(question.line))?;
+            )?;
         }
-        let answer = self
-            .count_pass()
-            .and_then(|()| question.query.answer(&self.complete_run, &question.choices))
-            .map_err(error_at(question.line))?;
-        if question.query.is_clock()
-            && question.query.events()[0].find(&self.complete_run) < Some(self.run.position())
+        self.count_pass()?;
+        let answer = query.answer(&self.complete_run, choices)?;
+        if query.is_clock()
+            && query.events()[0].find(&self.complete_run) < Some(self.run.position())
         {
-            return fail_at(
-                question.line,
-                "a question about a clock must come before its event; use seek before …",
+            return Err(
+                "a question about a clock must come before its event; use seek before …".into(),
             );
         }
+        Ok(answer)
+    }
+
+    fn check_question(&self, question: &GuideQuestion) -> Result<Answer, GuideError> {
+        let answer = self
+            .find_answer(question)
+            .map_err(error_at(question.line))?;
         for mistake in &question.mistakes {
             check_mistake(mistake, &answer).map_err(error_at(mistake.line))?;
         }

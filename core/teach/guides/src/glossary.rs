@@ -54,13 +54,9 @@ impl Glossary {
         // Longest first. The sort is stable, so ties keep the glossary's order.
         spellings.sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
         let mut found = Vec::new();
-        let (mut end, mut before) = (0, None);
-        for (at, first) in text.char_indices() {
-            // Shortcut: no match starts inside a word.
-            let inside = before
-                .replace(first)
-                .is_some_and(|before| are_in_same_word(before, first));
-            if at < end || inside {
+        let mut end = 0;
+        for (at, _) in text.char_indices() {
+            if at < end || is_inside_word(text, at) {
                 continue;
             }
             let matched = spellings
@@ -110,55 +106,34 @@ impl GlossaryEntry {
 /// Whether a spelling must match exactly: it is a single character or has a capital after the
 /// first. So `S` does not match `s`, nor `DIFF` `diff`, but `lease` matches `Lease`.
 pub fn needs_exact_match(spelling: &str) -> bool {
-    let mut rest = spelling.chars();
-    rest.next();
-    let mut rest = rest.peekable();
+    let mut rest = spelling.chars().skip(1).peekable();
     rest.peek().is_none() || rest.any(char::is_uppercase)
 }
 
-/// The end of a whole-word match of `spelling` at byte `at`.
+/// The end of a match of `spelling` that starts at byte `at` and does not end inside a word.
 fn match_end(text: &str, at: usize, spelling: &str) -> Option<usize> {
-    let mut chars = text[at..].char_indices();
-    let mut last = None;
-    for (i, wanted) in spelling.chars().enumerate() {
-        let (offset, actual) = chars.next()?;
-        let same = actual == wanted
-            || (i == 0
-                && actual.to_lowercase().eq(wanted.to_lowercase())
-                && !needs_exact_match(spelling));
-        if !same {
-            return None;
-        }
-        last = Some((at + offset + actual.len_utf8(), actual));
-    }
-    let (end, last) = last?;
-    let first = text[at..].chars().next()?;
-    if text[..at]
-        .chars()
-        .next_back()
-        .is_some_and(|before| are_in_same_word(before, first))
+    let (mut actual, mut wanted) = (text[at..].chars(), spelling.chars());
+    let (first, wanted_first) = (actual.next()?, wanted.next()?);
+    let rest = actual.as_str().strip_prefix(wanted.as_str())?;
+    let is_flexible = !needs_exact_match(spelling);
+    if first != wanted_first
+        && !(is_flexible && first.to_lowercase().eq(wanted_first.to_lowercase()))
     {
         return None;
     }
-    let ends = |end: usize, last: char| {
-        text[end..]
-            .chars()
-            .next()
-            .is_none_or(|next| !are_in_same_word(last, next))
-    };
-    let plural =
-        text[end..].starts_with('s') && last.is_alphanumeric() && !needs_exact_match(spelling);
-    match ends(end, last) {
-        true => Some(end),
-        false => (plural && ends(end + 1, 's')).then_some(end + 1),
+    let end = text.len() - rest.len();
+    if !is_inside_word(text, end) {
+        return Some(end);
     }
+    let is_plural =
+        is_flexible && spelling.ends_with(char::is_alphanumeric) && rest.starts_with('s');
+    (is_plural && !is_inside_word(text, end + 1)).then_some(end + 1)
 }
 
-/// Whether there is no word boundary between two characters. Next to a sign such as → there always
-/// is one.
-fn are_in_same_word(a: char, b: char) -> bool {
+/// Whether there is no word boundary at a byte. Next to a sign such as → there always is one.
+fn is_inside_word(text: &str, at: usize) -> bool {
     let is_word_char = |c: char| c.is_alphanumeric() || c == '_';
-    is_word_char(a) && is_word_char(b)
+    text[..at].ends_with(is_word_char) && text[at..].starts_with(is_word_char)
 }
 
 fn parse_entry(doc: &JsonValue<'_>) -> Result<GlossaryEntry, InputError> {

@@ -4,6 +4,7 @@ use crate::language::{EventRef, Query, StepCommand};
 use crate::programming::ProgrammingTask;
 use crate::task::{TaskCheck, TaskCondition};
 use lightcone_scenario::{Labs, Scenario};
+use lightcone_spec::LabSpec;
 
 /// A lesson or an assignment.
 #[derive(Clone, Debug, Default)]
@@ -162,27 +163,23 @@ impl GuideQuestion {
 
 /// The scenario of a parsed `load` command: `LAB/ID` or JSON.
 pub fn load_scenario(labs: Labs, source: &str) -> Result<Scenario, String> {
-    let json = match source.rsplit_once('/').filter(|_| !source.starts_with('{')) {
-        Some((lab, id)) => {
-            let unknown = || {
-                format!(
-                    "there is no lab {lab} (available: {})",
-                    labs.native_ids().join(", ")
-                )
-            };
-            let spec = labs.find(lab).ok_or_else(unknown)?.spec();
-            check_known_name(
-                "scenario",
-                id,
-                spec.scenarios.iter().map(|builtin| builtin.id),
-            )?;
+    let json = match source.rsplit_once('/') {
+        Some((lab, id)) if !source.starts_with('{') => {
+            let spec = find_lab(labs, lab)?;
+            let known = spec.scenarios.iter().map(|builtin| builtin.id).collect();
             spec.scenario(id)
-                .expect("the id was found among the lab's scenarios")
+                .ok_or_else(|| unknown("scenario", id, known))?
                 .json()
         }
-        None => source.into(),
+        _ => source.into(),
     };
     labs.parse(&json).map_err(|e| e.to_string())
+}
+
+pub(crate) fn find_lab(labs: Labs, id: &str) -> Result<&'static LabSpec, String> {
+    labs.find(id)
+        .map(|lab| lab.spec())
+        .ok_or_else(|| unknown("lab", id, labs.native_ids()))
 }
 
 /// Fails with the list of `known` names unless `name` is among them.
@@ -191,13 +188,17 @@ pub(crate) fn check_known_name<'a>(
     name: &str,
     known: impl IntoIterator<Item = &'a str>,
 ) -> Result<(), String> {
-    let known: Vec<&str> = known.into_iter().collect();
+    let known = Vec::from_iter(known);
     if known.contains(&name) {
         Ok(())
     } else {
-        Err(format!(
-            "there is no {noun} {name} (available: {})",
-            known.join(", ")
-        ))
+        Err(unknown(noun, name, known))
     }
+}
+
+fn unknown(noun: &str, name: &str, known: Vec<&str>) -> String {
+    format!(
+        "there is no {noun} {name} (available: {})",
+        known.join(", ")
+    )
 }

@@ -8,7 +8,6 @@ pub mod glossary;
 mod guide;
 pub mod language;
 pub mod link_packing;
-pub mod log_help_page;
 mod mail;
 mod markdown;
 mod parse;
@@ -43,15 +42,9 @@ pub fn guide_files() -> Result<Vec<(String, PathBuf)>, String> {
         std::fs::read_dir(&folder).map_err(|e| format!("cannot read {}: {e}", folder.display()))?;
     let mut found = Vec::new();
     for path in entries.flatten().map(|entry| entry.path()) {
-        let is_guide = path.file_stem().is_some_and(|stem| stem != GLOSSARY_STEM);
-        if is_guide && path.extension().is_some_and(|e| e == "md") {
-            found.push((
-                path.file_stem()
-                    .unwrap_or_default()
-                    .to_string_lossy()
-                    .into_owned(),
-                path,
-            ));
+        let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+        if stem != GLOSSARY_STEM && path.extension().is_some_and(|e| e == "md") {
+            found.push((stem.into_owned(), path));
         }
     }
     found.sort();

@@ -10,17 +10,14 @@ const ENCODING_HEADER: &str = "content-transfer-encoding:";
 pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
     let mut header = text.lines().take_while(|line| !line.is_empty());
     header.find(|line| header_value(line, "mime-version:").is_some())?;
-    let (mut messages, mut lines) = (Vec::<Vec<String>>::new(), text.lines().peekable());
-    let (mut plain, mut attachments) = (String::new(), Vec::new());
+    let (mut messages, mut lines) = (Vec::new(), text.lines().peekable());
+    // The plain text comes first, then the attachments.
+    let mut parts = vec![String::new()];
     while let Some(line) = lines.next() {
         // In an mbox file, this line starts a message, and a header follows.
         if line.starts_with("From ") && lines.peek().is_some_and(|next| is_header(next)) {
-            messages.push(
-                [std::mem::take(&mut plain)]
-                    .into_iter()
-                    .chain(attachments.drain(..))
-                    .collect(),
-            );
+            messages.push(parts);
+            parts = vec![String::new()];
         }
         if header_value(line, ENCODING_HEADER)
             .is_some_and(|value| value.eq_ignore_ascii_case("base64"))
@@ -32,18 +29,16 @@ pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
                 encoded += line.trim();
             }
             // Pictures and other binary attachments are left out.
-            attachments.extend(
-                STANDARD
-                    .decode(encoded)
-                    .ok()
-                    .and_then(|bytes| decode(&bytes).ok())
-                    .map(|d| d.text),
-            );
+            if let Ok(bytes) = STANDARD.decode(encoded)
+                && let Ok(decoded) = decode(&bytes)
+            {
+                parts.push(decoded.text);
+            }
         } else {
-            plain.extend([line, "\n"]);
+            parts[0].extend([line, "\n"]);
         }
     }
-    messages.push([plain].into_iter().chain(attachments).collect());
+    messages.push(parts);
     Some(messages)
 }
 

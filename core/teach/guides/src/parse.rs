@@ -34,6 +34,12 @@ struct SourceLine<'a> {
     text: &'a str,
 }
 
+impl SourceLine<'_> {
+    fn is_blank(&self) -> bool {
+        self.text.trim().is_empty()
+    }
+}
+
 /// Whether a text has a step, and starts with front matter or, if it has instructions, with a `#`
 /// heading.
 pub fn looks_like_guide(text: &str) -> bool {
@@ -63,22 +69,36 @@ impl Guide {
             .collect();
         let (front_matter, body) = FrontMatter::read(labs, &lines).map_err(|e| vec![e])?;
         let (introduction, body) = Introduction::read(body);
-        let mut parser =
-            GuideParser::new(labs, front_matter, introduction.heading).map_err(|e| vec![e])?;
-        let mut errors = Vec::new();
+        let Some(id) = front_matter
+            .title
+            .or(introduction.heading.map(String::from))
+        else {
+            let problem =
+                "a guide must begin with title: … between two lines of ---, or with a # heading";
+            return Err(vec![error_at(1)(problem.into())]);
+        };
         let sections = split_sections(body, lines.len()).map_err(|e| vec![e])?;
-        parser.lab = parser.lab.or_else(|| implied_lab(labs, &sections));
+        let mut parser = GuideParser {
+            labs,
+            guide: Guide {
+                title: front_matter::unquoted(&id),
+                id,
+                description: front_matter.description,
+                is_assignment: front_matter.is_assignment,
+                ..Guide::default()
+            },
+            lab: front_matter.lab.or_else(|| implied_lab(labs, &sections)),
+            private_lines: BTreeSet::new(),
+        };
+        let mut errors = Vec::new();
         for section in sections {
             match parser.parse_step(section) {
                 Ok(step) => parser.guide.steps.push(step),
                 Err(e) => errors.push(e),
             }
         }
-        if let Some(Err(e)) = parser
-            .guide
-            .steps
-            .first_mut()
-            .map(|first_step| introduction.prepend_to(first_step))
+        if let Some(first_step) = parser.guide.steps.first_mut()
+            && let Err(e) = introduction.prepend_to(first_step)
         {
             errors.insert(0, e);
         }
@@ -87,14 +107,10 @@ impl Guide {
             errors.splice(..0, parser.guide.leak);
             return Err(errors);
         }
-        let GuideParser {
-            mut guide,
-            private_lines: private,
-            ..
-        } = parser;
+        let mut guide = parser.guide;
         let public = lines
             .iter()
-            .filter(|l| !guide.is_assignment || !private.contains(&l.line));
+            .filter(|l| !guide.is_assignment || !parser.private_lines.contains(&l.line));
         if guide.is_assignment && guide.leak.is_none() {
             guide.leak = public
                 .clone()
@@ -109,21 +125,18 @@ impl Guide {
 /// The only lab that has all the scenarios named by `load ID`, for a guide whose front matter names
 /// none.
 fn implied_lab(labs: Labs, sections: &[StepSection<'_>]) -> Option<String> {
-    let blocks = sections.iter().flat_map(|section| &section.blocks);
-    let commands = blocks.flat_map(|Block { tag, lines, .. }| {
-        lines.iter().filter_map(|l| {
-            if *tag == "do" {
-                Some(l.text)
-            } else {
-                l.text.strip_prefix("show:")
+    let mut ids = Vec::new();
+    for block in sections.iter().flat_map(|section| &section.blocks) {
+        let prefix = if block.tag == "do" { "" } else { "show:" };
+        for line in block.lines {
+            if let Some(command) = line.text.strip_prefix(prefix)
+                && let Ok(StepCommand::Load(source)) = StepCommand::parse(command)
+                && !source.contains(['/', '{'])
+            {
+                ids.push(source);
             }
-        })
-    });
-    let id = |command| match StepCommand::parse(command) {
-        Ok(StepCommand::Load(source)) if !source.contains(['/', '{']) => Some(source),
-        _ => None,
-    };
-    let ids: Vec<String> = commands.filter_map(id).collect();
+        }
+    }
     let mut fitting = labs
         .native
         .iter()
@@ -229,14 +242,9 @@ impl Field<'_> {
     }
 }
 
-/// Parses the fields of the block that starts at line `first_line`.
-fn parse_fields<'a>(
-    first_line: usize,
-    lines: &[SourceLine<'a>],
-    required: &[&str],
-) -> Result<Vec<Field<'a>>, GuideError> {
+fn parse_fields<'a>(lines: &[SourceLine<'a>]) -> Result<Vec<Field<'a>>, GuideError> {
     let (mut found, mut keys) = (Vec::<Field<'a>>::new(), BTreeSet::new());
-    for &SourceLine { line, text } in lines.iter().filter(|l| !l.text.trim().is_empty()) {
+    for &SourceLine { line, text } in lines.iter().filter(|l| !l.is_blank()) {
         match (
             text.starts_with([' ', '\t']),
             found.last_mut(),
@@ -261,20 +269,19 @@ fn parse_fields<'a>(
             _ => return fail_at(line, "expected key: value"),
         }
     }
-    match required.iter().find(|key| !keys.contains(**key)) {
-        Some(key) => fail_at(first_line, format!("the line {key}: … is missing")),
-        None => Ok(found),
-    }
+    Ok(found)
 }
 
-/// Removes a field that [`parse_fields`] has required.
-fn take_required<'a>(fields: &mut Vec<Field<'a>>, key: &str) -> Field<'a> {
-    fields.remove(
-        fields
-            .iter()
-            .position(|field| field.key == key)
-            .expect("parse_fields checks that required fields are present"),
-    )
+/// Removes a field that the block at `first_line` must have.
+fn take_required<'a>(
+    fields: &mut Vec<Field<'a>>,
+    key: &str,
+    first_line: usize,
+) -> Result<Field<'a>, GuideError> {
+    match fields.iter().position(|field| field.key == key) {
+        Some(i) => Ok(fields.remove(i)),
+        None => fail_at(first_line, format!("the line {key}: … is missing")),
+    }
 }
 
 struct GuideParser {
@@ -287,39 +294,6 @@ struct GuideParser {
 }
 
 impl GuideParser {
-    fn new(
-        labs: Labs,
-        front_matter: FrontMatter,
-        heading: Option<&str>,
-    ) -> Result<GuideParser, GuideError> {
-        let FrontMatter {
-            title,
-            description,
-            lab,
-            is_assignment,
-        } = front_matter;
-        let Some(id) = title.or(heading.map(String::from)) else {
-            return fail_at(
-                1,
-                "a guide must begin with title: … between two lines of ---, or with a # heading",
-            );
-        };
-        let title = front_matter::unquoted(&id);
-        let guide = Guide {
-            id,
-            title,
-            description,
-            is_assignment,
-            ..Guide::default()
-        };
-        Ok(GuideParser {
-            labs,
-            guide,
-            lab,
-            private_lines: BTreeSet::new(),
-        })
-    }
-
     fn parse_step(&mut self, section: StepSection<'_>) -> Result<GuideStep, GuideError> {
         let SourceLine { line, text: title } = section.heading;
         let mut step = GuideStep {
@@ -331,6 +305,9 @@ impl GuideParser {
         let mut program_blocks = ProgramBlocks::default();
         for block @ Block { line, tag, lines } in section.blocks {
             let content = || lines.iter().map(|l| l.text).collect::<Vec<_>>().join("\n");
+            if matches!(tag, "notes" | "solution") {
+                self.private_lines.extend(line..line + lines.len() + 2);
+            }
             match tag {
                 "scenario" => {
                     let json = repair(&content())
@@ -350,21 +327,14 @@ impl GuideParser {
                     );
                 }
                 "do" => {
-                    for &SourceLine { line, text } in
-                        lines.iter().filter(|l| !l.text.trim().is_empty())
-                    {
+                    for &SourceLine { line, text } in lines.iter().filter(|l| !l.is_blank()) {
                         step.commands.push(self.parse_command(line, text)?);
                     }
                 }
                 "notes" => {
                     step.notes = format!("{}\n\n{}", step.notes, content()).trim().into();
-                    self.private_lines.extend(line..line + lines.len() + 2);
                 }
-                "program" | "tests" => program_blocks.add(block)?,
-                "solution" => {
-                    program_blocks.add(block)?;
-                    self.private_lines.extend(line..line + lines.len() + 2);
-                }
+                "program" | "tests" | "solution" => program_blocks.add(block)?,
                 _ if step.question.is_some() || step.check.is_some() => {
                     return fail_at(line, "a step may have only one ask or check block");
                 }
@@ -392,19 +362,19 @@ impl GuideParser {
 
     /// Parses a command, and completes `load ID` to `load LAB/ID`.
     fn parse_command(&self, line: usize, text: &str) -> Result<LocatedCommand, GuideError> {
-        match StepCommand::parse(text).map_err(error_at(line))? {
-            StepCommand::Load(id) if !id.contains(['/', '{']) => match &self.lab {
-                Some(lab) => Ok(LocatedCommand {
-                    line,
-                    command: StepCommand::Load(format!("{lab}/{id}")),
-                }),
-                None => fail_at(
+        let mut command = StepCommand::parse(text).map_err(error_at(line))?;
+        if let StepCommand::Load(id) = &mut command
+            && !id.contains(['/', '{'])
+        {
+            let Some(lab) = &self.lab else {
+                return fail_at(
                     line,
                     format!("write load LAB/{id}, or add lab: LAB to the front matter"),
-                ),
-            },
-            command => Ok(LocatedCommand { line, command }),
+                );
+            };
+            *id = format!("{lab}/{id}");
         }
+        Ok(LocatedCommand { line, command })
     }
 
     fn parse_check(
@@ -420,8 +390,8 @@ impl GuideParser {
                 error_at(*line)("remove the indentation before show:".into())
             });
         }
-        let mut fields = parse_fields(first_line, lines, &["until"])?;
-        let until = take_required(&mut fields, "until");
+        let mut fields = parse_fields(lines)?;
+        let until = take_required(&mut fields, "until", first_line)?;
         let mut check = TaskCheck {
             line: until.line,
             condition: TaskCondition::parse(&until.value).map_err(error_at(until.line))?,
@@ -480,14 +450,15 @@ fn parse_question(
     lines: &[SourceLine<'_>],
     step: &mut GuideStep,
 ) -> Result<GuideQuestion, GuideError> {
-    let mut fields = parse_fields(first_line, lines, &["question", "answer", "right"])?;
+    let mut fields = parse_fields(lines)?;
     let mut html = |field: &Field<'_>| render_inline(&field.value, field.line, &mut step.links);
-    let answer = take_required(&mut fields, "answer");
+    let mut take = |key| take_required(&mut fields, key, first_line);
+    let (text, answer, right) = (take("question")?, take("answer")?, take("right")?);
     let mut question = GuideQuestion {
         line: answer.line,
-        html: html(&take_required(&mut fields, "question"))?,
+        html: html(&text)?,
         query: Query::parse(&answer.value).map_err(error_at(answer.line))?,
-        correct_feedback: html(&take_required(&mut fields, "right"))?,
+        correct_feedback: html(&right)?,
         choices: Vec::new(),
         wrong_feedback: String::new(),
         mistakes: Vec::new(),

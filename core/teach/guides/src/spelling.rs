@@ -28,10 +28,8 @@ pub(crate) fn check_label_spelling(
         split_words(text).for_each(|word| _ = unknown.remove(word));
         unknown.is_empty() || text.contains(label)
     };
-    let (lab, spec) = (
-        complete_run.scenario().lab,
-        complete_run.scenario().lab.spec(),
-    );
+    let lab = complete_run.scenario().lab;
+    let spec = lab.spec();
     if spec
         .program
         .is_some_and(|program| is_known_after(program.source))

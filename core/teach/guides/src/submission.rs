@@ -95,10 +95,12 @@ impl SavedRun {
 
     fn setup_text(&self, key: &'static str) -> Result<Option<String>, InputError> {
         let setup = JsonValue::parse(&self.scenario)?.object()?.take("setup");
-        let mut setup = setup.map(|setup| setup.object()).transpose()?;
+        let Some(setup) = setup else {
+            return Ok(None);
+        };
         setup
-            .as_mut()
-            .and_then(|setup| setup.take(key))
+            .object()?
+            .take(key)
             .map(|doc| doc.string())
             .transpose()
     }
@@ -161,10 +163,8 @@ impl SavedRun {
     }
 
     fn has_same_lab_and_program(&self, start: &Scenario) -> Result<bool, InputError> {
-        let (mut scenario, spec) = (
-            JsonValue::parse(&self.scenario)?.object()?,
-            start.lab.spec(),
-        );
+        let mut scenario = JsonValue::parse(&self.scenario)?.object()?;
+        let spec = start.lab.spec();
         let source = self.setup_text(PROGRAM_KEY)?;
         let has_source = source.is_none_or(|source| {
             spec.program.is_some_and(|program| program.source == source)
@@ -263,16 +263,12 @@ impl Submission {
 
     /// The text of an answer file with the source of a program, if any, for each task.
     pub fn json_with_programs(&self, programs: &[Option<&str>]) -> String {
-        let entry = |(task, solution): (usize, &Option<Solution>)| {
-            let program = programs
-                .get(task)
-                .copied()
-                .flatten()
-                .map(SavedRun::from_program);
-            program
-                .or_else(|| solution.as_ref().map(Solution::to_saved_run))
-                .map_or("null".into(), |run| run.json())
-        };
+        let entry =
+            |(task, solution): (usize, &Option<Solution>)| match (programs.get(task), solution) {
+                (Some(Some(source)), _) => SavedRun::from_program(source).json(),
+                (_, Some(solution)) => solution.to_saved_run().json(),
+                _ => "null".into(),
+            };
         let mut o = JsonObject::new();
         o.text("format", FORMAT).text("name", self.name.trim());
         o.list("solutions", self.solutions.iter().enumerate().map(entry));
@@ -332,14 +328,12 @@ impl AnswerFile {
     /// Like [`AnswerFile::verify`], but runs none of the student's programs, which may never
     /// finish.
     pub fn verify_without_programs(&self, assignment: &Guide) -> Vec<Result<Solution, String>> {
-        let verdict = |(task, GuideTask { step, .. }): (usize, GuideTask<'_>)| match step
-            .programming_task()
-        {
-            Some(_) => self
-                .run(task)?
-                .program_source()
-                .and(Err(PROGRAM_NOT_TESTED.into())),
-            None => self.run(task)?.verify(assignment, task),
+        let verdict = |(i, task): (usize, GuideTask<'_>)| {
+            let run = self.run(i)?;
+            match task.step.programming_task() {
+                Some(_) => run.program_source().and(Err(PROGRAM_NOT_TESTED.into())),
+                None => run.verify(assignment, i),
+            }
         };
         assignment.tasks().enumerate().map(verdict).collect()
     }

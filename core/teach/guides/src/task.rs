@@ -293,16 +293,15 @@ impl TaskCondition {
             TaskCondition::Cut { .. } if selection.cut.len() != run.names().len() => false,
             TaskCondition::Cut { consistent } => {
                 let cut = causality::cut(run.trace(), &selection.cut);
-                return TaskVerdict::Rejected(String::from(
-                    match (consistent, cut.is_consistent()) {
-                        (false, true) => "This cut is consistent.",
-                        (true, false) => "This cut is not consistent.",
-                        (true, true) if cut.in_flight.is_empty() => {
-                            "No message is in transit across this cut."
-                        }
-                        _ => return TaskVerdict::Solved,
-                    },
-                ));
+                let reason = match (consistent, cut.is_consistent()) {
+                    (false, true) => "This cut is consistent.",
+                    (true, false) => "This cut is not consistent.",
+                    (true, true) if cut.in_flight.is_empty() => {
+                        "No message is in transit across this cut."
+                    }
+                    _ => return TaskVerdict::Solved,
+                };
+                return TaskVerdict::Rejected(reason.into());
             }
         };
         if holds {

@@ -1,7 +1,8 @@
 //! Converts the glossary from Markdown to JSON. `docs/guides.md` describes the format.
 
 use super::{Glossary, GlossaryEntry};
-use crate::{GuideError, fail_at, guides_folder};
+use crate::guide::find_lab;
+use crate::{GuideError, error_at, fail_at, guides_folder};
 use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_scenario::Labs;
 
@@ -27,31 +28,21 @@ pub fn build_glossary(labs: Labs) -> Result<String, String> {
 /// Parses the Markdown of a glossary.
 pub fn parse_glossary(labs: Labs, source: &str) -> Result<Glossary, GuideError> {
     let (mut glossary, mut group) = (Glossary::default(), None);
-    let lines: Vec<&str> = source.lines().collect();
-    let mut at = 0;
-    while at < lines.len() {
-        let (line, number) = (lines[at], at + 1);
-        at += 1;
+    let mut lines = (1..).zip(source.lines()).peekable();
+    while let Some((number, line)) = lines.next() {
         if let Some(heading) = line.strip_prefix("## ") {
             group = Some(heading.trim());
         } else if let Some(item) = line.strip_prefix("- ") {
             let Some(group) = group else {
                 return fail_at(number, "an entry must be under a heading (##)");
             };
-            let continuation_lines = lines[at..]
-                .iter()
-                .take_while(|l| l.starts_with("  "))
-                .count();
-            let rest = lines[at..at + continuation_lines]
-                .iter()
-                .map(|l| format!(" {}", l.trim()));
-            let item: String = std::iter::once(item.to_string()).chain(rest).collect();
-            let entry =
-                parse_entry(labs, &item, group).or_else(|message| fail_at(number, message))?;
-            check_not_defined(labs, &glossary, &entry)
-                .or_else(|message| fail_at(number, message))?;
+            let mut item = item.to_string();
+            while let Some((_, more)) = lines.next_if(|(_, next)| next.starts_with("  ")) {
+                item.extend([" ", more.trim()]);
+            }
+            let entry = parse_entry(labs, &item, group).map_err(error_at(number))?;
+            check_not_defined(labs, &glossary, &entry).map_err(error_at(number))?;
             glossary.entries.push(entry);
-            at += continuation_lines;
         } else if group.is_some() && !line.trim().is_empty() {
             return fail_at(
                 number,
@@ -60,7 +51,10 @@ pub fn parse_glossary(labs: Labs, source: &str) -> Result<Glossary, GuideError> 
         }
     }
     if glossary.entries.is_empty() {
-        fail_at(lines.len().max(1), "there is no entry in the glossary")
+        fail_at(
+            source.lines().count().max(1),
+            "there is no entry in the glossary",
+        )
     } else {
         Ok(glossary)
     }
@@ -102,11 +96,8 @@ fn parse_entry(labs: Labs, item: &str, group: &str) -> Result<GlossaryEntry, Str
             "a term must not be empty or have surrounding spaces: “{empty}”"
         ));
     }
-    if let Some(id) = lab_ids.iter().find(|id| labs.find(id).is_none()) {
-        return Err(format!(
-            "there is no lab {id} (available: {})",
-            labs.native_ids().join(", ")
-        ));
+    for id in &lab_ids {
+        find_lab(labs, id)?;
     }
     check_definition(text.trim())?;
     Ok(GlossaryEntry {
@@ -130,19 +121,18 @@ fn check_definition(text: &str) -> Result<(), String> {
         return Err(format!("the definition must be plain text, without {mark}"));
     }
     // A full stop before a capital counts as the end of a sentence, so avoid "et al." there.
-    let ends: Vec<usize> = text
-        .match_indices(['.', '?', '!'])
-        .map(|(i, _)| i + 1)
-        .collect();
-    let inside = ends.iter().any(|end| {
-        let mut rest = text[*end..].chars();
-        rest.next() == Some(' ') && rest.next().is_some_and(char::is_uppercase)
-    });
-    match (inside, ends.last() == Some(&text.len())) {
-        (true, _) => Err("the definition must be one sentence".into()),
-        (false, false) => Err("the definition must end with a full stop".into()),
-        (false, true) => Ok(()),
+    let stops = ['.', '?', '!'];
+    let mut after_stops = text
+        .split(stops)
+        .skip(1)
+        .filter_map(|rest| rest.strip_prefix(' '));
+    if after_stops.any(|rest| rest.starts_with(char::is_uppercase)) {
+        return Err("the definition must be one sentence".into());
     }
+    if !text.ends_with(stops) {
+        return Err("the definition must end with a full stop".into());
+    }
+    Ok(())
 }
 
 /// Checks that no spelling of an entry is already defined for one of its labs.

@@ -85,6 +85,7 @@ impl StepCommand {
                 Ok(rest)
             }
         };
+        let events = || EventRef::parse_list(&tokenize(argument()?)?);
         Ok(match word {
             "load" => StepCommand::Load(argument()?.to_string()),
             "act" => StepCommand::Act(argument()?.to_string()),
@@ -92,8 +93,8 @@ impl StepCommand {
             "play" => StepCommand::Play(SeekTarget::parse(
                 rest.strip_prefix("to ").unwrap_or(argument()?),
             )?),
-            "ring" => StepCommand::Ring(EventRef::parse_list(&tokenize(argument()?)?)?),
-            "cut" => StepCommand::Cut(EventRef::parse_list(&tokenize(argument()?)?)?),
+            "ring" => StepCommand::Ring(events()?),
+            "cut" => StepCommand::Cut(events()?),
             "point" => StepCommand::Point(
                 argument()?
                     .split_whitespace()
@@ -106,13 +107,11 @@ impl StepCommand {
                     .map(|title| title.trim().to_string())
                     .collect(),
             ),
-            "choose" => {
-                let mut events = EventRef::parse_list(&tokenize(argument()?)?)?.into_iter();
-                match (events.next(), events.next(), events.next()) {
-                    (Some(a), b, None) => StepCommand::Choose(a, b),
-                    _ => return Err("choose takes one event, or two separated by a comma".into()),
-                }
-            }
+            "choose" => match &events()?[..] {
+                [a] => StepCommand::Choose(a.clone(), None),
+                [a, b] => StepCommand::Choose(a.clone(), Some(b.clone())),
+                _ => return Err("choose takes one event, or two separated by a comma".into()),
+            },
             "labels" => StepCommand::Labels(parse_clock_labels(rest)?),
             "axis" => StepCommand::Axis(match rest {
                 "time" => Axis::Time,
@@ -211,11 +210,14 @@ impl SeekTarget {
 
 /// The first record of the step that contains `id`.
 fn step_start(run: &Run, id: RecordId) -> RecordId {
-    let (trace, record) = (run.trace(), run.trace().record(id));
-    let input = Some(record.cause)
-        .filter(|&cause| cause != NONE)
-        .map(|cause| (cause, trace.record(cause)));
-    input
-        .filter(|(_, input)| (input.node, input.at_us) == (record.node, record.at_us))
-        .map_or(id, |(cause, _)| cause)
+    let place = |id| {
+        let record = run.trace().record(id);
+        (record.node, record.at_us)
+    };
+    let cause = run.trace().record(id).cause;
+    if cause != NONE && place(cause) == place(id) {
+        cause
+    } else {
+        id
+    }
 }

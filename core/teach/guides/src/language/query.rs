@@ -1,11 +1,12 @@
 //! Queries that compute a guide's answers from the trace, so that no answer is hard-coded.
 
 use lightcone_base::clock::{self, Relation};
-use lightcone_base::json::{JsonValue, Payload};
+use lightcone_base::json::{InputError, JsonValue};
 use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, Token, format_token, tokenize};
+use lightcone_trace::RecordId;
 use lightcone_trace::causality::relation;
-use lightcone_trace::{NO_NODE, RecordId};
+use std::collections::BTreeSet;
 
 /// A question about a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -109,8 +110,9 @@ impl Query {
             | Query::Stamp(e)
             | Query::Lamport(e)
             | Query::Label(e)
-            | Query::Node(e) => vec![e],
-            Query::Value(e, _) | Query::Field(e, ..) => vec![e],
+            | Query::Node(e)
+            | Query::Value(e, _)
+            | Query::Field(e, ..) => vec![e],
         }
     }
 
@@ -122,29 +124,31 @@ impl Query {
     /// Computes the answer from a complete run.
     pub fn answer(&self, complete_run: &Run, choices: &[String]) -> Result<Answer, String> {
         let trace = complete_run.trace();
-        let stamp = |id: RecordId| {
+        let find = |event: &EventRef| event.require(complete_run);
+        let stamp = |id| {
             complete_run
                 .observer_clock(id)
                 .ok_or("this event has no timestamp")
         };
-        let text = match self {
+        let labels = |event: &EventRef| {
+            event
+                .all(complete_run)
+                .into_iter()
+                .map(|id| complete_run.label(id))
+        };
+        match self {
             Query::Clock(e) => {
-                let id = e.require(complete_run)?;
-                let clock = complete_run
-                    .own_clock(id)
-                    .map_or_else(|| stamp(id), |(_, after)| Ok(after))?;
-                return Ok(clock_answer(complete_run, clock));
+                let id = find(e)?;
+                let clock = match complete_run.own_clock(id) {
+                    Some((_, after)) => after,
+                    None => stamp(id)?,
+                };
+                Ok(clock_answer(complete_run, clock))
             }
-            Query::Stamp(e) => {
-                return Ok(clock_answer(complete_run, stamp(e.require(complete_run)?)?));
-            }
-            Query::Lamport(e) => {
-                return Ok(Answer::Number(
-                    trace.record(e.require(complete_run)?).lamport.into(),
-                ));
-            }
+            Query::Stamp(e) => Ok(clock_answer(complete_run, stamp(find(e)?)?)),
+            Query::Lamport(e) => Ok(Answer::Number(trace.record(find(e)?).lamport.into())),
             Query::Relation(a, b) => {
-                let found = relation(trace, a.require(complete_run)?, b.require(complete_run)?)
+                let found = relation(trace, find(a)?, find(b)?)
                     .ok_or("one of the events has no timestamp")?;
                 let correct = match found {
                     Relation::Before => 0,
@@ -152,74 +156,54 @@ impl Query {
                     Relation::Concurrent => 2,
                     Relation::Equal => return Err("relation needs two different events".into()),
                 };
-                return Ok(Answer::Choice(
+                Ok(Answer::Choice(
                     RELATION_CHOICES.map(String::from).to_vec(),
                     correct,
-                ));
+                ))
             }
             Query::Order(e) => {
-                let labels: Vec<String> = e
-                    .all(complete_run)
-                    .into_iter()
-                    .map(|id| complete_run.label(id))
-                    .collect();
-                let mut distinct = labels.clone();
-                distinct.sort();
-                distinct.dedup();
-                let fits = labels.len() > 1 && distinct.len() == labels.len();
-                let error = || "order needs two or more labels, all different".to_string();
-                return fits.then_some(Answer::Order(labels)).ok_or_else(error);
+                let labels: Vec<String> = labels(e).collect();
+                if labels.len() < 2 || BTreeSet::from_iter(&labels).len() < labels.len() {
+                    return Err("order needs two or more labels, all different".into());
+                }
+                Ok(Answer::Order(labels))
             }
             Query::Node(e) => {
-                let node = trace.record(e.require(complete_run)?).node;
-                if node == NO_NODE {
-                    return Err("this event does not belong to a process".into());
-                }
                 let processes = complete_run.scenario().processes();
-                let correct = &processes[usize::from(node)];
-                if choices.is_empty() {
-                    // A client is not a plausible answer to a question about servers.
-                    let is_only = processes.iter().filter(|p| p.role == correct.role).count() == 1;
-                    let plausible = processes
-                        .iter()
-                        .filter(|p| is_only || p.role == correct.role);
-                    return choice_answer(
-                        plausible.map(|p| p.name.clone()).collect(),
-                        &correct.name,
-                    );
-                }
-                correct.name.clone()
+                let node = usize::from(trace.record(find(e)?).node);
+                let correct = processes
+                    .get(node)
+                    .ok_or("this event does not belong to a process")?;
+                // A client is not a plausible answer to a question about servers.
+                let is_only = processes.iter().filter(|p| p.role == correct.role).count() == 1;
+                let plausible = processes
+                    .iter()
+                    .filter(|p| is_only || p.role == correct.role);
+                text_answer(
+                    correct.name.clone(),
+                    choices,
+                    plausible.map(|p| p.name.clone()),
+                )
             }
-            Query::Count(e) => return Ok(Answer::Number(e.all(complete_run).len() as u64)),
+            Query::Count(e) => Ok(Answer::Number(e.all(complete_run).len() as u64)),
             Query::Exists(e) => {
                 let correct = usize::from(e.find(complete_run).is_none());
-                return Ok(Answer::Choice(vec!["yes".into(), "no".into()], correct));
+                Ok(Answer::Choice(vec!["yes".into(), "no".into()], correct))
             }
-            Query::Label(e) => {
-                let correct = complete_run.label(e.require(complete_run)?);
-                if choices.is_empty() {
-                    let mut labels: Vec<String> = e
-                        .all(complete_run)
-                        .into_iter()
-                        .map(|id| complete_run.label(id))
-                        .collect();
-                    labels.sort();
-                    labels.dedup();
-                    return choice_answer(labels, &correct);
-                }
-                correct
-            }
+            Query::Label(e) => text_answer(
+                complete_run.label(find(e)?),
+                choices,
+                BTreeSet::from_iter(labels(e)),
+            ),
             Query::Value(e, path) => {
-                value_at_path(&complete_run.data(e.require(complete_run)?), path)?
+                let value = value_at_path(&complete_run.data(find(e)?), path);
+                text_answer(value.map_err(|e| e.to_string())?, choices, [])
             }
-            Query::Field(e, node, name) => {
-                process_field_after(complete_run, e.require(complete_run)?, node, name)?
-            }
-        };
-        match text.parse() {
-            _ if !choices.is_empty() => choice_answer(choices.to_vec(), &text),
-            Ok(number) => Ok(Answer::Number(number)),
-            Err(_) => Ok(Answer::Text(text)),
+            Query::Field(e, node, name) => text_answer(
+                process_field_after(complete_run, find(e)?, node, name)?,
+                choices,
+                [],
+            ),
         }
     }
 }
@@ -241,28 +225,35 @@ fn clock_answer(run: &Run, clock: Vec<u32>) -> Answer {
     }
 }
 
-fn choice_answer(options: Vec<String>, correct: &str) -> Result<Answer, String> {
-    let position = options.iter().position(|o| o == correct);
-    let position = position.ok_or_else(|| {
-        format!(
+/// Offers the guide's choices, or else those from the run. Without any, the reader types.
+fn text_answer(
+    correct: String,
+    choices: &[String],
+    from_run: impl IntoIterator<Item = String>,
+) -> Result<Answer, String> {
+    let options = if choices.is_empty() {
+        Vec::from_iter(from_run)
+    } else {
+        choices.to_vec()
+    };
+    match options.iter().position(|option| *option == correct) {
+        Some(position) => Ok(Answer::Choice(options, position)),
+        None if options.is_empty() => Ok(correct
+            .parse()
+            .map_or(Answer::Text(correct), Answer::Number)),
+        None => Err(format!(
             "the answer “{correct}” is not among the choices {}",
             options.join(", ")
-        )
-    })?;
-    Ok(Answer::Choice(options, position))
+        )),
+    }
 }
 
-fn value_at_path(data: &str, path: &str) -> Result<String, String> {
-    let mut doc = JsonValue::parse(data).map_err(|e| e.to_string())?;
+fn value_at_path(data: &str, path: &str) -> Result<String, InputError> {
+    let mut doc = JsonValue::parse(data)?;
     for key in path.split('.') {
-        doc = doc
-            .object()
-            .and_then(|mut o| o.need(key))
-            .map_err(|e| e.to_string())?;
+        doc = doc.object()?.need(key)?;
     }
-    doc.payload()
-        .map(|p: Payload| p.display_text())
-        .map_err(|e| e.to_string())
+    Ok(doc.payload()?.display_text())
 }
 
 fn process_field_after(
@@ -312,16 +303,10 @@ impl Answer {
     /// Whether the reader's input is correct.
     pub fn is_correct(&self, input: &[String]) -> bool {
         let plain = |text: &String| text.trim().trim_matches('"').to_string();
-        let number = |text: &String| text.trim().parse::<u64>().ok();
+        let numbers = input.iter().map(|text| text.trim().parse::<u64>());
         match self {
-            Answer::Clock(_, numbers) => {
-                input.len() == numbers.len()
-                    && input
-                        .iter()
-                        .zip(numbers)
-                        .all(|(g, n)| number(g) == Some((*n).into()))
-            }
-            Answer::Number(n) => input.len() == 1 && number(&input[0]) == Some(*n),
+            Answer::Clock(_, clock) => numbers.eq(clock.iter().map(|&n| Ok(n.into()))),
+            Answer::Number(n) => numbers.eq([Ok(*n)]),
             _ => input
                 .iter()
                 .map(plain)
