@@ -401,6 +401,7 @@ fn scenario_json_with_action(action: &str) -> String {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn top_level_errors_give_their_path() {
     for (text, expected) in [
         (

@@ -173,6 +173,7 @@ fn a_line_parses_to_the_same_request_as_its_json() {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn errors_give_their_column() {
     for (line, expected) in [
         (
