@@ -324,6 +324,11 @@ pub mod protocol {
 
 pub mod scenario {
     pub use lightcone_scenario::*;
+    #[expect(
+        hidden_glob_reexports,
+        reason = "only our own crates use the tokeniser"
+    )]
+    mod words {}
     #[doc(hidden)]
     pub use lightcone_scenario::{
         ACTIONS_MAX as ACTS_MAX, PROGRAM_KEY as PROGRAM, ParseContext as Cast,

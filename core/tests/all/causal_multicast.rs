@@ -123,7 +123,7 @@ impl TraceChecker {
         let delivered = self.delivered.entry(node.clone()).or_default();
         match self.pasts.get(&id) {
             Some(past) if !past.is_subset(delivered) => {
-                drop(self.violated_rules.insert("causal-order"))
+                self.violated_rules.insert("causal-order");
             }
             Some(_) => {}
             // With a single process, a multicast has no send record.

@@ -435,7 +435,7 @@ impl TotalQueueChecker {
                 *self.dequeued.entry(id).or_default() += 1;
             }
             "state" if data["to"] == "dead" => {
-                drop(self.dead.insert(string_or_empty(&data["message_id"])))
+                self.dead.insert(string_or_empty(&data["message_id"]));
             }
             "state" if data["to"] == "acked" && data["because"] == "acknowledged" => {
                 let (id, receipt) = (

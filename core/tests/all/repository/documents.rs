@@ -101,13 +101,12 @@ fn unit_tests_are_only_in_crates_that_run_them() {
 #[test]
 fn the_pages_links_to_the_manual_name_existing_sections() {
     let files = sources(&["web/src/ui"]);
-    let lines = files
+    let links: Vec<(&str, &str)> = files
         .iter()
-        .flat_map(|(_, text)| text.lines())
-        .filter(|line| line.contains("manual_"));
-    let links: Vec<(&str, &str)> = lines
-        .flat_map(|line| line.split('"'))
+        .flat_map(|(_, text)| text.split('"'))
+        .filter(|text| !text.contains(char::is_whitespace) && !text.contains('/'))
         .filter_map(|text| text.split_once(".html"))
+        .filter(|(page, _)| *page != "speaker")
         .collect();
     assert!(links.len() >= 10, "{links:?}");
     for (page, anchor) in links {
