@@ -147,7 +147,7 @@ mod tests {
                 .any(|(name, text)| name == file && text.contains(part))
         };
         assert!(has(
-            "core/labs/my-lab2/src/lib.rs",
+            "core/labs/my-lab2/src/protocol.rs",
             "impl Protocol for MyLab2 {"
         ));
         assert!(has("core/labs/my-lab2/src/lib.rs", "mod tests;"));

@@ -1,6 +1,6 @@
 //! The rules, watched from outside: from the records alone.
 
-use crate::{Note, TokenRing};
+use crate::protocol::{Note, TokenRing};
 use lightcone_core::protocol::{
     Check, CheckContext, Context, ProcessView, RuleCheck, RuleViolation,
 };

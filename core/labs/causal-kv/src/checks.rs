@@ -3,10 +3,11 @@
 //! The checkers do not trust a write's own dependencies. They derive its causal past from the
 //! writes its node had applied and from what its client had written and read.
 
-use super::labels::{format_id, format_ids, format_missing};
-use super::node::missing_dependencies;
-use super::replica::VersionId;
-use super::{CausalKv, ClientRequest, Ctx, Message, Note, Outcome, Process, Reply, Version};
+use crate::presentation::labels::{format_id, format_ids, format_missing};
+use crate::protocol::node::missing_dependencies;
+use crate::protocol::{
+    CausalKv, ClientRequest, Ctx, Message, Note, Outcome, Process, Reply, Version, VersionId,
+};
 use lightcone_base::clock;
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleCheck, RuleViolation};
@@ -25,12 +26,6 @@ pub(super) fn all(ctx: &Ctx) -> Vec<RuleCheck<CausalKv>> {
         RuleCheck::new("convergence", Convergence::default()),
         RuleCheck::new("stuck", NothingPending::default()),
     ]
-}
-
-fn applied_note<'a>(cx: &'a CheckContext<'_, CausalKv>, record: &Record) -> Option<&'a Note> {
-    cx.history
-        .note(record)
-        .filter(|note| matches!(note, Note::Applied { .. }))
 }
 
 fn reply_of<'a>(cx: &'a CheckContext<'_, CausalKv>, record: &Record) -> Option<&'a Reply> {
@@ -81,7 +76,7 @@ fn reported_versions(reply: &Reply) -> Vec<KeyVersion<'_>> {
 }
 
 /// A node applies a write once, and after every write that happened before it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct CausalOrder {
     /// Writes of each origin that each node has applied.
     applied: Vec<Vec<u32>>,
@@ -98,14 +93,9 @@ struct CausalOrder {
 
 impl CausalOrder {
     fn new(nodes: usize) -> CausalOrder {
-        let applied = vec![vec![0; nodes]; nodes];
-        let (past, known, pending, latest) = Default::default();
         CausalOrder {
-            applied,
-            causal_pasts: past,
-            client_pasts: known,
-            request_pasts: pending,
-            latest_client_writes: latest,
+            applied: vec![vec![0; nodes]; nodes],
+            ..CausalOrder::default()
         }
     }
 
@@ -221,7 +211,7 @@ impl Check<CausalKv> for CausalOrder {
                 }
             }
             RecordKind::Deliver => {
-                if let Some(Note::Applied { version, .. }) = applied_note(cx, record) {
+                if let Some(Note::Applied { version, .. }) = cx.history.note(record) {
                     return self.check_apply(cx.ctx, id, record.node, version);
                 }
             }
@@ -464,7 +454,7 @@ impl Check<CausalKv> for ConsistentReads {
         record: &Record,
     ) -> Option<RuleViolation> {
         self.order.observe(cx, id, record);
-        if let Some(Note::Applied { version, .. }) = applied_note(cx, record)
+        if let Some(Note::Applied { version, .. }) = cx.history.note(record)
             && version.origin == record.node
         {
             let empty = || vec![Vec::new(); cx.ctx.setup.nodes.count()];
@@ -541,7 +531,7 @@ impl Check<CausalKv> for EqualStores {
             clock,
             stored,
             ..
-        }) = applied_note(cx, record)
+        }) = cx.history.note(record)
         else {
             return None;
         };
@@ -585,7 +575,7 @@ struct WriteOrigins(BTreeMap<VersionId, RecordId>);
 impl WriteOrigins {
     fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) {
         if record.kind == RecordKind::Deliver
-            && let Some(Note::Applied { version, .. }) = applied_note(cx, record)
+            && let Some(Note::Applied { version, .. }) = cx.history.note(record)
         {
             self.0.entry(version.id()).or_insert(id);
         }

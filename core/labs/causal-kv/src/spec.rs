@@ -1,9 +1,11 @@
 //! The lab's specification: settings, operations, rules and switches.
 
-use super::scenarios::SCENARIOS;
+pub(crate) mod script;
+
+use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param, ParamType, Rule,
-    Switch, TimerSpec,
+    DiagramStyle, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param,
+    ParamType, Rule, Switch, TimerSpec,
 };
 
 /// A clock with seven components is still readable in a label.
@@ -96,7 +98,6 @@ pub(super) static PUT: [Param; 4] = [
          well as those the client has seen.",
     ),
 ];
-pub(super) static GET: [Param; 2] = [NODE, KEY];
 static GET_ALL: [Param; 2] = [
     NODE,
     Param::new(
@@ -106,7 +107,6 @@ static GET_ALL: [Param; 2] = [
         "The keys to read together.",
     ),
 ];
-pub(super) static NODE_ONLY: [Param; 1] = [NODE];
 
 static OPERATIONS: [Operation; 6] = [
     Operation {
@@ -118,13 +118,13 @@ static OPERATIONS: [Operation; 6] = [
     Operation {
         name: "get",
         at: &["client"],
-        args: &GET,
+        args: &[NODE, KEY],
         says: "Reads a key's value from a node.",
     },
     Operation {
         name: "delete",
         at: &["client"],
-        args: &GET,
+        args: &[NODE, KEY],
         says: "Deletes a key by writing a tombstone.",
     },
     Operation {
@@ -136,13 +136,13 @@ static OPERATIONS: [Operation; 6] = [
     Operation {
         name: "keys",
         at: &["client"],
-        args: &NODE_ONLY,
+        args: &[NODE],
         says: "Asks a node which keys have a value.",
     },
     Operation {
         name: "status",
         at: &["client"],
-        args: &NODE_ONLY,
+        args: &[NODE],
         says: "Asks a node for its clock.",
     },
 ];
@@ -322,10 +322,10 @@ pub(super) static SPEC: LabSpec = LabSpec {
     own_clock: Some("clock"),
     buffers_on_disk: false,
     moments: &["replication"],
-    exercises: lightcone_spec::ExerciseSettings {
+    exercises: ExerciseSettings {
         size: &[("nodes", [2, 3, 3]), ("clients", [1, 1, 2])],
         operations: &["put", "get"],
-        ..lightcone_spec::ExerciseSettings::DEFAULT
+        ..ExerciseSettings::DEFAULT
     },
     sorts: &["request", "answer", "replication", "anti-entropy"],
     diagram: DiagramStyle {
@@ -333,6 +333,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..DiagramStyle::PLAIN
     },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
-    screen: super::scenarios::SCREEN,
+    screen: crate::scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

@@ -3,7 +3,8 @@
 //! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any
 //! changes against the protocol described in `lib.rs`.
 
-use super::CausalKv;
+use crate::LAB;
+use crate::protocol::CausalKv;
 use lightcone_base::json::quote;
 use lightcone_engine::{Run, run};
 use lightcone_protocol::Protocol;
@@ -99,7 +100,7 @@ fn assert_transcript(name: &str, setup: &str, actions: &[(&str, String)]) {
          \"setup\":{{\"check_ms\":50{quiet}{setup}}},\"acts\":[{}],\"until_ms\":600}}",
         actions.join(",")
     );
-    let scenario = valid_scenario(crate::parse, &text);
+    let scenario = valid_scenario(parse, &text);
     assert_golden(name, &transcript(&run(scenario)));
 }
 
@@ -388,7 +389,7 @@ fn awkward_values_and_keys_arrive_unchanged() {
         );
         let scenario =
             format!("{{\"format\":\"lightcone/1\",\"lab\":\"causal-kv\",\"acts\":[{actions}]}}");
-        let run = run(crate::parse(&scenario).unwrap_or_else(|e| panic!("{e}")));
+        let run = run(parse(&scenario).unwrap_or_else(|e| panic!("{e}")));
         let lines: Vec<Value> = (0..run.trace().len())
             .map(|id| serde_json::from_str(&run.json_line(id)).expect("the text is valid JSON"))
             .collect();
@@ -426,8 +427,8 @@ fn invalid_arguments_are_rejected_with_their_path() {
         ("get_all", r#""keys":[]"#, "keys"),
         ("get_all", r#""keys":7"#, "keys"),
     ];
-    let empty = crate::parse(r#"{"format":"lightcone/1","lab":"causal-kv"}"#)
-        .expect("the scenario is valid");
+    let empty =
+        parse(r#"{"format":"lightcone/1","lab":"causal-kv"}"#).expect("the scenario is valid");
     for (op, args, path) in invalid {
         let error = empty
             .read_action(&request_action("client1", op, args))
@@ -442,7 +443,7 @@ fn invalid_arguments_are_rejected_with_their_path() {
     assert!(at_a_node.contains("node1"), "{at_a_node}");
     let slow =
         r#"{"format":"lightcone/1","lab":"causal-kv","setup":{"nodes":7,"anti_entropy_ms":400}}"#;
-    let error = crate::parse(slow).expect_err("too slow").to_string();
+    let error = parse(slow).expect_err("too slow").to_string();
     assert!(
         error.contains("$.setup.anti_entropy_ms") && error.contains("333"),
         "{error}"
@@ -464,8 +465,7 @@ fn a_single_node_serves_reads_and_writes() {
 #[test]
 fn every_delivery_and_reply_in_the_built_in_scenarios_has_a_reason() {
     for builtin in CausalKv::spec().scenarios {
-        let scenario =
-            crate::parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
+        let scenario = parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
         assert!(
             builtin.stop_us <= scenario.until_us,
             "{}: the stop is in the run",
@@ -485,4 +485,10 @@ fn every_delivery_and_reply_in_the_built_in_scenarios_has_a_reason() {
             assert_ne!(kind, "refused", "{}: record {id}", builtin.id);
         }
     }
+}
+
+pub(crate) fn parse(
+    text: &str,
+) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
+    lightcone_scenario::Scenario::parse(text, &[&LAB])
 }

@@ -1,17 +1,17 @@
 //! Checks for causal multicast. They track sends and deliveries themselves instead of trusting the
 //! protocol's vectors. A multicast is identified by its origin and sequence number.
 
-use super::labels::{format_all_missing, message_name, short_label};
-use super::{CausalMulticast, EventKind, Message, missing_dependencies};
+use crate::presentation::labels::{format_all_missing, message_name, short_label};
+use crate::protocol::{CausalMulticast, Ctx, EventKind, Message, missing_dependencies};
 use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::deliveries::{AtMostOnce, MessageSets};
-use lightcone_protocol::{Check, CheckContext, Context, ProcessView, RuleCheck, RuleViolation};
+use lightcone_protocol::{Check, CheckContext, ProcessView, RuleCheck, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-pub(super) fn all(ctx: &Context<CausalMulticast>) -> Vec<RuleCheck<CausalMulticast>> {
+pub(super) fn all(ctx: &Ctx) -> Vec<RuleCheck<CausalMulticast>> {
     let sent = MulticastLog(vec![SharedVec::default(); ctx.processes()]);
     let (delivered, pasts) = (
         MessageSets::new(ctx.processes()),
@@ -136,7 +136,7 @@ impl CausalOrder {
     /// dependency itself.
     fn direct_messages(
         &self,
-        ctx: &Context<CausalMulticast>,
+        ctx: &Ctx,
         id: RecordId,
         me: NodeId,
         message: &Message,
@@ -282,12 +282,7 @@ impl NothingPending {
     }
 
     /// Describes what a buffered message is waiting for, and whether that was ever sent.
-    fn describe_wait(
-        &self,
-        ctx: &Context<CausalMulticast>,
-        vector: &[u32],
-        message: &Message,
-    ) -> String {
+    fn describe_wait(&self, ctx: &Ctx, vector: &[u32], message: &Message) -> String {
         let unmet = missing_dependencies(vector, message);
         let Some(first) = unmet.first() else {
             return "is ready, but the buffer is never checked again".into();

@@ -1,14 +1,13 @@
 //! The lab's specification: settings, operations, rules and switches.
 
-use super::scenarios;
+use crate::scenarios;
 use lightcone_lab_common::peers;
+use lightcone_protocol::{RowSend, ScriptProfile};
 use lightcone_spec::{
     ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param, ParamType, Rule, Switch,
 };
 
 const PAYLOAD: Param = Param::new("payload", ParamType::Json, "\"hello\"", peers::PAYLOAD_HELP);
-
-pub(super) static MULTICAST: [Param; 1] = [PAYLOAD];
 
 static SEND: [Param; 2] = [
     Param::required("to", ParamType::Node(&[]), peers::RECEIVER_HELP),
@@ -37,7 +36,7 @@ static OPERATIONS: [Operation; 3] = [
     Operation {
         name: "multicast",
         at: &[],
-        args: &MULTICAST,
+        args: &[PAYLOAD],
         says: "Sends a message to all processes. The sender delivers it too.",
     },
     Operation {
@@ -126,7 +125,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: scenarios::SCENARIOS,
-    timers: &[],
     clocks: lightcone_spec::ClockLabels::Own,
     own_clock: Some("V"),
     exercises: ExerciseSettings {
@@ -146,4 +144,17 @@ pub(super) static SPEC: LabSpec = LabSpec {
     former: lightcone_lab_common::former_names::FORMER_NAMES,
     screen: scenarios::SCREEN,
     ..LabSpec::EMPTY
+};
+
+pub(crate) const PROFILE: ScriptProfile = {
+    let mut profile = ScriptProfile::DEFAULT;
+    profile.textbook_settings = &[("links", "\"unordered\"")];
+    profile.rows = Some(RowSend::ToAll);
+    profile.message_names = &["Multicast", "Message"];
+    profile.examples = &[
+        include_str!("../scripts/question.lightcone"),
+        include_str!("../scripts/overtaking.lightcone"),
+        include_str!("../scripts/concurrent.lightcone"),
+    ];
+    profile
 };

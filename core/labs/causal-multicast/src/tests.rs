@@ -6,7 +6,8 @@
 
 mod unordered_links;
 
-use super::{
+use crate::LAB;
+use crate::protocol::{
     ArrivalResult, CausalMulticast, Disk, EventKind, Message, MissingDependency, Note, Request,
     missing_dependencies,
 };
@@ -83,7 +84,7 @@ fn scenario(setup: &str, actions: &[(&str, String)]) -> Scenario {
          \"network\":{{\"delay_ms\":10}},\"acts\":[{}],\"until_ms\":1000}}",
         all.join(",")
     );
-    valid_scenario(crate::parse, &text)
+    valid_scenario(parse, &text)
 }
 
 /// Runs the acts, lets the run settle and compares the dialogue with `golden/NAME.txt`.
@@ -499,7 +500,7 @@ fn unusable_requests_are_refused_with_their_path() {
         let text = format!(
             "{{\"format\":\"lightcone/1\",\"lab\":\"causal-multicast\",\"acts\":[{{\"at_ms\":1,\"act\":{{\"request\":{action}}}}}]}}"
         );
-        crate::parse(&text).expect_err(action).to_string()
+        parse(&text).expect_err(action).to_string()
     };
     assert!(error(r#"{"node":"P1","op":"broadcast"}"#).contains("op"));
     assert!(error(r#"{"node":"P9","op":"local"}"#).contains("P9"));
@@ -507,7 +508,7 @@ fn unusable_requests_are_refused_with_their_path() {
     assert!(error(r#"{"node":"P1","op":"local","args":{"payload":1}}"#).contains("payload"));
     assert!(error(r#"{"node":1,"op":"local"}"#).contains("node"));
     let setup = |setup: &str| {
-        crate::parse(&format!(
+        parse(&format!(
             "{{\"format\":\"lightcone/1\",\"lab\":\"causal-multicast\",\"setup\":{setup}}}"
         ))
     };
@@ -539,8 +540,7 @@ fn metric(run: &Run, name: &str) -> u64 {
 #[test]
 fn built_in_scenarios_hold_back_and_then_deliver_everything() {
     for builtin in CausalMulticast::spec().scenarios {
-        let scenario =
-            crate::parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
+        let scenario = parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
         let (broken, n) = (scenario.setup.broken.clone(), scenario.processes().len());
         assert!(
             builtin.stop_us <= scenario.until_us,
@@ -593,7 +593,7 @@ fn every_switch_names_a_scenario_in_which_its_rule_fires() {
         let builtin = spec
             .scenario(switch.scenario)
             .expect("the lab has this scenario");
-        let scenario = crate::parse(&builtin.json()).expect("the scenario is valid");
+        let scenario = parse(&builtin.json()).expect("the scenario is valid");
         assert_eq!(scenario.setup.broken, [switch.name]);
         let mut run = run(scenario);
         run.settle();
@@ -617,7 +617,7 @@ fn every_switch_names_a_scenario_in_which_its_rule_fires() {
 #[test]
 fn every_event_has_its_reason_with_values() {
     for builtin in CausalMulticast::spec().scenarios {
-        let run = run(crate::parse(&builtin.json()).expect("the scenario is valid"));
+        let run = run(parse(&builtin.json()).expect("the scenario is valid"));
         for id in 0..run.trace().len() {
             if matches!(
                 run.trace().record(id).kind.name(),
@@ -651,4 +651,10 @@ fn every_event_has_its_reason_with_values() {
         "No longer held back: P2's multicast 1, (1,1,0), is the next one from P2 (1 = 0 + 1)",
     );
     assert_mentions("P3 has delivered everything that P2 had (P1: 1 ≤ 1). V becomes (1,1,0).");
+}
+
+pub(crate) fn parse(
+    text: &str,
+) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
+    lightcone_scenario::Scenario::parse(text, &[&LAB])
 }

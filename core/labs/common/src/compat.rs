@@ -1,4 +1,7 @@
-//! The names that methods had in released versions, for code outside this repository.
+//! The names that methods, fields and events had in released versions.
+
+pub mod former_names;
+pub mod legacy_moment_names;
 
 use crate::client::{JobQueue, ServerPicker};
 use crate::process_names::Servers;

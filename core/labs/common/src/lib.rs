@@ -18,13 +18,19 @@ pub mod deliveries;
 pub mod delivery_log;
 pub mod episodes;
 pub mod exclusion;
-pub mod former_names;
 pub mod held_back;
 pub mod labels;
-pub mod legacy_moment_names;
 pub mod lock_band;
 pub mod number_set;
 pub mod peers;
 pub mod process_names;
 pub mod same_prefix;
 pub mod step;
+
+// For the built-in labs only, and free to change.
+#[doc(hidden)]
+pub mod display;
+#[doc(hidden)]
+pub mod situations;
+
+pub use compat::{former_names, legacy_moment_names};

@@ -3,8 +3,7 @@
 
 mod model;
 
-use super::note::Note;
-use super::{Ctx, Mesi};
+use crate::protocol::{Ctx, Mesi, Note};
 use lightcone_coherence::LineState;
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleCheck, RuleViolation};
@@ -23,10 +22,6 @@ pub(super) fn all_checks(ctx: &Ctx) -> Vec<RuleCheck<Mesi>> {
     ]
 }
 
-fn note_of<'a>(cx: &'a CheckContext<'_, Mesi>, record: &Record) -> Option<&'a Note> {
-    cx.history.note(record)
-}
-
 #[derive(Clone, Debug)]
 struct SingleWriter(ObserverModel);
 
@@ -37,7 +32,7 @@ impl Check<Mesi> for SingleWriter {
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        let note = note_of(cx, record)?;
+        let note = cx.history.note(record)?;
         self.0.apply(id, record.node, note);
         let Note::Changed(change) = note else {
             return None;
@@ -81,7 +76,7 @@ impl Check<Mesi> for CleanEqualsMemory {
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        let note = note_of(cx, record)?;
+        let note = cx.history.note(record)?;
         self.0.apply(id, record.node, note);
         let line = match note {
             Note::Changed(change) => &change.line,
@@ -138,7 +133,7 @@ impl Check<Mesi> for ReadLastWrite {
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        let note = note_of(cx, record)?;
+        let note = cx.history.note(record)?;
         let ObservedRead {
             key,
             actual,

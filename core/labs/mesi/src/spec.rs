@@ -1,14 +1,18 @@
 //! The lab's specification: settings, operations, rules and switches.
 
-use super::panels::charts::SERIES;
-use super::scenarios::SCENARIOS;
-use super::setup::{CACHES_MAX, CACHES_MIN};
-use super::workloads::WORKLOADS;
+pub(crate) mod from_memory_trace;
+pub(crate) mod script;
+pub(crate) mod workloads;
+
+use crate::presentation::panels::charts::SERIES;
+use crate::protocol::setup::{CACHES_MAX, CACHES_MIN};
+use crate::scenarios::SCENARIOS;
 use lightcone_coherence::{SIZE_BYTES_MAX, SUPPLIERS, WRITE_POLICIES};
 use lightcone_spec::{
     DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise,
     LabSpec, Operation, Param, ParamType, Rule, Switch, TimerSpec,
 };
+use workloads::WORKLOADS;
 
 /// Bus and memory latencies must be below the 3 s of quiet after which liveness is checked.
 const LATENCY_US_MAX: u64 = 1_000_000;
@@ -135,7 +139,6 @@ const KEY: Param = Param::required(
     "The key, or a hexadecimal address.",
 );
 
-pub(super) static READ: [Param; 1] = [KEY];
 pub(super) static WRITE: [Param; 2] = [
     KEY,
     Param::required("value", ParamType::Json, "Any JSON value."),
@@ -181,7 +184,7 @@ static OPERATIONS: [Operation; 5] = [
     Operation {
         name: "read",
         at: &["cache"],
-        args: &READ,
+        args: &[KEY],
         says: "Reads the value of a key.",
     },
     Operation {
@@ -361,6 +364,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..DiagramStyle::PLAIN
     },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
-    screen: super::scenarios::SCREEN,
+    screen: crate::scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

@@ -1,14 +1,17 @@
 //! Evaluates a program's rules, and reports its errors as violations.
 
-use crate::assumptions::{FaultCheck, broken_assumption};
-use crate::linearizability::LinearizabilityCheck;
-use crate::memory::StoredProcess;
-use crate::note::NoteContent;
-use crate::observations::Observer;
-use crate::protocol::Python;
-use crate::recorded_verdict::{extend_fingerprint, initial_fingerprint};
-use crate::setup::{ProgramLab, Settings};
+mod assumptions;
+mod linearizability;
+mod observations;
+
+use crate::description::Description;
+use crate::interpreter::memory::StoredProcess;
+use crate::protocol::note::NoteContent;
+use crate::protocol::setup::{ProgramLab, Settings};
+use crate::protocol::{Python, stored_process};
+use crate::recorded_verdict::{RecordedVerdict, extend_fingerprint, initial_fingerprint};
 use crate::spec::{LINEARIZABLE, NO_ERRORS};
+use assumptions::{FaultCheck, broken_assumption};
 use lightcone_protocol::{
     BrokenAssumption, CheckContext, Context, ProcessView, RuleViolation, RuleViolations,
     StateCheck, UncheckedRule,
@@ -16,15 +19,9 @@ use lightcone_protocol::{
 use lightcone_python_rpc::{Call, Environment, Failure, RuleVerdict, SavedProcess};
 use lightcone_spec::{ProgramError, Rule, RuleKind};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
+use linearizability::LinearizabilityCheck;
+use observations::Observer;
 use std::collections::BTreeMap;
-
-pub(crate) fn stored_process<'a>(process: &ProcessView<'a, Python>) -> StoredProcess<'a> {
-    let memory = process.state.and_then(|state| state.memory.as_ref());
-    StoredProcess {
-        is_up: memory.is_some(),
-        memory: memory.unwrap_or(&process.durable.contents),
-    }
-}
 
 /// Checks all rules of a program.
 #[derive(Clone, Default)]
@@ -209,24 +206,7 @@ impl ProgramRuleCheck {
             RuleKind::Liveness
         };
         if let Some(verdict) = lab.recorded_verdict {
-            let is_due = Some(verdict.fingerprint) == self.fingerprint
-                && verdict.is_liveness == actor.is_none();
-            let events = verdict
-                .events
-                .iter()
-                .copied()
-                .filter(|id| *id <= self.latest_record)
-                .collect();
-            let violation = RuleViolation {
-                explain: verdict.explain.clone(),
-                events,
-            };
-            return Vec::from_iter(
-                lab.spec
-                    .rule(&verdict.rule)
-                    .filter(|_| is_due)
-                    .map(|rule| (rule.name, violation)),
-            );
+            return self.repeat_verdict(lab, verdict, kind);
         }
         let program_rules =
             &lab.spec.rules[..lab.description.safety.len() + lab.description.liveness.len()];
@@ -258,27 +238,13 @@ impl ProgramRuleCheck {
         let verdicts = self
             .call_rules(ctx, indices, processes, saved)
             .unwrap_or_else(|failure| {
-                // The interpreter broke down, so no rule has a verdict. The last one that starts
-                // before the line is to blame.
-                let lines = lab
-                    .description
-                    .safety
-                    .iter()
-                    .chain(&lab.description.liveness)
-                    .map(|rule| (rule.line, &rule.name));
-                let due = lines.filter(|(line, name)| {
-                    *line <= failure.line && rules.iter().any(|rule| rule.name == *name)
-                });
-                let culprit = due
-                    .max()
-                    .and_then(|(_, name)| rules.iter().position(|rule| rule.name == name))
-                    .unwrap_or(0);
+                // The interpreter broke down, so no rule has a verdict.
                 self.skipped.extend(
                     rules
                         .iter()
                         .map(|rule| (rule.name, "the interpreter broke down".into())),
                 );
-                rules = vec![rules[culprit]];
+                rules = vec![rule_at_line(lab.description, &rules, failure.line)];
                 vec![RuleVerdict::Failed(failure)]
             });
         let mut findings = Vec::new();
@@ -330,6 +296,33 @@ impl ProgramRuleCheck {
             ));
         }
         findings
+    }
+
+    /// The recorded violation, once the run has reached the point at which it was found.
+    fn repeat_verdict(
+        &self,
+        lab: &ProgramLab,
+        verdict: &RecordedVerdict,
+        kind: RuleKind,
+    ) -> RuleViolations {
+        let is_due = Some(verdict.fingerprint) == self.fingerprint
+            && verdict.is_liveness == (kind == RuleKind::Liveness);
+        let events = verdict
+            .events
+            .iter()
+            .copied()
+            .filter(|id| *id <= self.latest_record)
+            .collect();
+        let violation = RuleViolation {
+            explain: verdict.explain.clone(),
+            events,
+        };
+        Vec::from_iter(
+            lab.spec
+                .rule(&verdict.rule)
+                .filter(|_| is_due)
+                .map(|rule| (rule.name, violation)),
+        )
     }
 
     /// Notes the first `assuming_` function that is false. An exception in one is a violation.
@@ -502,6 +495,21 @@ impl ProgramRuleCheck {
         events.dedup();
         events
     }
+}
+
+/// The last of `rules` that starts before a line, or else the first.
+fn rule_at_line<'a>(description: &Description, rules: &[&'a Rule], line: u32) -> &'a Rule {
+    let declared = description.safety.iter().chain(&description.liveness);
+    declared
+        .filter(|declared| declared.line <= line)
+        .filter_map(|declared| {
+            Some((
+                declared.line,
+                *rules.iter().find(|rule| rule.name == declared.name)?,
+            ))
+        })
+        .max_by_key(|(line, rule)| (*line, rule.name))
+        .map_or(rules[0], |(_, rule)| rule)
 }
 
 /// How the report of an exception in a rule begins.

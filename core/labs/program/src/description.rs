@@ -201,3 +201,22 @@ pub(crate) struct Class {
     pub(crate) name: String,
     pub(crate) constructor_parameters: Vec<String>,
 }
+
+pub(crate) fn needs_events(description: &Description) -> bool {
+    ["requests", "replies", "deliveries"]
+        .iter()
+        .any(|function| description.observes(function))
+}
+
+/// The tables and rings, with their indices among all views.
+pub(crate) fn panel_views(description: &Description) -> impl Iterator<Item = (u32, &View)> {
+    (0..)
+        .zip(&description.views)
+        .filter(|(_, view)| view.kind != ViewKind::Cut)
+}
+
+pub(crate) fn cut_views(description: &Description) -> impl Iterator<Item = (u32, &View)> {
+    (0..)
+        .zip(&description.views)
+        .filter(|(_, view)| view.kind == ViewKind::Cut)
+}

@@ -1,5 +1,6 @@
 //! The programs that come with the lab.
 
+use lightcone_base::format::capitalised;
 use lightcone_spec::ExampleProgram;
 
 macro_rules! examples {
@@ -60,16 +61,10 @@ pub fn summary(source: &str) -> Summary {
         paragraphs.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
     let first = paragraphs.next().unwrap_or_default();
     let (title, description) = split_title(&first).unwrap_or(("Untitled", &first));
-    let mut letters = description.chars();
-    let description = letters
-        .next()
-        .into_iter()
-        .flat_map(char::to_uppercase)
-        .chain(letters)
-        .collect();
+
     Summary {
         title: title.into(),
-        says: description,
+        says: capitalised(description),
         cost: paragraphs
             .find(|text| text.starts_with("Messages:"))
             .unwrap_or_default(),

@@ -3,10 +3,12 @@
 //! A call's bytes determine its result. Remembering the answers makes seeking and minimising cheap,
 //! and lets a replay skip a handler that once ran into a limit.
 
-use crate::memory::Memory;
+pub(crate) mod memory;
+
 use borsh::BorshDeserialize;
 use lightcone_protocol::{Interrupt, Interruption, InterruptionKind};
 use lightcone_python_rpc::{Call, Failure, Request, Response, Role, StopReason, decode, encode};
+use memory::Memory;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -127,18 +129,14 @@ impl ProgramSource {
     }
 
     /// Loads the program into this thread's interpreter and returns its description.
-    pub(crate) fn load(&self) -> Result<String, Failure> {
-        // The page waits for a slow module by showing it in the editor, which is no place for a
-        // tests file. The gallery's modules always finish, however busy the machine is.
-        let is_from_gallery = crate::Edition::all().any(|edition| edition.source() == self.text);
-        let can_wait = !self.is_tests() && !is_from_gallery;
+    pub(crate) fn load(&self, can_wait: bool) -> Result<String, Failure> {
         into_result(
             decode_answer(&self.send_load(can_wait)),
             &Interrupt::default(),
         )
     }
 
-    fn is_tests(&self) -> bool {
+    pub(crate) fn is_tests(&self) -> bool {
         matches!(self.role, Role::Tests { .. })
     }
 

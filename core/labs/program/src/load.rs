@@ -4,23 +4,27 @@
 //! each distinct program is leaked once. That costs a few times the size of its source, and the
 //! page keeps earlier versions as branches anyway.
 
-use crate::clocks::{CLOCKS_SETTING, parse_clocks};
+mod resize;
+pub(crate) mod tests_file;
+
 use crate::description::{self, Description};
+use crate::editions::Edition;
+use crate::examples;
 use crate::interpreter::ProgramSource;
 use crate::protocol::Python;
-use crate::resize::{PROCESSES_SETTING, resized};
-use crate::setup::{ProgramLab, Settings};
-use crate::spec::BAND_SETTING;
-use crate::{examples, script, spec, tests_file};
+use crate::protocol::setup::{ProgramLab, Settings};
+use crate::spec::clocks::{CLOCKS_SETTING, parse_clocks};
+use crate::spec::{self, BAND_SETTING, PROCESSES_SETTING, script};
 use lightcone_base::format::with_thousands;
 use lightcone_base::json::{InputError, JsonObject};
 use lightcone_protocol::erased::DynProtocol;
 use lightcone_protocol::{
     Capabilities, Context, Interrupt, InvalidValue, Lab, Language, ScriptProfile,
 };
-use lightcone_python_rpc::{Clock, Environment, Role};
+use lightcone_python_rpc::{Clock, Environment, Failure, Role};
 use lightcone_scenario::{ONE_PER_CLASS, Scenario};
 use lightcone_spec::{DisabledScenario, LabSpec, ProgramError, Setup, Value};
+use resize::resized;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// About 2,000 lines. A scenario with its program has to fit into one JSON payload.
@@ -95,6 +99,15 @@ fn load(
         .map_or(Ok(&entry.lab), |error| Err(error.clone()))
 }
 
+/// Returns the module's description as JSON.
+fn run_module(source: &ProgramSource) -> Result<String, Failure> {
+    // The page waits for a slow module by showing it in the editor, which is no place for a
+    // tests file. The gallery's modules always finish, however busy the machine is.
+    let is_from_gallery = Edition::all().any(|edition| edition.source() == source.text);
+    let can_wait = !source.is_tests() && !is_from_gallery;
+    source.load(can_wait)
+}
+
 /// Runs a file's module.
 pub(crate) fn describe(
     text: &str,
@@ -109,7 +122,7 @@ pub(crate) fn describe(
         });
     }
     let source = ProgramSource::new(text, role);
-    let json = source.load().map_err(|failure| ProgramError {
+    let json = run_module(&source).map_err(|failure| ProgramError {
         line: failure.line,
         message: failure.error,
     })?;
@@ -177,62 +190,14 @@ fn load_new(
         Vec::new(),
         Vec::new(),
     );
-    if let Err(problem) = entry.lab.default_clocks(&description.processes) {
-        let line = tests
-            .unwrap_or(source)
-            .text
-            .lines()
-            .position(|line| line.starts_with("CLOCKS"))
-            .unwrap_or(0);
-        let error = ProgramError {
-            line: line as u32 + 1,
-            message: format!("ValueError: CLOCKS: {problem}"),
-        };
-        entry.error.get_or_init(|| {
-            if tests.is_some() {
-                tests_file::in_tests(&error)
-            } else {
-                error
-            }
-        });
-        return Ok(entry);
-    }
-    let (mut usable, mut unusable, mut disabled) = (Vec::new(), Vec::new(), Vec::new());
-    for (builtin, scenario) in entry.lab.spec.scenarios.iter().zip(&description.scenarios) {
-        let error = match Scenario::parse(&builtin.json(), &[&entry.lab]) {
-            Err(error)
-                if let Some(reason) = tests_file::missing_part(&error, scenario, description) =>
-            {
-                unusable.push((builtin.id, reason));
-                continue;
-            }
-            // The other scenarios may still work with fewer processes. In a tests file, it is the
-            // lecturer's mistake.
-            Err(error) if tests.is_none() && error.what.starts_with("there is no process") => {
-                let error = ProgramError {
-                    line: locate_error(scenario, &error).line,
-                    message: error.what,
-                };
-                let scenario = DisabledScenario {
-                    id: builtin.id,
-                    error,
-                };
-                unusable.push((builtin.id, scenario.to_string()));
-                disabled.push(scenario);
-                continue;
-            }
-            Err(error) => Some(locate_error(scenario, &error)),
-            Ok(_) => scenario
-                .test
-                .violated_rules
-                .iter()
-                .find(|rule| entry.lab.spec.rule(rule).is_none())
-                .map(|rule| ProgramError {
-                    line: scenario.line,
-                    message: format!("ValueError: there is no rule {rule:?}"),
-                }),
-        };
-        if let Some(error) = error {
+    let checked = check_clocks(&entry.lab).and_then(|()| sort_scenarios(&entry.lab));
+    let SortedScenarios {
+        mut usable,
+        unusable,
+        disabled,
+    } = match checked {
+        Ok(sorted) => sorted,
+        Err(error) => {
             entry.error.get_or_init(|| {
                 if tests.is_some() {
                     tests_file::in_tests(&error)
@@ -242,8 +207,7 @@ fn load_new(
             });
             return Ok(entry);
         }
-        usable.push(scenario);
-    }
+    };
     if unusable.is_empty() {
         return Ok(entry);
     }
@@ -251,6 +215,69 @@ fn load_new(
         usable.push(leak(tests_file::empty_scenario()));
     }
     Ok(register(&usable, unusable, disabled))
+}
+
+fn check_clocks(lab: &ProgramLab) -> Result<(), ProgramError> {
+    let Err(problem) = lab.default_clocks(lab.processes) else {
+        return Ok(());
+    };
+    let mut lines = lab.tests.unwrap_or(lab.source).text.lines();
+    let line = lines
+        .position(|line| line.starts_with("CLOCKS"))
+        .unwrap_or(0);
+    Err(ProgramError {
+        line: line as u32 + 1,
+        message: format!("ValueError: CLOCKS: {problem}"),
+    })
+}
+
+#[derive(Default)]
+struct SortedScenarios {
+    usable: Vec<&'static description::Scenario>,
+    unusable: Vec<(&'static str, String)>,
+    /// Those of the unusable ones that only lack a process.
+    disabled: Vec<DisabledScenario>,
+}
+
+/// Finds the scenarios that a program can run. Fails if one is invalid.
+fn sort_scenarios(lab: &'static ProgramLab) -> Result<SortedScenarios, ProgramError> {
+    let description = lab.description;
+    let mut sorted = SortedScenarios::default();
+    for (builtin, scenario) in lab.spec.scenarios.iter().zip(&description.scenarios) {
+        match Scenario::parse(&builtin.json(), &[lab]) {
+            Err(error)
+                if let Some(reason) = tests_file::missing_part(&error, scenario, description) =>
+            {
+                sorted.unusable.push((builtin.id, reason));
+            }
+            // The other scenarios may still work with fewer processes. In a tests file, it is the
+            // lecturer's mistake.
+            Err(error) if lab.tests.is_none() && error.what.starts_with("there is no process") => {
+                let error = ProgramError {
+                    line: locate_error(scenario, &error).line,
+                    message: error.what,
+                };
+                let scenario = DisabledScenario {
+                    id: builtin.id,
+                    error,
+                };
+                sorted.unusable.push((builtin.id, scenario.to_string()));
+                sorted.disabled.push(scenario);
+            }
+            Err(error) => return Err(locate_error(scenario, &error)),
+            Ok(_) => {
+                let mut expected = scenario.test.violated_rules.iter();
+                if let Some(rule) = expected.find(|rule| lab.spec.rule(rule).is_none()) {
+                    return Err(ProgramError {
+                        line: scenario.line,
+                        message: format!("ValueError: there is no rule {rule:?}"),
+                    });
+                }
+                sorted.usable.push(scenario);
+            }
+        }
+    }
+    Ok(sorted)
 }
 
 /// The number of the action that an error is about.

@@ -1,10 +1,18 @@
 //! Connects a program's labels, panels and checks to the engine.
 
+pub(crate) mod debugger;
+mod hints;
+pub(crate) mod panels;
+mod views;
+
 use crate::checks::ProgramRuleCheck;
-use crate::labels::{describe_output, format_call, format_call_with_names, format_value};
-use crate::note::{Note, NoteContent};
-use crate::protocol::{Message, Python};
-use crate::{crash_points, debugger, panels, reasons, script, views};
+use crate::description::Description;
+use crate::protocol::note::{Note, NoteContent};
+use crate::protocol::values::{
+    VALUE_CHARS_MAX, format_call, format_call_with_names, format_value, json_entries,
+};
+use crate::protocol::{Message, Python, crash_points};
+use lightcone_base::format::shorten;
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_base::random::in_range;
 use lightcone_protocol::{
@@ -70,7 +78,11 @@ impl Presentation for Python {
     }
 
     fn message_payloads(_ctx: &Context<Self>, message: &Rc<Message>) -> Vec<String> {
-        script::message_payloads(message)
+        let texts = |(name, json): &(String, String)| {
+            let value: String = serde_json::from_str(json).unwrap_or_else(|_| json.clone());
+            [format!("{name}={value}"), value]
+        };
+        message.fields.iter().flat_map(texts).collect()
     }
 
     fn processes_in_role(
@@ -120,7 +132,26 @@ impl Presentation for Python {
         node: NodeId,
         note: &Note,
     ) -> Option<(String, &'static str)> {
-        reasons::rule_for_event(ctx, kind, node, note)
+        let code = ctx
+            .setup
+            .lab
+            .source
+            .text
+            .lines()
+            .nth((note.line as usize).checked_sub(1)?)?
+            .trim();
+        let verb = if kind == RecordKind::Crash {
+            "failed on"
+        } else {
+            "runs"
+        };
+        let sentence = format!(
+            "{} {verb} line {}: {}",
+            ctx.name(node),
+            note.line,
+            shorten(code, VALUE_CHARS_MAX)
+        );
+        Some((sentence, ""))
     }
 
     fn can_lose_effects(
@@ -145,7 +176,7 @@ impl Presentation for Python {
     }
 
     fn diagram_hints(ctx: &Context<Self>) -> Option<Box<dyn DiagramHints<Self>>> {
-        Some(Box::new(crate::hints::Hints::new(ctx)))
+        Some(Box::new(hints::Hints::new(ctx)))
     }
 
     fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
@@ -210,5 +241,36 @@ impl Presentation for Python {
         Payload::from_json(&values[in_range(bits, 0, values.len() as u64 - 1) as usize])
             .ok()
             .map(Value::Json)
+    }
+}
+
+/// Writes a delivery or a reply, and returns its label.
+pub(crate) fn describe_output(
+    description: &Description,
+    json: &str,
+    data: &mut JsonObject,
+) -> String {
+    data.raw("value", json);
+    // These are the fields that the history checker reads.
+    match description.history.as_deref() {
+        Some("lock") => data.raw("result", json),
+        Some("queue") if json == "null" => data.bool("empty", true),
+        Some("queue") => data
+            .raw("message_id", json)
+            .raw("message", json)
+            .bool("ok", true),
+        _ => data,
+    };
+    match &description
+        .anysystem
+        .as_ref()
+        .map(|_| json_entries(json))
+        .unwrap_or_default()[..]
+    {
+        [(_, kind), (_, fields)] if fields.starts_with('{') => {
+            format_call(&format_value(kind), &json_entries(fields))
+        }
+        [(_, kind), data] => format_call(&format_value(kind), std::slice::from_ref(data)),
+        _ => format_value(json),
     }
 }

@@ -1,14 +1,16 @@
 //! Passes inputs to a program's handlers, and turns what they do into effects for the simulator.
 
-use crate::memory::Memory;
-use crate::note::{Note, NoteContent, Request, new_note};
-use crate::observations::needs_events;
-use crate::setup::{Settings, no_program_error};
+pub(crate) mod crash_points;
+pub(crate) mod note;
+pub(crate) mod setup;
+pub(crate) mod values;
+
+use crate::description::{cut_views, needs_events};
+use crate::interpreter::memory::{Memory, StoredProcess};
 use crate::spec::{OTHER_TIMER, SPEC, intern};
-use crate::{debugger, labels, script, views};
 use borsh::BorshSerialize;
 use lightcone_protocol::{
-    Context, DynamicRole, EffectKind, Input, InvalidValue, Out, ProcessInfo, Protocol,
+    Context, DynamicRole, EffectKind, Input, InvalidValue, Out, ProcessInfo, ProcessView, Protocol,
 };
 use lightcone_python_rpc::{
     self as rpc, Call, DiskUpdate, Effect, Environment, Failure, HandlerResult, Pickle,
@@ -16,6 +18,8 @@ use lightcone_python_rpc::{
 use lightcone_spec::{LabSpec, Values};
 use lightcone_trace::frame::Band;
 use lightcone_trace::{NodeId, RecordId};
+use note::{Note, NoteContent, Request, new_note};
+use setup::{Settings, no_program_error};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -103,7 +107,7 @@ impl Protocol for Python {
         &SPEC
     }
 
-    /// Only a [`ProgramLab`](crate::setup::ProgramLab) can build the settings.
+    /// Only a [`ProgramLab`](crate::protocol::setup::ProgramLab) can build the settings.
     fn setup(_given: Values<'_>, _broken: &[&'static str]) -> Result<Settings, InvalidValue> {
         Err(no_program_error())
     }
@@ -188,7 +192,7 @@ impl Protocol for Python {
                 } = &*running;
                 let label = NoteContent::Label(format!(
                     "{} timeout",
-                    labels::format_call(name, &fields.json)
+                    values::format_call(name, &fields.json)
                 ));
                 (
                     rpc::Input::Timeout {
@@ -205,9 +209,9 @@ impl Protocol for Python {
                 }
                 state.pending_requests.push_back(id);
                 let Request { operation, args } = request.clone();
-                let label = NoteContent::Label(labels::format_call(
+                let label = NoteContent::Label(values::format_call(
                     &operation,
-                    &labels::json_entries(&args),
+                    &values::json_entries(&args),
                 ));
                 (
                     rpc::Input::Request {
@@ -314,9 +318,9 @@ impl HandlerCall<'_> {
                 first.is_progress =
                     !is_routine && (is_start || memory.fingerprint != before.fingerprint);
                 if let Some(name) = &self.ctx.setup.band_variable {
-                    self.state.band = debugger::variable_band(&self.ctx.setup, name, &memory);
+                    self.state.band = values::variable_band(&self.ctx.setup, name, &memory);
                 }
-                first.memory = views::cut_views(lab.description)
+                first.memory = cut_views(lab.description)
                     .next()
                     .map(|_| Box::new(memory.clone()));
                 self.state.memory = Some(memory);
@@ -405,8 +409,8 @@ impl HandlerCall<'_> {
                 .out
                 .local(new_note(line, NoteContent::Label(text)), None),
             Effect::State { value } => {
-                self.state.role = script::role_of_state(&value);
-                self.state.band = labels::state_band(self.ctx.setup.lab.description, &value);
+                self.state.role = values::role_of_state(&value);
+                self.state.band = values::state_band(self.ctx.setup.lab.description, &value);
                 self.out.state(new_note(line, NoteContent::Value(value)));
             }
         }
@@ -478,5 +482,13 @@ impl HandlerCall<'_> {
             name: listed.map_or(OTHER_TIMER, |timer| timer.name),
             slot,
         }
+    }
+}
+
+pub(crate) fn stored_process<'a>(process: &ProcessView<'a, Python>) -> StoredProcess<'a> {
+    let memory = process.state.and_then(|state| state.memory.as_ref());
+    StoredProcess {
+        is_up: memory.is_some(),
+        memory: memory.unwrap_or(&process.durable.contents),
     }
 }

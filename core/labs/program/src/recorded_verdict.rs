@@ -4,14 +4,8 @@
 //! violation is repeated only if the run is the same up to that point, since nothing else was
 //! checked.
 
-use crate::checks::failed_rule_prefix;
-use crate::description::Rule;
-use crate::load::loaded_program;
-use lightcone_base::json::quote;
 use lightcone_base::random::mix_in;
-use lightcone_scenario::Scenario;
-use lightcone_spec::RuleKind;
-use lightcone_trace::{Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{Record, RecordId, RecordKind};
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -54,51 +48,4 @@ pub(crate) fn extend_fingerprint(fingerprint: u64, record: &Record) -> u64 {
     ]
     .into_iter()
     .fold(fingerprint, mix_in)
-}
-
-/// A violation in a run of a program under tests.
-#[derive(Clone, Copy, Debug)]
-pub struct FoundViolation<'a> {
-    pub trace: &'a Trace,
-    pub record: RecordId,
-    pub rule: &'a str,
-    pub explain: &'a str,
-    pub events: &'a [RecordId],
-}
-
-/// A tests file for the same processes and settings, without rules and scenarios. With a violation,
-/// it repeats that. `None` if the scenario's program has no tests file.
-pub fn public_tests(scenario: &Scenario, violation: Option<FoundViolation<'_>>) -> Option<String> {
-    let lab = loaded_program(scenario.lab)?.lab;
-    let source = &lab.description.tests.as_ref()?.public_source;
-    let Some(FoundViolation {
-        trace,
-        record,
-        rule,
-        explain,
-        events,
-    }) = violation
-    else {
-        return Some(source.clone());
-    };
-    let (rule, environment) = (lab.spec.rule(rule)?, lab.environment(&scenario.setup).ok()?);
-    let initial = initial_fingerprint(&lab.source.text, &environment.settings, &environment.broken);
-    let has_raised = |liveness: &Rule| explain.starts_with(&failed_rule_prefix(&liveness.name));
-    let verdict = RecordedVerdict {
-        rule: rule.name.into(),
-        help: rule.says.into(),
-        is_liveness: rule.sort == RuleKind::Liveness
-            || lab.description.liveness.iter().any(has_raised),
-        explain: explain.into(),
-        events: events.into(),
-        fingerprint: (0..record)
-            .map(|id| trace.record(id))
-            .fold(initial, extend_fingerprint),
-        settles_despite_annotations: true,
-    };
-    // A JSON string is also a Python string.
-    Some(format!(
-        "{source}RECORDED_VERDICT = {}\n",
-        quote(&serde_json::to_string(&verdict).ok()?)
-    ))
 }

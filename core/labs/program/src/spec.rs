@@ -1,13 +1,13 @@
 //! Builds a lab's specification from the description of a program.
 
-use crate::clocks::CLOCKS_SETTING;
-use crate::description::{self, CRASH_STOP, Description};
+pub(crate) mod clocks;
+pub(crate) mod script;
+
+use crate::description::{self, CRASH_STOP, Description, panel_views};
 use crate::examples;
 use crate::interpreter::ProgramSource;
-use crate::panels::{OUTPUT_VIEW, VARIABLES_VIEW};
 use crate::recorded_verdict::RecordedVerdict;
-use crate::resize::PROCESSES_SETTING;
-use crate::views::pane_titles;
+use clocks::CLOCKS_SETTING;
 use lightcone_base::format::capitalised;
 use lightcone_base::json::{JsonObject, JsonValue, quote};
 use lightcone_lab_common::former_names::FORMER_NAMES;
@@ -18,6 +18,19 @@ use lightcone_spec::{
 };
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
+
+/// The title of the view with all processes' variables.
+pub const VARIABLES_VIEW: &str = "Variables";
+
+pub(crate) const OUTPUT_VIEW: &str = "Output";
+
+/// Its default is the program's `PROCESSES`.
+pub(crate) const PROCESSES_SETTING: Param = Param {
+    name: "processes",
+    takes: ParamType::Json,
+    default: None,
+    says: "A number, a list of names or ids, or roles with counts.",
+};
 
 /// The specification before a program is loaded.
 pub(crate) static SPEC: LabSpec = LabSpec {
@@ -385,4 +398,12 @@ fn build_scenario(
         .steps
         .as_ref()
         .map_or(builtin, |steps| builtin.with_steps(steps))
+}
+
+pub(crate) fn pane_titles(description: &Description) -> [&str; 2] {
+    match Vec::from_iter(panel_views(description).map(|(_, view)| view.title.as_str()))[..] {
+        [] => [VARIABLES_VIEW, OUTPUT_VIEW],
+        [only] => [only, VARIABLES_VIEW],
+        [first, second, ..] => [first, second],
+    }
 }

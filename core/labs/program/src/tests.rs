@@ -18,7 +18,8 @@ mod settings;
 mod stories;
 mod views;
 
-use crate::{Interpreter, PYTHON, install, install_yield_check};
+use crate::interpreter::{Interpreter, install, install_yield_check};
+use crate::load::PYTHON;
 use lightcone_engine::Run;
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;

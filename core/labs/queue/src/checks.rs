@@ -8,9 +8,10 @@ mod liveness;
 mod message_locations;
 mod visibility;
 
-use super::labels::{id_text, receipt_text};
-use super::note::{DeliveryState, MoveReason, ReplyNote};
-use super::{BrokerReply, Ctx, Id, Message, MessagePhase, Note, Queue, Receipt};
+use crate::presentation::labels::{id_text, receipt_text};
+use crate::protocol::note::{DeliveryState, MoveReason, ReplyNote};
+use crate::protocol::{BrokerReply, Ctx, Id, Message, MessagePhase, Note, Queue, Receipt};
+use lightcone_lab_common::display::list_names;
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, RuleCheck, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
@@ -120,7 +121,7 @@ impl NothingLost {
         {
             return None;
         }
-        let holders: Vec<&str> = disks.iter().map(|holder| ctx.name(*holder)).collect();
+
         Some(format!(
             "{name} was confirmed to its producer and has not been processed, but it is \
              unavailable. It should be on {} disks so that it stays available with {} down, but \
@@ -131,7 +132,7 @@ impl NothingLost {
             } else {
                 format!("{} brokers", down.len())
             },
-            holders.join(", ")
+            list_names(ctx, disks)
         ))
     }
 }

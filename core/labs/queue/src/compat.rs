@@ -1,7 +1,9 @@
 //! The names that methods had in released versions, for code outside this repository.
 
-use crate::members::MemberEntry;
-use crate::{Delivery, MemberStatus, MembershipTable, Ring, StoredMessage};
+pub(crate) mod panels;
+
+use crate::protocol::members::MemberEntry;
+use crate::protocol::{Delivery, MemberStatus, MembershipTable, Ring, StoredMessage};
 use lightcone_base::ids::NodeId;
 
 #[doc(hidden)]

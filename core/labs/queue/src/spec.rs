@@ -1,9 +1,13 @@
 //! The lab's tables: settings, operations, rules and switches.
 
-use super::scenarios::SCENARIOS;
+pub(crate) mod script;
+pub(crate) mod situations;
+
+use crate::presentation::panels::charts::SERIES;
+use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param, ParamType, Rule,
-    Switch, TimerSpec,
+    DiagramStyle, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param,
+    ParamType, Rule, Switch, TimerSpec,
 };
 
 /// More brokers would be hard to tell apart on the ring.
@@ -22,16 +26,6 @@ const TIMEOUT_US_MAX: u64 = 60_000_000;
 pub(super) const NAME_BYTES_MAX: usize = 100;
 /// The drawing tells this many positions apart.
 const RING_SIZE_MAX: u64 = 1 << 32;
-
-const fn millis_param(
-    name: &'static str,
-    min_us: u64,
-    max_us: u64,
-    default: &'static str,
-    description: &'static str,
-) -> Param {
-    Param::millis(name, min_us..=max_us, default, description)
-}
 
 pub(super) static SETUP: [Param; 20] = [
     Param::int("brokers", 1..=BROKERS_MAX, "3", "Number of brokers."),
@@ -68,10 +62,9 @@ pub(super) static SETUP: [Param; 20] = [
         "\"replicated\"",
         "Whether each broker has its own disk or all brokers share one durable store.",
     ),
-    millis_param(
+    Param::millis(
         "visibility_ms",
-        1_000,
-        TIMEOUT_US_MAX,
+        1_000..=TIMEOUT_US_MAX,
         "300",
         "How long a delivered message is invisible to others.",
     ),
@@ -81,10 +74,9 @@ pub(super) static SETUP: [Param; 20] = [
         "3",
         "Number of deliveries before a message moves to the dead-letter queue; 0 means no limit.",
     ),
-    millis_param(
+    Param::millis(
         "process_ms",
-        0,
-        TIMEOUT_US_MAX,
+        0..=TIMEOUT_US_MAX,
         "40",
         "How long a consumer takes to process a message.",
     ),
@@ -101,31 +93,27 @@ pub(super) static SETUP: [Param; 20] = [
         "How to handle an acknowledgement that has the latest receipt but arrives after the \
          visibility timeout. Standard SQS queues accept it; FIFO queues refuse it.",
     ),
-    millis_param(
+    Param::millis(
         "disk_ms",
-        1,
-        PERIOD_US_MAX,
+        1..=PERIOD_US_MAX,
         "5",
         "How long a write to disk takes.",
     ),
-    millis_param(
+    Param::millis(
         "heartbeat_ms",
-        1_000,
-        PERIOD_US_MAX,
+        1_000..=PERIOD_US_MAX,
         "100",
         "Interval between a broker's heartbeats.",
     ),
-    millis_param(
+    Param::millis(
         "suspect_ms",
-        2_000,
-        SUSPECT_US_MAX,
+        2_000..=SUSPECT_US_MAX,
         "350",
         "How long a broker can be silent before it is suspected.",
     ),
-    millis_param(
+    Param::millis(
         "retry_ms",
-        1_000,
-        PERIOD_US_MAX,
+        1_000..=PERIOD_US_MAX,
         "150",
         "How long to wait for a reply before retrying. Clients add random jitter of up to 50%.",
     ),
@@ -173,10 +161,9 @@ const VIA: Param = Param::new(
     "The broker to contact first; “any” means the one the client last used.",
 );
 
-const DELAY: Param = millis_param(
+const DELAY: Param = Param::millis(
     "delay_ms",
-    0,
-    TIMEOUT_US_MAX,
+    0..=TIMEOUT_US_MAX,
     "0",
     "How long until the message can be delivered.",
 );
@@ -215,16 +202,12 @@ pub(super) static PRODUCE: [Param; 5] = [
         "Ready messages with a higher priority are delivered first.",
     ),
 ];
-pub(super) static CONSUME: [Param; 2] = [QUEUE, VIA];
-pub(super) static ACK: [Param; 3] = [MESSAGE_ID, RECEIPT, VIA];
-static NACK: [Param; 4] = [MESSAGE_ID, RECEIPT, DELAY, VIA];
 static EXTEND: [Param; 4] = [
     MESSAGE_ID,
     RECEIPT,
-    millis_param(
+    Param::millis(
         "visibility_ms",
-        1_000,
-        TIMEOUT_US_MAX,
+        1_000..=TIMEOUT_US_MAX,
         "600",
         "The new visibility timeout, measured from now.",
     ),
@@ -241,19 +224,19 @@ static OPERATIONS: [Operation; 11] = [
     Operation {
         name: "consume",
         at: &["consumer"],
-        args: &CONSUME,
+        args: &[QUEUE, VIA],
         says: "Receives a message, processes it and acknowledges it.",
     },
     Operation {
         name: "drain",
         at: &["consumer"],
-        args: &CONSUME,
+        args: &[QUEUE, VIA],
         says: "Consumes messages until no more are ready.",
     },
     Operation {
         name: "ack",
         at: &["consumer"],
-        args: &ACK,
+        args: &[MESSAGE_ID, RECEIPT, VIA],
         says: "Acknowledges a processed message, by default the last one received.",
     },
     Operation {
@@ -277,7 +260,7 @@ static OPERATIONS: [Operation; 11] = [
     Operation {
         name: "nack",
         at: &["consumer"],
-        args: &NACK,
+        args: &[MESSAGE_ID, RECEIPT, DELAY, VIA],
         says: "Returns a message to its queue, by default the last one received.",
     },
     Operation {
@@ -289,13 +272,13 @@ static OPERATIONS: [Operation; 11] = [
     Operation {
         name: "dead_letters",
         at: &["consumer"],
-        args: &CONSUME,
+        args: &[QUEUE, VIA],
         says: "Lists a queue's dead letters.",
     },
     Operation {
         name: "redrive",
         at: &["consumer"],
-        args: &CONSUME,
+        args: &[QUEUE, VIA],
         says: "Moves all dead letters back to their queue.",
     },
 ];
@@ -556,11 +539,11 @@ pub(super) static SPEC: LabSpec = LabSpec {
     http: &HTTP,
     buffers_on_disk: false,
     moments: &["copy", "mark"],
-    series: &super::panels::charts::SERIES,
-    exercises: lightcone_spec::ExerciseSettings {
+    series: &SERIES,
+    exercises: ExerciseSettings {
         size: &[("brokers", [2, 3, 3]), ("consumers", [1, 1, 2])],
         operations: &["produce", "consume"],
-        ..lightcone_spec::ExerciseSettings::DEFAULT
+        ..ExerciseSettings::DEFAULT
     },
     sorts: &[
         "request",
@@ -581,6 +564,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..DiagramStyle::PLAIN
     },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
-    screen: super::scenarios::SCREEN,
+    screen: crate::scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

@@ -11,8 +11,8 @@ mod logs;
 mod membership;
 mod model;
 
-use super::locks::LockEffect;
-use super::{AppliedEntry, Ctx, Index, Note, PersistNote, RaftLock, StatusNote};
+use crate::protocol::locks::LockEffect;
+use crate::protocol::{AppliedEntry, Ctx, Index, Note, PersistNote, RaftLock, StatusNote};
 use lightcone_lab_common::same_prefix::SamePrefix;
 use lightcone_protocol::{CheckContext, RuleCheck};
 use lightcone_trace::{Record, RecordId, RecordKind};

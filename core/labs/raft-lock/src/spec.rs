@@ -1,7 +1,11 @@
 //! The lab's tables: settings, operations, rules and switches.
 
-use super::SERVERS_MAX;
-use super::scenarios::SCENARIOS;
+pub(crate) mod script;
+pub(crate) mod situations;
+
+use crate::presentation::meter::SERIES;
+use crate::protocol::SERVERS_MAX;
+use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
     DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise,
     LabSpec, Operation, Param, ParamType, Phases, Rule, Switch, TimerSpec,
@@ -181,9 +185,6 @@ const VIA: Param = Param::new(
     "The server to contact first; `any` means the presumed leader.",
 );
 
-pub(super) static ACQUIRE_ARGS: [Param; 3] = [RESOURCE, LOCK_TYPE, VIA];
-pub(super) static RELEASE_ARGS: [Param; 2] = [RESOURCE, VIA];
-static LOCKS_ARGS: [Param; 1] = [VIA];
 pub(super) static WORK_ARGS: [Param; 4] = [
     Param::new(
         "resource_ids",
@@ -234,19 +235,19 @@ static OPERATIONS: [Operation; 9] = [
     Operation {
         name: "acquire",
         at: &["client"],
-        args: &ACQUIRE_ARGS,
+        args: &[RESOURCE, LOCK_TYPE, VIA],
         says: "Acquire a lock. The reply arrives when the lock is granted or the request fails.",
     },
     Operation {
         name: "release",
         at: &["client"],
-        args: &RELEASE_ARGS,
+        args: &[RESOURCE, VIA],
         says: "Release a lock.",
     },
     Operation {
         name: "locks",
         at: &["client"],
-        args: &LOCKS_ARGS,
+        args: &[VIA],
         says: "Read the whole lock table (a linearizable read).",
     },
     Operation {
@@ -681,7 +682,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         stands: &["precandidate", "candidate"],
         follows: &["follower", "learner", "non-voter"],
     }),
-    series: &super::meter::SERIES,
+    series: &SERIES,
     exercises: ExerciseSettings {
         own: &[LabExercise {
             kind: ExerciseKind::States,
@@ -722,6 +723,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..DiagramStyle::PLAIN
     },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
-    screen: super::scenarios::SCREEN,
+    screen: crate::scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

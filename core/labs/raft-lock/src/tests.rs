@@ -12,13 +12,14 @@ mod scenarios;
 mod situations;
 mod stories;
 
+use crate::LAB;
 use lightcone_engine::{Run, run};
 use lightcone_test_support::valid_scenario;
 use serde_json::Value;
 
 /// Runs a scenario given as JSON.
 fn play(text: &str) -> Run {
-    run(valid_scenario(crate::parse, text))
+    run(valid_scenario(parse, text))
 }
 
 /// The lines of a trace.
@@ -26,4 +27,8 @@ fn trace_lines(run: &Run) -> Vec<Value> {
     (0..run.trace().len())
         .map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON"))
         .collect()
+}
+
+fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
+    lightcone_scenario::Scenario::parse(text, &[&LAB])
 }

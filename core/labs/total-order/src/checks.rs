@@ -1,17 +1,16 @@
 //! Checks for total order, based on the `send` and `deliver` records.
 
-use super::labels;
-use super::note::Note;
-use super::{Multicast, QueueView, TotalOrder, account, sequencer};
+use crate::presentation::labels::{self, describe_blocker};
+use crate::protocol::{Ctx, Multicast, Note, QueueView, TotalOrder, account};
 use lightcone_lab_common::deliveries::{AtMostOnce, SenderOrder};
 use lightcone_lab_common::labels::join_names;
 use lightcone_lab_common::same_prefix::{SamePrefix, SequencePosition};
-use lightcone_protocol::{Check, CheckContext, Context, ProcessView, RuleCheck, RuleViolation};
+use lightcone_protocol::{Check, CheckContext, ProcessView, RuleCheck, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// All checks, in the order of the rule table.
-pub(super) fn all(ctx: &Context<TotalOrder>) -> Vec<RuleCheck<TotalOrder>> {
+pub(super) fn all(ctx: &Ctx) -> Vec<RuleCheck<TotalOrder>> {
     vec![
         RuleCheck::new(
             "total-order",
@@ -20,7 +19,7 @@ pub(super) fn all(ctx: &Context<TotalOrder>) -> Vec<RuleCheck<TotalOrder>> {
         RuleCheck::new(
             "sender-order",
             SenderOrder::new(ctx, |ctx, origin, seq| {
-                labels::multicast_name(ctx, origin, seq as u32)
+                labels::multicast_name(ctx, (origin, seq as u32))
             }),
         ),
         RuleCheck::new(
@@ -30,7 +29,7 @@ pub(super) fn all(ctx: &Context<TotalOrder>) -> Vec<RuleCheck<TotalOrder>> {
         RuleCheck::new(
             "no-duplication",
             AtMostOnce::new(ctx, |cx, record| match delivery(cx, record) {
-                Some((message, _)) => labels::multicast_name(cx.ctx, message.origin, message.seq),
+                Some((message, _)) => labels::multicast_name(cx.ctx, message.id()),
                 None => unreachable!("AtMostOnce names only deliver records"),
             }),
         ),
@@ -65,7 +64,7 @@ fn delivered_message(
     record: &Record,
 ) -> Option<(SequencePosition, (NodeId, u32))> {
     let (message, _) = delivery(cx, record)?;
-    Some((SequencePosition::Next, (message.origin, message.seq)))
+    Some((SequencePosition::Next, message.id()))
 }
 
 type NodeValue<'a, T> = (NodeId, &'a T);
@@ -77,7 +76,7 @@ fn describe_message_mismatch(
     (node, actual): NodeValue<'_, (NodeId, u32)>,
 ) -> String {
     let (ctx, name) = (cx.ctx, |&(origin, seq): &(NodeId, u32)| {
-        labels::multicast_name(cx.ctx, origin, seq)
+        labels::multicast_name(cx.ctx, (origin, seq))
     });
     let (node_name, first_name) = (ctx.name(node), ctx.name(first));
     match k {
@@ -138,11 +137,10 @@ impl Check<TotalOrder> for NothingPending {
         match cx.history.note(record)? {
             Note::Multicast { message, .. } => {
                 let all = (0..cx.ctx.processes() as NodeId).collect();
-                self.undelivered
-                    .insert((message.origin, message.seq), (id, all));
+                self.undelivered.insert(message.id(), (id, all));
             }
             Note::Deliver { message, .. } => {
-                let key = (message.origin, message.seq);
+                let key = message.id();
                 if let Some((_, remaining)) = self.undelivered.get_mut(&key) {
                     remaining.remove(&record.node);
                     if remaining.is_empty() {
@@ -165,22 +163,12 @@ impl Check<TotalOrder> for NothingPending {
             let Some(message) = s.durable.queue.values().next() else {
                 continue;
             };
-            let view = QueueView {
-                durable: s.durable,
-                received_timestamp: None,
-                new_entry: None,
-            };
+            let view = QueueView::of(s.durable);
             let missing = view.awaited_processes(ctx, me as NodeId, message);
-            let sent = self
-                .undelivered
-                .get(&(message.origin, message.seq))
-                .map(|(id, _)| *id);
-            let (name, me) = (
-                labels::multicast_name(ctx, message.origin, message.seq),
-                &ctx.names[me],
-            );
+            let sent = self.undelivered.get(&message.id()).map(|(id, _)| *id);
+            let (name, me) = (labels::multicast_name(ctx, message.id()), &ctx.names[me]);
             let explain = if ctx.setup.sequencer
-                && let Some(blocker) = sequencer::describe_blocker(ctx, s.durable)
+                && let Some(blocker) = describe_blocker(ctx, s.durable)
             {
                 format!("{me} never delivers {name}: it is still waiting for {blocker}.")
             } else if missing.is_empty() {
@@ -202,7 +190,7 @@ impl Check<TotalOrder> for NothingPending {
         let remaining: Vec<NodeId> = remaining.iter().copied().collect();
         let explain = format!(
             "{} was never delivered at {}.",
-            labels::multicast_name(ctx, origin, seq),
+            labels::multicast_name(ctx, (origin, seq)),
             join_names(ctx, &remaining, "and")
         );
         Some(RuleViolation {

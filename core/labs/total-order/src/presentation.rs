@@ -1,14 +1,19 @@
 //! Connects the lab's labels, panels, checks and metrics to the engine.
 
-use super::note::Note;
-use super::{
-    Durable, Message, TotalOrder, account, checks, explain, labels, panels, reasons, script,
-};
+mod episodes;
+mod explain;
+mod hints;
+pub(crate) mod labels;
+pub(crate) mod panels;
+mod reasons;
+
+use crate::checks;
+use crate::protocol::{Ctx, Durable, Message, Note, TotalOrder, account};
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Context, DiagramHints, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile,
+    BandFn, DiagramHints, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile,
     TracePrefix,
 };
 use lightcone_spec::Value;
@@ -17,10 +22,10 @@ use lightcone_trace::frame::{Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 
 impl Presentation for TotalOrder {
-    const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
+    const SCRIPT_PROFILE: ScriptProfile = crate::spec::PROFILE;
 
     fn random_argument(
-        _ctx: &Context<Self>,
+        _ctx: &Ctx,
         _operation: &'static str,
         param: &'static str,
         bits: u64,
@@ -37,11 +42,11 @@ impl Presentation for TotalOrder {
         }
     }
 
-    fn describe_message(ctx: &Context<Self>, message: &Message, data: &mut JsonObject) -> String {
+    fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
         labels::describe_message(ctx, message, data, Quoting::Off)
     }
 
-    fn quoted_label(ctx: &Context<Self>, message: &Message) -> Option<String> {
+    fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
         Some(labels::describe_message(
             ctx,
             message,
@@ -70,15 +75,24 @@ impl Presentation for TotalOrder {
     }
 
     fn message_name(message: &Message) -> &'static str {
-        script::message_name(message)
+        match message {
+            Message::Multicast(_) => "Multicast",
+            Message::Ack { .. } => "Ack",
+            Message::Order { .. } => "Order",
+            Message::Plain { .. } => "Message",
+        }
     }
 
-    fn message_payloads(_ctx: &Context<Self>, message: &Message) -> Vec<String> {
-        script::message_payloads(message)
+    fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
+        match message {
+            Message::Multicast(multicast) => vec![multicast.payload.display_text()],
+            Message::Plain { payload, .. } => vec![payload.display_text()],
+            Message::Ack { .. } | Message::Order { .. } => Vec::new(),
+        }
     }
 
     fn describe_note(
-        ctx: &Context<Self>,
+        ctx: &Ctx,
         kind: RecordKind,
         note: &Note,
         data: &mut JsonObject,
@@ -87,7 +101,7 @@ impl Presentation for TotalOrder {
     }
 
     fn rule_for_event(
-        ctx: &Context<Self>,
+        ctx: &Ctx,
         kind: RecordKind,
         node: NodeId,
         note: &Note,
@@ -107,34 +121,34 @@ impl Presentation for TotalOrder {
         explain::explain_panel_item(past, processes, question)
     }
 
-    fn fields(ctx: &Context<Self>, me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
+    fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
         panels::fields(ctx, me, process)
     }
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, processes| panels::band(processes.durable));
 
-    fn diagram_hints(_ctx: &Context<Self>) -> Option<Box<dyn DiagramHints<Self>>> {
-        Some(Box::new(crate::hints::Hints::default()))
+    fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
+        Some(Box::new(hints::Hints::default()))
     }
 
-    fn narrator(ctx: &Context<Self>) -> Option<Box<dyn Narrator<Self>>> {
-        Some(Box::new(crate::episodes::Episodes::new(ctx.processes())))
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::Episodes::new(ctx.processes())))
     }
 
-    fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        panels::released::panels(ctx, processes)
+    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
+        crate::compat::panels(ctx, processes)
     }
 
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
     }
 
-    fn checks(ctx: &Context<Self>) -> Vec<RuleCheck<Self>> {
+    fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
         checks::all(ctx)
     }
 
     fn metrics(
-        ctx: &Context<Self>,
+        ctx: &Ctx,
         processes: &[ProcessView<'_, Self>],
         _now_us: u64,
     ) -> Vec<(&'static str, u64)> {

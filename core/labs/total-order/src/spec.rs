@@ -1,7 +1,8 @@
 //! The lab's specification: settings, operations, rules and switches.
 
-use super::scenarios;
+use crate::scenarios;
 use lightcone_lab_common::peers;
+use lightcone_protocol::ScriptProfile;
 use lightcone_spec::{
     DiagramStyle, ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param,
     ParamType, Rule, Switch,
@@ -138,7 +139,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: scenarios::SCENARIOS,
-    timers: &[],
     clocks: lightcone_spec::ClockLabels::Own,
     moments: &["acknowledgement"],
     own_clock: Some("clock"),
@@ -171,4 +171,15 @@ pub(super) static SPEC: LabSpec = LabSpec {
     former: lightcone_lab_common::former_names::FORMER_NAMES,
     screen: scenarios::SCREEN,
     ..LabSpec::EMPTY
+};
+
+pub(crate) const PROFILE: ScriptProfile = {
+    let mut profile = ScriptProfile::DEFAULT;
+    profile.message_names = &["Multicast", "Ack", "Order", "Message"];
+    profile.examples = &[
+        include_str!("../scripts/concurrent.lightcone"),
+        include_str!("../scripts/arrival-order.lightcone"),
+        include_str!("../scripts/crash.lightcone"),
+    ];
+    profile
 };

@@ -1,9 +1,10 @@
 //! The correctness check for vector clocks.
 
-use super::VectorClocks;
+use crate::protocol::VectorClocks;
 use lightcone_base::clock::format_vector;
-use lightcone_protocol::{Check, CheckContext, RuleViolation};
-use lightcone_trace::{Record, RecordId, RecordKind};
+use lightcone_lab_common::peers::Vector;
+use lightcone_protocol::{Check, CheckContext, Context, RuleViolation};
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 
 /// At every send, receive and local event, the process's clock equals the simulator's, offset by
 /// the initial clocks.
@@ -23,7 +24,7 @@ impl Check<VectorClocks> for ClockMatchesCausality {
         ) {
             return None;
         }
-        let stamp = crate::offset_stamp(cx.ctx, record.node, cx.history.trace.vector(record)?);
+        let stamp = offset_stamp(cx.ctx, record.node, cx.history.trace.vector(record)?);
         let change = cx.history.note(record)?;
         if *change.after == *stamp {
             return None;
@@ -50,4 +51,20 @@ impl Check<VectorClocks> for ClockMatchesCausality {
             events,
         })
     }
+}
+
+/// Offsets the simulator's stamp by the merged initial clocks of `node` and of all processes in the
+/// event's past.
+pub(crate) fn offset_stamp(ctx: &Context<VectorClocks>, node: NodeId, stamp: Vec<u32>) -> Vec<u32> {
+    let known = stamp
+        .iter()
+        .enumerate()
+        .filter(|(j, count)| **count > 0 || *j == usize::from(node));
+    let known: Vec<&Vector> = known.map(|(j, _)| &ctx.setup.clocks[j]).collect();
+    let at_start = |k: usize| known.iter().map(|clock| clock[k]).max().unwrap_or(0);
+    stamp
+        .iter()
+        .enumerate()
+        .map(|(k, count)| at_start(k) + count)
+        .collect()
 }

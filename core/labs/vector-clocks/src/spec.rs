@@ -1,8 +1,11 @@
 //! The lab's specification: settings, operations, rules and switches.
 
-use super::scenarios;
+pub(crate) mod from_log;
+
+use crate::scenarios;
 use lightcone_lab_common::peers;
-use lightcone_spec::{LabSpec, Operation, Param, ParamType, Rule, Switch};
+use lightcone_protocol::{RowSend, ScriptProfile};
+use lightcone_spec::{ExerciseSettings, LabSpec, Operation, Param, ParamType, Rule, Switch};
 
 const MESSAGE: Param = Param::new("message", ParamType::Json, "\"hello\"", peers::PAYLOAD_HELP);
 
@@ -71,13 +74,24 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: scenarios::SCENARIOS,
-    timers: &[],
     clocks: lightcone_spec::ClockLabels::Vector,
-    exercises: lightcone_spec::ExerciseSettings {
+    exercises: ExerciseSettings {
         size: &[("processes", [3, 4, 5])],
-        ..lightcone_spec::ExerciseSettings::DEFAULT
+        ..ExerciseSettings::DEFAULT
     },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
     screen: scenarios::SCREEN,
     ..LabSpec::EMPTY
+};
+
+pub(crate) const PROFILE: ScriptProfile = {
+    let mut profile = ScriptProfile::DEFAULT;
+    profile.rows = Some(RowSend::ToReceivers);
+    profile.message_names = &["Message"];
+    profile.examples = &[
+        include_str!("../scripts/rows.lightcone"),
+        include_str!("../scripts/relay.lightcone"),
+        include_str!("../scripts/overtaking.lightcone"),
+    ];
+    profile
 };

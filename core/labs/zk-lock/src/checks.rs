@@ -1,13 +1,12 @@
 //! Checks for the lab's rules, and the metrics collected with them.
 
 mod agreement;
-pub(super) mod client_view;
 mod fencing;
 mod liveness;
-mod locks;
+pub(crate) mod locks;
 mod orphans;
 
-use super::{Ctx, Entry, Note, ZkLock};
+use crate::protocol::{Ctx, Entry, Note, ZkLock};
 use lightcone_protocol::{CheckContext, RuleCheck};
 use lightcone_trace::{Record, RecordKind};
 

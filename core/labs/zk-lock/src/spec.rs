@@ -1,11 +1,14 @@
 //! The lab's tables: settings, operations, rules and switches.
 
-use super::Timer;
-use super::scenarios::SCENARIOS;
-use super::setup::{PERIOD_US_MAX, SESSION_RANGE_US, TEXT_BYTES_MAX};
+pub(crate) mod script;
+pub(crate) mod situations;
+
+use crate::presentation::panels::charts::SERIES;
+use crate::protocol::setup::{PERIOD_US_MAX, SESSION_RANGE_US, TEXT_BYTES_MAX};
+use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, LabSpec, NodeSelection, Operation, Param, ParamType, Phases, Rule, Switch,
-    TimerSpec, WorkloadPreset, WorkloadSettings, WorkloadSpec,
+    DiagramStyle, ExerciseSettings, LabSpec, NodeSelection, Operation, Param, ParamType, Phases,
+    Rule, Switch, TimerSpec, WorkloadPreset, WorkloadSettings, WorkloadSpec,
 };
 
 /// Five servers tolerate two crashes.
@@ -17,16 +20,6 @@ const DURATION_US_MAX: u64 = 60_000_000;
 /// Maximum length of a path, which is shown as a row heading.
 const PATH_BYTES_MAX: usize = 100;
 
-const fn millis_param(
-    name: &'static str,
-    min_us: u64,
-    max_us: u64,
-    default: &'static str,
-    description: &'static str,
-) -> Param {
-    Param::millis(name, min_us..=max_us, default, description)
-}
-
 pub(super) static SETTINGS: [Param; 13] = [
     Param::int(
         "servers",
@@ -35,10 +28,9 @@ pub(super) static SETTINGS: [Param; 13] = [
         "Number of servers: 1, 3 or 5.",
     ),
     Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
-    millis_param(
+    Param::millis(
         "session_ms",
-        SESSION_RANGE_US.0,
-        SESSION_RANGE_US.1,
+        SESSION_RANGE_US.0..=SESSION_RANGE_US.1,
         "2000",
         "A client that is silent for this long loses its session and its ephemeral nodes. The \
          servers limit the timeout to between 2 and 20 ticks.",
@@ -63,25 +55,22 @@ pub(super) static SETTINGS: [Param; 13] = [
         "A client also expires its session using its own clock. Typical clients wait until a \
          server tells them.",
     ),
-    millis_param(
+    Param::millis(
         "tick_ms",
-        1_000,
-        PERIOD_US_MAX,
+        1_000..=PERIOD_US_MAX,
         "100",
         "The servers' time unit. The leader pings once per tick, and a follower times out after 4 \
          to 6 ticks.",
     ),
-    millis_param(
+    Param::millis(
         "retry_ms",
-        1_000,
-        PERIOD_US_MAX,
+        1_000..=PERIOD_US_MAX,
         "150",
         "A client retries after 1 to 1.5 times this interval.",
     ),
-    millis_param(
+    Param::millis(
         "work_ms",
-        1,
-        DURATION_US_MAX,
+        1..=DURATION_US_MAX,
         "20",
         "How long a client works between reading and writing.",
     ),
@@ -196,13 +185,10 @@ static UNLOCK_ARGS: [Param; 2] = [
         "Release the shared lock, even if an exclusive one is also held.",
     ),
 ];
-static CANCEL_ARGS: [Param; 1] = [LOCK_PATH];
 pub(super) static INCREMENT_ARGS: [Param; 2] = [
     Param::int("times", 1..=1_000, "1", "Number of increments."),
     JOB_LOCK_PATH,
 ];
-static WRITE_ARGS: [Param; 2] = [TEXT, JOB_LOCK_PATH];
-static READ_ARGS: [Param; 1] = [JOB_LOCK_PATH];
 static CREATE_ARGS: [Param; 4] = [
     NODE_PATH,
     DATA,
@@ -219,9 +205,6 @@ static CREATE_ARGS: [Param; 4] = [
         "Append a sequence number to the name.",
     ),
 ];
-static SET_ARGS: [Param; 3] = [NODE_PATH, DATA, VERSION];
-static READ_NODE_ARGS: [Param; 2] = [NODE_PATH, WATCH];
-static DELETE_ARGS: [Param; 2] = [NODE_PATH, VERSION];
 
 const fn client_operation(
     name: &'static str,
@@ -242,7 +225,7 @@ static OPERATIONS: [Operation; 15] = [
         &LOCK_ARGS,
         "Acquire and hold a lock. The reply arrives when the lock is granted or the request fails.",
     ),
-    client_operation("cancel", &CANCEL_ARGS, "Stop waiting for a lock."),
+    client_operation("cancel", &[LOCK_PATH], "Stop waiting for a lock."),
     client_operation("unlock", &UNLOCK_ARGS, "Release a lock."),
     client_operation(
         "increment",
@@ -251,25 +234,25 @@ static OPERATIONS: [Operation; 15] = [
     ),
     client_operation(
         "append",
-        &WRITE_ARGS,
+        &[TEXT, JOB_LOCK_PATH],
         "Append a line to the file while holding a lock.",
     ),
     client_operation(
         "read",
-        &READ_ARGS,
+        &[JOB_LOCK_PATH],
         "Read the file while holding a shared lock.",
     ),
     client_operation(
         "write",
-        &WRITE_ARGS,
+        &[TEXT, JOB_LOCK_PATH],
         "Replace the file's text with one line while holding a lock.",
     ),
     client_operation("create", &CREATE_ARGS, "Create a node."),
-    client_operation("set", &SET_ARGS, "Change a node's data."),
-    client_operation("get", &READ_NODE_ARGS, "Read a node's data."),
-    client_operation("ls", &READ_NODE_ARGS, "List a node's children."),
-    client_operation("stat", &READ_NODE_ARGS, "Check whether a node exists."),
-    client_operation("delete", &DELETE_ARGS, "Delete a node."),
+    client_operation("set", &[NODE_PATH, DATA, VERSION], "Change a node's data."),
+    client_operation("get", &[NODE_PATH, WATCH], "Read a node's data."),
+    client_operation("ls", &[NODE_PATH, WATCH], "List a node's children."),
+    client_operation("stat", &[NODE_PATH, WATCH], "Check whether a node exists."),
+    client_operation("delete", &[NODE_PATH, VERSION], "Delete a node."),
     client_operation("sync", &[], "Catch up with everything committed so far."),
     client_operation(
         "close",
@@ -468,26 +451,6 @@ static WORKLOAD_PRESETS: [WorkloadPreset; 3] = [
     },
 ];
 
-impl Timer {
-    /// The timer's name in `TIMERS`.
-    pub(super) const fn name(self) -> &'static str {
-        match self {
-            Timer::Election => "election",
-            Timer::Decide => "decide",
-            Timer::Patience => "patience",
-            Timer::Tick => "tick",
-            Timer::Expiry => "expiry",
-            Timer::Retry => "retry",
-            Timer::Ping => "ping",
-            Timer::Silence => "silence",
-            Timer::Session => "session",
-            Timer::Timeout => "timeout",
-            Timer::File => "file",
-            Timer::Work => "work",
-        }
-    }
-}
-
 /// Explanations of each timeout.
 static TIMERS: [TimerSpec; 12] = [
     TimerSpec::new(
@@ -582,7 +545,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         stands: &["looking"],
         follows: &["following"],
     }),
-    series: &super::panels::charts::SERIES,
+    series: &SERIES,
     loads: WorkloadSettings {
         named: &WORKLOAD_PRESETS,
         drawn: &["mode"],
@@ -595,10 +558,10 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ],
         panel: None,
     },
-    exercises: lightcone_spec::ExerciseSettings {
+    exercises: ExerciseSettings {
         size: &[("servers", [3, 3, 3]), ("clients", [1, 2, 2])],
         operations: &["lock", "unlock"],
-        ..lightcone_spec::ExerciseSettings::DEFAULT
+        ..ExerciseSettings::DEFAULT
     },
     sorts: &[
         "vote",
@@ -618,6 +581,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..DiagramStyle::PLAIN
     },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
-    screen: super::scenarios::SCREEN,
+    screen: crate::scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

@@ -12,13 +12,14 @@ mod single_loss;
 mod stories;
 mod znodes;
 
+use crate::LAB;
 use lightcone_engine::{Run, run};
 use lightcone_test_support::valid_scenario;
 use serde_json::Value;
 
 /// Runs a scenario given as JSON.
 fn play(text: &str) -> Run {
-    run(valid_scenario(crate::parse, text))
+    run(valid_scenario(parse, text))
 }
 
 /// The lines of a trace.
@@ -35,4 +36,8 @@ fn labels(run: &Run, node: &str, kind: &str) -> Vec<String> {
         .filter(|line| line["node"] == node && line["kind"] == kind);
     own.map(|line| lightcone_test_support::json_string(&line["label"]))
         .collect()
+}
+
+fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
+    lightcone_scenario::Scenario::parse(text, &[&LAB])
 }

@@ -1,5 +1,6 @@
 //! Reliable links on which a message may overtake an earlier one.
 
+use super::parse;
 use lightcone_engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
 use lightcone_engine::explore::{Limits, random_scenario};
 use lightcone_engine::{Run, run};
@@ -18,12 +19,7 @@ fn overtaking(setup: &str, first: &str, second: &str, later: &[(u32, &str)]) -> 
         (2, "link P1 P2 delay=10"),
         (3, second),
     ];
-    run_lines(
-        crate::parse,
-        "causal-multicast",
-        setup,
-        &[&lines, later].concat(),
-    )
+    run_lines(parse, "causal-multicast", setup, &[&lines, later].concat())
 }
 
 #[test]
@@ -71,7 +67,7 @@ fn without_a_buffer_only_unordered_links_break_one_senders_order() {
                 is_violated
             );
             let in_order = run_lines(
-                crate::parse,
+                parse,
                 "causal-multicast",
                 &setup,
                 &[(1, "P1 multicast a"), (3, second)],
@@ -92,7 +88,7 @@ fn without_a_buffer_only_unordered_links_break_one_senders_order() {
 
 #[test]
 fn each_message_is_received_once_despite_loss_duplicates_and_crashes() {
-    let setup = super::scenario(r#""links":"unordered""#, &[]).setup;
+    let setup = tests::scenario(r#""links":"unordered""#, &[]).setup;
     let (mut reordered_links, mut crashes) = (0, 0);
     for seed in 0..scaled_cases(200).max(40) {
         let mut scenario = random_scenario(&crate::LAB, &setup, seed);

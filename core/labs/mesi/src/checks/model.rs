@@ -1,8 +1,8 @@
 //! A model of cache states, memory and latest writes, built from the trace.
 
-use super::super::Ctx;
-use super::super::line::{LineContent, value_json};
-use super::super::note::{ChangeCause, CommitNote, Note};
+use crate::protocol::line::value_json;
+use crate::protocol::note::{ChangeCause, CommitNote, ServedAccess};
+use crate::protocol::{Ctx, LineContent, Note};
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeMap;
@@ -216,7 +216,7 @@ impl ObserverModel {
         &mut self,
         id: RecordId,
         node: NodeId,
-        served: &super::super::note::ServedAccess,
+        served: &ServedAccess,
     ) -> Option<ObservedRead> {
         let line = &served.line.name;
         let latest = self.latest_writes.entry(Rc::clone(line)).or_default();

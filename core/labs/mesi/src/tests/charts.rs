@@ -1,8 +1,8 @@
 //! Compares the time series with the counters that the caches and the bus keep independently.
 
-use super::super::panels::charts::SERIES;
-use super::super::spec::SPEC;
 use super::play;
+use crate::presentation::panels::charts::SERIES;
+use crate::spec::SPEC;
 use lightcone_diagram::time_series::charts;
 use lightcone_engine::Run;
 use lightcone_engine::explore::{random_scenario, run_and_settle};

@@ -5,12 +5,11 @@
 //! explored. Within a fault budget, messages may also be lost or duplicated, timers may fire early,
 //! and caches may crash and restart.
 
-use super::super::bus::{self, Bus};
-use super::super::cache::{self, CacheState};
-use super::super::line::{Line, LineContent};
-use super::super::note::{ChangeCause, Note};
-use super::super::{
-    Access, CacheStats, Ctx, Disk, DiskChange, Effects, Mesi, Message, Request, State, Timer, Write,
+use crate::protocol::note::ChangeCause;
+use crate::protocol::stats::CacheStats;
+use crate::protocol::{
+    Access, Bus, CacheState, Ctx, Disk, DiskChange, Effects, Line, LineContent, Mesi, Message,
+    Note, Request, State, Timer, Write, bus, cache, lost_state,
 };
 use lightcone_base::json::Payload;
 use lightcone_coherence::{LineState, Transaction};
@@ -78,7 +77,7 @@ fn build_context(setup: &str) -> Ctx {
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"mesi\",\"setup\":{{\"caches\":2,\"lines\":1,\"bus_ms\":0,\"transfer_ms\":0{setup}{memory}}}}}"
     );
-    context::<Mesi>(&valid_scenario(crate::parse, &text).setup).expect("settings that fit")
+    context::<Mesi>(&valid_scenario(crate::tests::parse, &text).setup).expect("settings that fit")
 }
 
 /// Collects a step's writes, notes and other effects. Steps are atomic in this model.
@@ -374,7 +373,7 @@ impl ModelChecker {
         next.faults_left -= 1;
         let incarnation = next.caches[i].incarnation;
         let crashed = State(Some(Box::new(next.caches[i].clone())));
-        for note in crate::lost_state(&crashed, &[]) {
+        for note in lost_state(&crashed, &[]) {
             self.apply_note(&mut next, node, &note);
         }
         if let Some((_, down)) = next

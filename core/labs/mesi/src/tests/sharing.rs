@@ -1,7 +1,7 @@
 //! Classification of misses as true or false sharing.
 
-use super::super::spec::SPEC;
 use super::{play, trace_lines};
+use crate::spec::SPEC;
 use lightcone_engine::Run;
 use serde_json::Value;
 

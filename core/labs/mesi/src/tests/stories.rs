@@ -1,7 +1,8 @@
 //! Stories say what the trace says.
 
-use super::{play, trace_lines};
-use crate::{LAB, SPEC, parse};
+use super::{parse, play, trace_lines};
+use crate::LAB;
+use crate::spec::SPEC;
 use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_test_support::stories::{checked_story, story_text};

@@ -1,6 +1,7 @@
 //! MOSI, MSI without BusUpgr, and Firefly.
 
 use crate::spec::SPEC;
+use crate::tests;
 use lightcone_coherence::{Access, AccessRow, CacheGeometry, CoherenceProtocol, SnoopingBus};
 use lightcone_engine::explore::{Search, try_variant};
 use lightcone_scenario::Scenario;
@@ -73,7 +74,7 @@ fn variant_scenarios_have_the_described_counts() {
         ("write-invalidate", [8, 5, 4]),
     ] {
         let metrics =
-            super::play(&SPEC.scenario(id).expect("the lab has this scenario").json()).metrics();
+            tests::play(&SPEC.scenario(id).expect("the lab has this scenario").json()).metrics();
         let value = |name| {
             metrics
                 .iter()
@@ -90,7 +91,7 @@ fn variant_scenarios_have_the_described_counts() {
 }
 
 fn empty_scenario(setup: &str) -> Scenario {
-    crate::parse(&format!(
+    tests::parse(&format!(
         r#"{{"format":"lightcone/1","lab":"mesi","setup":{{{setup}}}}}"#
     ))
     .expect("the scenario is valid")

@@ -34,6 +34,7 @@ def scenario_one():
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn a_declared_history_is_the_rule_linearizable() {
     let cases: [(&str, &[&str], bool); 20] = [
         // A register or key starts with any one value.

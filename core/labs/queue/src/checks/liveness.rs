@@ -2,9 +2,11 @@
 
 use super::is_retained;
 use super::message_locations::MessageLocations;
-use crate::labels::id_text;
-use crate::members::{MemberStatus, Rings};
-use crate::{Ctx, Id, MessagePhase, MessageStage, Process, Queue, as_broker};
+use crate::presentation::labels::id_text;
+use crate::protocol::members::Rings;
+use crate::protocol::{
+    Ctx, Id, MemberStatus, MessagePhase, MessageStage, Process, Queue, as_broker,
+};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId};

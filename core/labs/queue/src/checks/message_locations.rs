@@ -1,8 +1,8 @@
 //! Tracks the location of every message, using only the trace.
 
 use super::{is_retained, sent_messages};
-use crate::note::ReplyNote;
-use crate::{BrokerReply, ClientRequest, Ctx, Id, Message, MessageStage, Note, Queue};
+use crate::protocol::note::ReplyNote;
+use crate::protocol::{BrokerReply, ClientRequest, Ctx, Id, Message, MessageStage, Note, Queue};
 use lightcone_base::json::Payload;
 use lightcone_protocol::CheckContext;
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};

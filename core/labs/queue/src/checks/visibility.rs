@@ -1,8 +1,8 @@
 //! Checks that an owner keeps each message invisible for as long as it has promised.
 
-use crate::labels::{id_text, receipt_text};
-use crate::note::{MoveReason, RequestNote, RequestResult, TransitionNote};
-use crate::{ClientRequest, Ctx, Id, Note, Queue, Receipt};
+use crate::presentation::labels::{id_text, receipt_text};
+use crate::protocol::note::{MoveReason, RequestNote, RequestResult, TransitionNote};
+use crate::protocol::{ClientRequest, Ctx, Id, Note, Queue, Receipt};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};

@@ -1,10 +1,9 @@
 //! Compares the locks that clients think they hold with each other and with the state machine.
 
 use super::AppliedCursor;
-use super::liveness::most_applied_server;
-use crate::client::HeldLock;
-use crate::locks::LockEffectKind;
-use crate::{Note, RaftLock, as_client};
+use crate::protocol::client::HeldLock;
+use crate::protocol::locks::LockEffectKind;
+use crate::protocol::{Note, RaftLock, as_client, most_applied_server};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};

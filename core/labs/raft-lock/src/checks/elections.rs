@@ -1,7 +1,7 @@
 //! Terms, votes and leaders.
 
 use super::status_note;
-use crate::{Message, RaftLock, Role, Term};
+use crate::protocol::{Message, RaftLock, Role, Term};
 use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
@@ -49,7 +49,7 @@ impl Check<RaftLock> for OneVotePerTerm {
             return None;
         }
         let voter = record.node;
-        let (term, candidate) = match cx.history.messages.at(record.message as usize) {
+        let (term, candidate) = match cx.history.message(record)? {
             // A candidate votes for itself.
             Message::RequestVote {
                 term, pre: false, ..

@@ -3,8 +3,10 @@
 
 use super::model::LockModel;
 use super::{AppliedCursor, applied_entry, effect_text};
-use crate::locks::{DeadlockPolicy, LockEffect, LockEffectKind, Mode, Outcome};
-use crate::{ClientReply, Command, Ctx, Index, Message, Note, RaftLock};
+use crate::protocol::locks::{DeadlockPolicy, LockEffect, LockEffectKind};
+use crate::protocol::{
+    ClientReply, Command, Ctx, Index, Message, Mode, Note, Outcome, RaftLock, most_applied_server,
+};
 use lightcone_lab_common::exclusion::{GrantError, Holder, LockTracker};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
@@ -360,7 +362,7 @@ impl Check<RaftLock> for GrantsSurvive {
                 violations.into_iter().next()
             }
             RecordKind::Receive if !cx.ctx.setup.servers.has(record.node) => {
-                let message = cx.history.messages.at(record.message as usize);
+                let message = cx.history.message(record)?;
                 let Message::Answer {
                     answer: ClientReply::Outcome(Outcome::Granted(token)),
                     ..
@@ -389,7 +391,7 @@ impl Check<RaftLock> for GrantsSurvive {
         processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
         // Without a no-op, the commit index may still be unknown after all servers have restarted.
-        let machine = &super::liveness::most_applied_server(processes)
+        let machine = &most_applied_server(processes)
             .filter(|server| server.applied >= self.cursor.index)?
             .machine;
         let is_still_held = |token: &u32, grant: &Grant| {

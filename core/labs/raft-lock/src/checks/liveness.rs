@@ -2,22 +2,14 @@
 
 use super::AppliedCursor;
 use super::model::LockModel;
-use crate::server::{Server, read_index};
-use crate::{Ctx, RaftLock, Role, as_client, as_server};
+use crate::protocol::locks::LockEffectKind;
+use crate::protocol::locks::deadlock::{self, WaitForGraph};
+use crate::protocol::server::read_index;
+use crate::protocol::{Ctx, RaftLock, Role, Server, as_client, as_server};
 use lightcone_lab_common::labels::quoted;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId};
 use std::collections::BTreeSet;
-
-/// The server with the highest applied index.
-pub(super) fn most_applied_server<'a>(
-    processes: &[ProcessView<'a, RaftLock>],
-) -> Option<&'a Server> {
-    processes
-        .iter()
-        .filter_map(as_server)
-        .max_by_key(|server| server.applied)
-}
 
 /// The leader with the highest term.
 fn current_leader<'a>(processes: &[ProcessView<'a, RaftLock>]) -> Option<&'a Server> {
@@ -88,7 +80,7 @@ impl Check<RaftLock> for NoDeadlock {
             .begin_transaction(applied.index, &applied.entry.command);
         for effect in applied.effects.iter() {
             self.model.apply(effect);
-            if effect.kind == crate::locks::LockEffectKind::Queued {
+            if effect.kind == LockEffectKind::Queued {
                 self.last_waits
                     .retain(|(client, _)| *client != effect.client);
                 self.last_waits.push((effect.client, id));
@@ -202,7 +194,7 @@ impl NotStuck {
             ));
         }
         let machine = &leader.machine;
-        let graph = crate::locks::deadlock::wait_for_graph(machine, false);
+        let graph = deadlock::wait_for_graph(machine, false);
         for (i, process) in processes.iter().enumerate() {
             let (Some(client), me) = (as_client(process), i as NodeId) else {
                 continue;
@@ -238,7 +230,7 @@ fn knows_commit_index(ctx: &Ctx, leader: &Server) -> bool {
 }
 
 /// Whether `client` waits, directly or indirectly, for a client that is not blocked.
-fn reaches_unblocked_client(graph: &crate::locks::deadlock::WaitForGraph, client: NodeId) -> bool {
+fn reaches_unblocked_client(graph: &WaitForGraph, client: NodeId) -> bool {
     let mut visited = BTreeSet::from([client]);
     let mut stack = vec![client];
     while let Some(from) = stack.pop() {

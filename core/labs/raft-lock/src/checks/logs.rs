@@ -1,10 +1,12 @@
 //! Checks for logs, commits and applied entries.
 
 use super::{applied_entry, is_full_check_due, persist_note, status_note};
-use crate::locks::LockEffect;
-use crate::log::{Entry, Log};
-use crate::note::SavedSnapshot;
-use crate::{AppendResult, Command, Ctx, Index, Note, PersistNote, RaftLock, Role, Term};
+use crate::protocol::locks::LockEffect;
+use crate::protocol::note::SavedSnapshot;
+use crate::protocol::setup::initial_disk;
+use crate::protocol::{
+    AppendResult, Ctx, Entry, Index, Log, Note, PersistNote, RaftLock, Role, Term,
+};
 use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::same_prefix::SequencePosition;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
@@ -17,23 +19,9 @@ struct DiskLogs(Vec<Log>);
 
 impl DiskLogs {
     fn new(ctx: &Ctx) -> DiskLogs {
-        let log = |terms: &Vec<Term>| {
-            let mut log = Log::default();
-            for &term in terms {
-                log.push(Entry {
-                    term,
-                    command: Rc::new(Command::Noop),
-                });
-            }
-            log
-        };
-        DiskLogs(
-            ctx.setup
-                .initial_states
-                .iter()
-                .map(|start| log(&start.log))
-                .collect(),
-        )
+        let disks =
+            (0..ctx.setup.initial_states.len() as NodeId).map(|server| initial_disk(ctx, server));
+        DiskLogs(disks.map(|disk| disk.log).collect())
     }
 
     fn log_of(&self, node: NodeId) -> &Log {

@@ -2,9 +2,11 @@
 //! entries.
 
 use super::{applied_entry, persist_note};
-use crate::log::config::{Config, format_servers, servers_in};
-use crate::note::SavedSnapshot;
-use crate::{AppliedEntry, Command, Ctx, Index, PersistNote, RaftLock, SERVERS_MAX, Term};
+use crate::protocol::log::config::{format_servers, servers_in};
+use crate::protocol::note::SavedSnapshot;
+use crate::protocol::{
+    AppliedEntry, Command, Config, Ctx, Index, PersistNote, RaftLock, SERVERS_MAX, Term,
+};
 use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! An independent model of the lock table and the wait-for graph, built from the effects of applied
 //! entries.
 
-use crate::locks::{LockEffect, LockEffectKind, Mode};
-use crate::{Command, Index};
+use crate::protocol::locks::{LockEffect, LockEffectKind};
+use crate::protocol::{Command, Index, Mode};
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -2,11 +2,10 @@
 
 mod cases;
 
-use super::super::locks::deadlock;
-use super::super::locks::{DeadlockPolicy, LockEffectKind, LockSettings, LockTable, Mode};
-use super::super::log::{Entry, Log, SkippedChecks, commit_index};
-use super::super::server::election::{can_vote_for, count_votes};
-use super::super::{Command, CommandId, Config};
+use crate::protocol::locks::{DeadlockPolicy, LockEffectKind, LockSettings, deadlock};
+use crate::protocol::log::{SkippedChecks, commit_index};
+use crate::protocol::server::election::{can_vote_for, count_votes};
+use crate::protocol::{Command, CommandId, Config, Entry, LockTable, Log, Mode};
 use lightcone_trace::NodeId;
 use std::collections::BTreeSet;
 use std::rc::Rc;

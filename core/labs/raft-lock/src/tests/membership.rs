@@ -1,18 +1,17 @@
 //! Exact cases of membership changes, including some from the issue trackers of other
 //! implementations.
 
-use super::{play, trace_lines};
+use super::{parse, play, trace_lines};
 use crate::spec::SPEC;
 use lightcone_engine::Run;
 use lightcone_engine::explore::run_and_settle;
 use lightcone_scenario::Scenario;
-use lightcone_test_support::scaled_cases;
-use lightcone_test_support::valid_scenario;
+use lightcone_test_support::{scaled_cases, valid_scenario};
 use lightcone_trace::frame::Panel;
 use lightcone_trace::{ActionTime, PlannedAction, RecordKind};
 
 fn builtin_scenario(id: &str) -> Scenario {
-    crate::parse(&SPEC.scenario(id).expect(id).json()).expect(id)
+    parse(&SPEC.scenario(id).expect(id).json()).expect(id)
 }
 
 fn run_without_violations(scenario: Scenario) -> Run {
@@ -27,7 +26,7 @@ fn run_script(setup: &str, actions: &[(u64, &str)]) -> Run {
         r#"{{"format":"lightcone/1","lab":"raft-lock","setup":{{{setup}}},"network":{{"delay_ms":10}},"until_ms":4000,
         "acts":[{{"at_ms":10,"act":{{"timeout":{{"node":"S1","timer":"election"}}}}}}]}}"#
     );
-    let mut scenario = valid_scenario(crate::parse, &text);
+    let mut scenario = valid_scenario(parse, &text);
     for (ms, line) in actions {
         let act = scenario.read_line(line).expect(line);
         scenario.acts.push(PlannedAction {
@@ -339,10 +338,7 @@ fn each_broken_scenario_passes_without_its_switch_and_can_be_minimised() {
         let minimised =
             lightcone_engine::shrink::shrink(&scenario, scaled_cases(120).max(10) as u32)
                 .expect(switch.name);
-        assert_eq!(
-            crate::parse(&minimised.scenario.to_json()),
-            Ok(minimised.scenario)
-        );
+        assert_eq!(parse(&minimised.scenario.to_json()), Ok(minimised.scenario));
         scenario.setup.broken.clear();
         run_without_violations(scenario);
     }

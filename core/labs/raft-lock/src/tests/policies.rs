@@ -1,8 +1,7 @@
 //! Tests the lock table in isolation, with random commands under each deadlock policy.
 
-use super::super::locks::deadlock;
-use super::super::locks::{DeadlockPolicy, LockEffectKind, LockSettings, LockTable, Mode, Outcome};
-use super::super::{Command, CommandId};
+use crate::protocol::locks::{DeadlockPolicy, LockEffectKind, LockSettings, deadlock};
+use crate::protocol::{Command, CommandId, LockTable, Mode, Outcome};
 use lightcone_base::random::Rng;
 use lightcone_trace::NodeId;
 use std::rc::Rc;

@@ -1,7 +1,8 @@
 //! Random membership changes under faults, and the search for each membership switch.
 
+use super::parse;
+use crate::LAB;
 use crate::spec::SPEC;
-use crate::{LAB, parse};
 use lightcone_base::random::Rng;
 use lightcone_engine::explore::{BATCH_SIZE, Search, random_scenario, run_and_settle};
 use lightcone_scenario::Scenario;

@@ -1,7 +1,7 @@
 //! Every built-in scenario satisfies all rules, or violates the one it demonstrates.
 
-use super::super::spec::SPEC;
-use super::{play, trace_lines};
+use super::{parse, play, trace_lines};
+use crate::spec::SPEC;
 use lightcone_engine::explore::run_and_settle;
 use lightcone_trace::RecordKind;
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 #[test]
 fn every_scenario_passes_or_violates_the_rule_it_demonstrates() {
     for builtin in SPEC.scenarios {
-        let run = run_and_settle(crate::parse(&builtin.json()).expect("a scenario"));
+        let run = run_and_settle(parse(&builtin.json()).expect("a scenario"));
         let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
         println!("{}: {violated:?}", builtin.id);
         let refused: Vec<u32> = (0..run.trace().len())
@@ -42,7 +42,7 @@ fn a_split_vote_elects_no_leader_in_that_term() {
     let builtin = SPEC
         .scenario("split-vote")
         .expect("the lab has this scenario");
-    let run = run_and_settle(crate::parse(&builtin.json()).expect("a scenario"));
+    let run = run_and_settle(parse(&builtin.json()).expect("a scenario"));
     let has_leader = |term| {
         run.trace().bands.iter_from(0).any(|c| {
             c.band
@@ -57,7 +57,7 @@ fn an_unpersisted_vote_also_violates_the_dependent_rules() {
     let builtin = SPEC
         .scenario("broken-vote")
         .expect("the lab has this scenario");
-    let run = run_and_settle(crate::parse(&builtin.json()).expect("a scenario"));
+    let run = run_and_settle(parse(&builtin.json()).expect("a scenario"));
     let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
     for rule in ["one-vote", "election-safety", "leader-append-only"] {
         assert!(violated.contains(rule), "{violated:?}");
@@ -69,7 +69,7 @@ fn figure_8_shows_the_damage_of_counting_old_entries() {
     let builtin = SPEC
         .scenario("broken-figure-8")
         .expect("the lab has this scenario");
-    let run = run_and_settle(crate::parse(&builtin.json()).expect("a scenario"));
+    let run = run_and_settle(parse(&builtin.json()).expect("a scenario"));
     let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
     for rule in [
         "commit-current-term",
@@ -82,7 +82,7 @@ fn figure_8_shows_the_damage_of_counting_old_entries() {
     let correct = SPEC
         .scenario("figure-8")
         .expect("the lab has this scenario");
-    let run = run_and_settle(crate::parse(&correct.json()).expect("a scenario"));
+    let run = run_and_settle(parse(&correct.json()).expect("a scenario"));
     let before = |line: &serde_json::Value| line["at_us"].as_u64() < Some(330_000);
     assert!(
         !trace_lines(&run)

@@ -1,7 +1,7 @@
 //! Situations have the effects they describe, and the outlook's predictions match real runs.
 
-use super::super::spec::SPEC;
-use super::{play, trace_lines};
+use super::{parse, play, trace_lines};
+use crate::spec::SPEC;
 use lightcone_engine::Run;
 use lightcone_engine::explore::run_and_settle;
 use lightcone_protocol::SituationSetup;
@@ -156,7 +156,7 @@ fn a_rescheduled_timer_expires_at_the_new_time() {
         run.seek_time(3_000_000, u32::MAX);
         run.hash()
     };
-    let again = crate::parse(&run.scenario().to_json()).unwrap();
+    let again = parse(&run.scenario().to_json()).unwrap();
     assert_eq!(
         lightcone_engine::run(again).hash(),
         hash,
@@ -219,7 +219,7 @@ fn timing_advice_matches_real_runs() {
 #[test]
 fn figure_8_goes_through_the_logs_of_parts_a_to_d() {
     let builtin = SPEC.scenario("figure-8").unwrap();
-    let mut run = run_and_settle(crate::parse(&builtin.json()).unwrap());
+    let mut run = run_and_settle(parse(&builtin.json()).unwrap());
     let mut servers_with_term = |at_us: u64, term: u64| {
         run.seek_time(at_us, u32::MAX);
         let lines = trace_lines(&run);
@@ -249,7 +249,7 @@ fn figure_8_goes_through_the_logs_of_parts_a_to_d() {
 #[test]
 fn only_reachable_initial_states_are_accepted() {
     let read = |setup: &str| {
-        crate::parse(&format!(
+        parse(&format!(
             r#"{{"format":"lightcone/1","lab":"raft-lock","setup":{{"servers":3,{setup}}}}}"#
         ))
         .map(|_| ())

@@ -1,7 +1,7 @@
 //! Checks that all servers apply the same transactions and never lose one that a client has seen.
 
 use super::applied_entry;
-use crate::{Entry, Message, ToClient, ZkLock, Zxid, as_server};
+use crate::protocol::{Entry, Message, ToClient, ZkLock, Zxid, as_server};
 use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::same_prefix::{SamePrefix, SequencePosition};
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
@@ -107,7 +107,7 @@ impl Check<ZkLock> for AcknowledgedSurvives {
         if record.kind != RecordKind::Receive {
             return None;
         }
-        let message = cx.history.messages.at(record.message as usize);
+        let message = cx.history.message(record)?;
         let Message::ToClient {
             says: ToClient::Push { zxid, .. },
             ..

@@ -1,8 +1,8 @@
 //! Checks for the file: no stale accesses and no lost increments.
 
-use crate::file::FileOp;
-use crate::note::AccessNote;
-use crate::{Ctx, Note, ZkLock, Zxid};
+use crate::protocol::file::FileOp;
+use crate::protocol::note::AccessNote;
+use crate::protocol::{Ctx, Note, ZkLock, Zxid};
 use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{Record, RecordId, RecordKind};
 

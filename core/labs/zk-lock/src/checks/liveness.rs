@@ -1,11 +1,13 @@
 //! Liveness checks, run once all faults have ended and the system is idle.
 
 use super::AppliedCursor;
-use crate::client::recipe::AttemptPhase;
-use crate::client::{Client, ConnectionState};
-use crate::server::{Role, Server};
-use crate::tree::{Path, SessionId, TreeChange, Txn, node_name, parent, parse_queue_position};
-use crate::{Ctx, ZkLock, as_client, as_server};
+use crate::protocol::client::ConnectionState;
+use crate::protocol::client::recipe::AttemptPhase;
+use crate::protocol::server::Role;
+use crate::protocol::tree::{
+    Path, SessionId, TreeChange, Txn, node_name, parent, parse_queue_position,
+};
+use crate::protocol::{Client, Ctx, Server, ZkLock, as_client, as_server};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId};

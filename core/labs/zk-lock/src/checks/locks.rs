@@ -1,10 +1,10 @@
 //! Checks for locks: mutual exclusion, FIFO order and hold counts.
 
 use super::AppliedCursor;
-use crate::note::{LockNote, LockStatus};
-use crate::setup::LockMode;
-use crate::tree::{Path, TreeChange, node_name, parent, parse_queue_position};
-use crate::{Entry, Note, ZkLock, Zxid};
+use crate::protocol::note::{LockNote, LockStatus};
+use crate::protocol::setup::LockMode;
+use crate::protocol::tree::{Path, TreeChange, node_name, parent, parse_queue_position};
+use crate::protocol::{Entry, Note, ZkLock, Zxid};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
@@ -13,26 +13,26 @@ use std::rc::Rc;
 
 /// A lock's node in the tree.
 #[derive(Clone, Debug)]
-pub(super) struct LockNode {
-    pub(super) lock: Path,
-    pub(super) path: Path,
-    pub(super) shared: bool,
-    pub(super) client: NodeId,
+pub(crate) struct LockNode {
+    pub(crate) lock: Path,
+    pub(crate) path: Path,
+    pub(crate) shared: bool,
+    pub(crate) client: NodeId,
     /// The zxid that created the node or, after a downgrade, the write node.
-    pub(super) token: Zxid,
+    pub(crate) token: Zxid,
     created_at: RecordId,
 }
 
 /// All live lock nodes by zxid, built from the transactions. `MutualExclusion` also removes a node
 /// as soon as its client sends the delete.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LiveLockNodes {
+pub(crate) struct LiveLockNodes {
     cursor: AppliedCursor,
-    pub(super) nodes: BTreeMap<Zxid, LockNode>,
+    pub(crate) nodes: BTreeMap<Zxid, LockNode>,
 }
 
 impl LiveLockNodes {
-    pub(super) fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) {
+    pub(crate) fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) {
         if let Some(entry) = self.cursor.advance(cx, record) {
             self.apply(id, entry);
         }
@@ -94,7 +94,7 @@ impl LiveLockNodes {
 }
 
 /// The lock state that a client reports in a record.
-pub(super) fn lock_note<'a>(
+pub(crate) fn lock_note<'a>(
     cx: &CheckContext<'a, ZkLock>,
     record: &Record,
 ) -> Option<&'a LockNote> {
@@ -109,7 +109,7 @@ pub(super) fn lock_note<'a>(
 
 /// A lock is granted only after every conflicting lower node has been released or has expired.
 #[derive(Clone, Debug, Default)]
-pub(super) struct MutualExclusion {
+pub(crate) struct MutualExclusion {
     lock_nodes: LiveLockNodes,
 }
 
@@ -151,7 +151,7 @@ impl Check<ZkLock> for MutualExclusion {
 /// A lock's exclusive grants have increasing tokens. A grant is ignored if its node was already
 /// deleted.
 #[derive(Clone, Debug, Default)]
-pub(super) struct FifoGrants {
+pub(crate) struct FifoGrants {
     lock_nodes: LiveLockNodes,
     last_grants: BTreeMap<Path, (Zxid, RecordId)>,
 }
@@ -188,7 +188,7 @@ impl Check<ZkLock> for FifoGrants {
 
 /// A client releases a lock only after every nested lock request has been matched by an unlock.
 #[derive(Clone, Debug, Default)]
-pub(super) struct BalancedUnlock {
+pub(crate) struct BalancedUnlock {
     /// The nested grants that no unlock has matched yet.
     nested: Vec<NestedGrant>,
 }

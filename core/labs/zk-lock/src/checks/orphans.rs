@@ -1,9 +1,8 @@
 //! Locks that nobody will release, because their holder does not know about them.
 
 use super::liveness::{current_leader, running_clients};
-use crate::setup::Job;
-use crate::tree::{Op, Path, Tree, node_name, parent, parse_queue_position};
-use crate::{Note, ZkLock};
+use crate::protocol::tree::{Op, Path, Tree, node_name, parent, parse_queue_position};
+use crate::protocol::{Job, Note, ZkLock};
 use lightcone_lab_common::labels;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId};

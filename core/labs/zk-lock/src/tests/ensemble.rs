@@ -1,8 +1,8 @@
 //! Dialogues of the ensemble: Zab, sessions, connections.
 
 use super::helpers::{
-    TranscriptScope, client_request, grants, heal, link, lock, metric, node_action, partition,
-    results, run_golden, unlock,
+    self, TranscriptScope, client_request, grants, heal, link, lock, metric, node_action,
+    partition, results, run_golden, unlock,
 };
 use super::trace_lines;
 
@@ -98,7 +98,7 @@ fn a_lost_proposal_is_resent_on_a_later_tick() {
     let drop_action = "{\"message\":{\"from\":\"zk3\",\"to\":\"zk1\",\"n\":NN,\"drop\":true}}";
     // A first run finds the proposal's number on the link, which depends on earlier traffic.
     let actions = [(500, client_request(3, "create", "\"path\":\"/a\""))];
-    let run = super::helpers::run_actions("", &actions, 700);
+    let run = helpers::run_actions("", &actions, 700);
     let sent: Vec<serde_json::Value> = trace_lines(&run)
         .into_iter()
         .filter(|l| l["kind"] == "send" && l["node"] == "zk3")

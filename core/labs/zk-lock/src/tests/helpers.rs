@@ -4,7 +4,7 @@
 //! documentation. Most dialogues omit the first 500 ms, in which a leader is elected and sessions
 //! are opened.
 
-use super::play;
+use super::{play, trace_lines};
 use lightcone_engine::Run;
 use lightcone_test_support::{TraceLine, json_items, json_string, timed_actions_json};
 use std::collections::BTreeMap;
@@ -227,7 +227,7 @@ pub(super) fn heal() -> String {
 
 /// All grants in order, formatted as `c1 /lock`.
 pub(super) fn grants(run: &Run) -> Vec<String> {
-    let granted = super::trace_lines(run)
+    let granted = trace_lines(run)
         .into_iter()
         .filter(|l| l["data"]["lock"] == "granted");
     granted
@@ -243,7 +243,7 @@ pub(super) fn grants(run: &Run) -> Vec<String> {
 
 /// The results of a client's requests for one operation, in order.
 pub(super) fn results(run: &Run, node: &str, op: &str) -> Vec<String> {
-    let replies = super::trace_lines(run)
+    let replies = trace_lines(run)
         .into_iter()
         .filter(|l| l["kind"] == "reply" && l["node"] == node);
     replies

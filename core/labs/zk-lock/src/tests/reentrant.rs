@@ -5,6 +5,7 @@ use super::helpers::{
     run_golden, unlock,
 };
 use super::labels;
+use crate::LAB;
 use lightcone_base::random::Rng;
 use lightcone_engine::explore::{Search, random_scenario, run_and_settle};
 use lightcone_scenario::Scenario;
@@ -160,7 +161,7 @@ fn the_hold_count_ends_with_the_session() {
 
 #[test]
 fn a_downgrade_fails_if_the_write_node_was_deleted() {
-    let lines = super::trace_lines(&run_actions(REENTRANT, &[(500, lock(1))], 750));
+    let lines = crate::tests::trace_lines(&run_actions(REENTRANT, &[(500, lock(1))], 750));
     let node = &lines
         .iter()
         .find(|line| line["data"]["lock"] == "granted")
@@ -236,7 +237,7 @@ fn random_reentrant_scenario(seed: u64) -> Scenario {
         actions.push((at_ms, request));
     }
     let requests = run_actions(&setup, &actions, 0).scenario().clone();
-    let mut scenario = random_scenario(&crate::LAB, &requests.setup, seed);
+    let mut scenario = random_scenario(&LAB, &requests.setup, seed);
     scenario.acts.retain(|planned| {
         seed.is_multiple_of(4) || !matches!(planned.act, lightcone_trace::Action::Workload(_))
     });
@@ -277,7 +278,7 @@ fn the_search_finds_each_switch_within_two_hundred_runs() {
         ("no-hold-count", "balanced-unlock"),
         ("downgrade-requeues", "mutual-exclusion"),
     ] {
-        let mut base = Scenario::empty(&crate::LAB);
+        let mut base = Scenario::empty(&LAB);
         base.setup.toggle_switch(switch);
         let search = Search::new(base);
         let mut found = (0..200).filter_map(|number| search.attempt(number).found);

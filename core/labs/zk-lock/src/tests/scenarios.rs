@@ -1,8 +1,9 @@
 //! Every built-in scenario satisfies all rules, or violates the one it demonstrates and passes
 //! without its switch.
 
-use super::super::spec::SPEC;
 use super::helpers::metric;
+use super::parse;
+use crate::spec::SPEC;
 use lightcone_engine::Run;
 use lightcone_engine::explore::run_and_settle;
 use lightcone_trace::RecordKind;
@@ -12,7 +13,7 @@ fn run_builtin(id: &str) -> Run {
     let builtin = SPEC
         .scenario(id)
         .unwrap_or_else(|| panic!("{id} is not there"));
-    run_and_settle(crate::parse(&builtin.json()).expect("a scenario"))
+    run_and_settle(parse(&builtin.json()).expect("a scenario"))
 }
 
 #[test]
@@ -53,7 +54,7 @@ fn each_broken_scenario_passes_without_its_switch() {
             .scenario(switch.scenario)
             .expect("the lab has this scenario");
         let without = builtin.json().replace(&format!("\"{}\"", switch.name), "");
-        let run = run_and_settle(crate::parse(&without).expect("a scenario"));
+        let run = run_and_settle(parse(&without).expect("a scenario"));
         assert_eq!(run.violations(), [], "{}", switch.name);
     }
 }

@@ -1,11 +1,12 @@
 //! Invalid settings and arguments produce a one-sentence error with a JSON path.
 
 use super::helpers::{client_request, metric, node_action, run_actions};
+use crate::tests;
 use lightcone_trace::frame::Highlight;
 
 fn parse_error(rest: &str) -> String {
     let text = format!("{{\"format\":\"lightcone/1\",\"lab\":\"zk-lock\",{rest}}}");
-    crate::parse(&text)
+    tests::parse(&text)
         .err()
         .unwrap_or_else(|| panic!("{rest} is taken"))
         .to_string()
@@ -127,13 +128,13 @@ fn a_client_starts_at_its_chosen_server_and_keeps_its_timeout_under_a_new_leader
         &actions,
         3_600,
     );
-    let mut connected = super::trace_lines(&run);
+    let mut connected = tests::trace_lines(&run);
     connected.retain(|line| line["node"] == "c1" && line["data"]["connection"] == "connected");
     assert_eq!(
         (connected.len(), connected[0]["data"]["server"].as_str()),
         (2, Some("zk3"))
     );
-    let mut expired = super::labels(&run, "zk1", "state");
+    let mut expired = tests::labels(&run, "zk1", "state");
     expired.retain(|label| label.ends_with("expired"));
     assert!(
         expired.len() == 1 && expired[0].contains("c1"),

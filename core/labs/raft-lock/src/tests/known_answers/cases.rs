@@ -2,7 +2,7 @@
 //! (`raft_paper_test.go`, `raft_test.go`), the paper's Figure 7, and the deadlock tests of
 //! PostgreSQL, BusTub and TUM's course on database systems.
 
-use super::super::super::server::election::ElectionResult::{self, Lost, Undecided, Won};
+use crate::protocol::server::election::ElectionResult::{self, Lost, Undecided, Won};
 
 /// Index and term, or last index and commit index.
 pub(super) type Pair = (u32, u32);

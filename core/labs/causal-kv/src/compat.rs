@@ -1,0 +1,137 @@
+//! The panels in their released form. The page shows the lab's views instead, but scripts read
+//! these through `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and
+//! rows must not change.
+
+use crate::presentation::labels::{
+    format_id, format_ids, format_missing, format_request, format_write,
+};
+use crate::presentation::panels::clocks_panel;
+use crate::protocol::node::missing_dependencies;
+use crate::protocol::replica::KeyVersions;
+use crate::protocol::{CausalKv, Ctx, VersionId, node_state};
+use lightcone_lab_common::display::mark_if;
+use lightcone_lab_common::labels::{Quoting, shorten};
+use lightcone_protocol::ProcessView;
+use lightcone_trace::NodeId;
+use lightcone_trace::explanation::Topic;
+use lightcone_trace::frame::{Cell, Highlight, Panel};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// Maximum number of rows in the table of stores.
+const KEYS_SHOWN_MAX: usize = 60;
+
+pub(crate) fn panels(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Vec<Panel> {
+    vec![
+        stores_panel(ctx, processes),
+        buffers_panel(ctx, processes),
+        clocks_panel(ctx, processes),
+    ]
+}
+
+fn stores_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Panel {
+    let nodes = &processes[..ctx.setup.nodes.count()];
+    // `extend` instead of `collect`, whose sort would compile to more code than this whole
+    // function.
+    let mut keys: BTreeSet<&Arc<str>> = BTreeSet::new();
+    keys.extend(nodes.iter().flat_map(|s| s.durable.replica.store.keys()));
+    let row = |key: &Arc<str>| {
+        let slots: Vec<Option<&KeyVersions>> = nodes
+            .iter()
+            .map(|s| s.durable.replica.store.get(key))
+            .collect();
+        let newest = slots
+            .iter()
+            .flatten()
+            .max_by_key(|slot| slot.winner.rank())
+            .map(|slot| slot.winner.id());
+        let cell = |me: usize| {
+            let conflict = slots[me].filter(|slot| !slot.losers.is_empty());
+            let item = conflict.and_then(|_| {
+                nodes[me]
+                    .durable
+                    .replica
+                    .store
+                    .keys()
+                    .position(|other| other == key)
+            });
+            store_cell(ctx, slots[me], newest)
+                .with_question(item.map(|item| Topic::Lost.about(me as NodeId, item)))
+        };
+        (shorten(key), (0..nodes.len()).map(cell).collect())
+    };
+    Panel::Table {
+        title: "Stores".into(),
+        says: "The value at each node, and the write it came from. Losing concurrent writes \
+               follow ∥. Grey italics: another node has a newer value."
+            .into(),
+        columns: ctx.names[..ctx.setup.nodes.count()].to_vec(),
+        rows: keys.into_iter().take(KEYS_SHOWN_MAX).map(row).collect(),
+    }
+}
+
+fn store_cell(ctx: &Ctx, slot: Option<&KeyVersions>, newest: Option<VersionId>) -> Cell {
+    let Some(slot) = slot else {
+        return Cell::marked("–", Highlight::Behind);
+    };
+    let winner = &slot.winner;
+    let text = format!("{} · {}", winner.value_label(), format_id(ctx, winner.id()));
+    if !slot.losers.is_empty() {
+        return Cell::marked(
+            format!("{text} ∥ {}", format_ids(ctx, &slot.loser_ids())),
+            Highlight::Bad,
+        );
+    }
+    Cell::marked(
+        text,
+        mark_if(newest != Some(winner.id()), Highlight::Behind),
+    )
+}
+
+fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Panel {
+    let held = |me: usize| {
+        let Some(node) = node_state(&processes[me]) else {
+            return Vec::new();
+        };
+        let mut cells = Vec::new();
+        for (i, held) in node.buffer.iter().enumerate() {
+            let question = Topic::Held.about(me as NodeId, i);
+            let version = &held.version;
+            let label = format!(
+                "{} {}",
+                format_id(ctx, version.id()),
+                format_write(version, Quoting::Off)
+            );
+            cells.push(Cell::marked(label, Highlight::Held).with_question(question));
+            let missing = format_missing(ctx, &missing_dependencies(&node.replica, version));
+            cells.push(
+                Cell::marked(format!("waiting for {missing}"), Highlight::Missing)
+                    .with_question(question),
+            );
+        }
+        for (i, waiter) in node.waiting.iter().enumerate() {
+            let question = Topic::Waiting.about(me as NodeId, i);
+            let label = format!(
+                "{}: {}",
+                ctx.name(waiter.client),
+                format_request(&waiter.operation)
+            );
+            cells.push(Cell::marked(label, Highlight::Held).with_question(question));
+            let missing = format_missing(ctx, &node.replica.missing(&waiter.deps));
+            cells.push(
+                Cell::marked(format!("waiting for {missing}"), Highlight::Missing)
+                    .with_question(question),
+            );
+        }
+        cells
+    };
+    Panel::Lists {
+        title: "Buffers".into(),
+        says: "Replicated writes and client requests that are held back, each with the writes it \
+               is waiting for."
+            .into(),
+        lists: (0..ctx.setup.nodes.count())
+            .map(|i| (ctx.names[i].clone(), held(i)))
+            .collect(),
+    }
+}

@@ -1,0 +1,295 @@
+//! Episodes: each write with its replication, each read, each conflict, and each repair by
+//! anti-entropy.
+
+mod requests;
+#[cfg(test)]
+mod tests;
+mod wording;
+
+use crate::protocol::{CausalKv, Ctx, Message, Note, Outcome, Version, VersionId};
+use lightcone_lab_common::episodes::{Blocker, CATCH_UP, ItemIndex, ItemTracker, Route};
+use lightcone_protocol::CheckContext;
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+};
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use requests::{Session, Stage};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+type Cx<'a> = CheckContext<'a, CausalKv>;
+
+static WRITE: EpisodeKind = EpisodeKind::new("write", "writes");
+static READ: EpisodeKind = EpisodeKind::new("read", "reads");
+static DELAYED_REQUEST: EpisodeKind = EpisodeKind::new("delayed request", "delayed requests");
+static CONFLICT: EpisodeKind = EpisodeKind::new("conflict", "conflicts")
+    .folded_after(2)
+    .headline();
+
+#[derive(Clone, Default)]
+pub(crate) struct Episodes {
+    tracker: ItemTracker,
+    /// Indexed by process.
+    sessions: Vec<Session>,
+    /// The latest episode of each request.
+    requests: Vec<EpisodeId>,
+    stages: EpisodeMap<Stage>,
+    /// The write that will win each key.
+    newest: BTreeMap<Arc<str>, ItemIndex>,
+    /// For the `send` of a stale answer, a newer write.
+    stale_answers: BTreeMap<RecordId, ItemIndex>,
+    /// The winner and the loser of each conflict.
+    conflicts: BTreeMap<EpisodeId, [ItemIndex; 2]>,
+    losers: BTreeSet<VersionId>,
+    /// For a `crash` record, the writes that were in the node's buffer.
+    discarded: BTreeMap<RecordId, Vec<ItemIndex>>,
+}
+
+fn blocker(clock: &[u32], needed: &[u32]) -> Option<Blocker> {
+    Blocker::from_counts(
+        (0..)
+            .zip(clock.iter().zip(needed))
+            .map(|(node, (actual, required))| (node, *actual, *required)),
+    )
+}
+
+fn applied_version<'a>(cx: &Cx<'a>, record: &Record) -> Option<&'a Version> {
+    match cx.history.note(record)? {
+        Note::Applied { version, .. } => Some(version),
+        _ => None,
+    }
+}
+
+impl Episodes {
+    pub(crate) fn new(ctx: &Ctx) -> Episodes {
+        Episodes {
+            tracker: ItemTracker::new(ctx.processes(), ctx.setup.nodes.count()),
+            sessions: vec![Session::default(); ctx.processes()],
+            ..Episodes::default()
+        }
+    }
+
+    fn version<'a>(&self, cx: &Cx<'a>, item: ItemIndex) -> Option<&'a Version> {
+        applied_version(cx, cx.history.trace.record(self.tracker.item(item).record))
+    }
+
+    fn observe_message(
+        &mut self,
+        cx: &Cx<'_>,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) -> Option<()> {
+        match (record.kind, cx.history.message(record)?) {
+            (_, Message::Ask { .. } | Message::Answer { .. }) => {
+                return self.observe_exchange(cx, id, record, log);
+            }
+            (RecordKind::Send, Message::Replicate(version)) => {
+                self.tracker
+                    .send(self.tracker.find(version.id())?, id, record, log)
+            }
+            // Anti-entropy joins an episode only once it has repaired something.
+            (RecordKind::Send, _) => log.assign(id, None),
+            (RecordKind::Receive, Message::Repair { versions, .. }) => {
+                self.observe_repair(cx, versions, id, record, log)
+            }
+            _ => {}
+        }
+        if let Note::Arrived { fate, clock } = cx.history.note(record)? {
+            for (version, missing) in &fate.held {
+                self.tracker.hold(
+                    self.tracker.find(*version)?,
+                    blocker(clock, missing)?,
+                    id,
+                    record.node,
+                );
+            }
+        }
+        Some(())
+    }
+
+    fn observe_repair(
+        &mut self,
+        cx: &Cx<'_>,
+        versions: &[Arc<Version>],
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
+        for version in versions {
+            if let Some(item) = self.tracker.find(version.id())
+                && !self.tracker.item(item).received.contains(record.node)
+            {
+                self.tracker
+                    .receive(item, Route::AntiEntropy, id, record, log);
+            }
+        }
+        let mut cause = record.cause;
+        while cause != NONE && log.owner(cause).is_none() {
+            log.assign(cause, log.owner(id));
+            cause = cx.history.trace.record(cause).cause;
+        }
+    }
+
+    fn observe_apply(
+        &mut self,
+        cx: &Cx<'_>,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) -> Option<()> {
+        let Note::Applied {
+            version,
+            stored,
+            concurrent,
+            ..
+        } = cx.history.note(record)?
+        else {
+            return None;
+        };
+        let item = self
+            .tracker
+            .find(version.id())
+            .unwrap_or_else(|| self.add_write(cx, version, id, record, log));
+        self.tracker.deliver(item, id, record, log);
+        let loser = *concurrent
+            .iter()
+            .rfind(|loser| !self.losers.contains(loser))?;
+        let pair = [self.tracker.find(*stored)?, self.tracker.find(loser)?];
+        let (first, second) = (self.version(cx, pair[0])?, self.version(cx, pair[1])?);
+        if !first.is_after(second) && !second.is_after(first) {
+            let (cause, conflict) = (log.owner(id)?, log.begin(&CONFLICT, id));
+            log.join(conflict, cause);
+            self.losers.insert(loser);
+            self.conflicts.insert(conflict, pair);
+        }
+        Some(())
+    }
+
+    fn add_write(
+        &mut self,
+        cx: &Cx<'_>,
+        version: &Version,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) -> ItemIndex {
+        if let Some(request) = self.find_request(version.client, version.request_number) {
+            self.advance(request, id, record, log);
+        }
+        let item = self.tracker.create_for_group(version.id(), id, record, log);
+        let newest = self
+            .newest
+            .get(&version.key)
+            .and_then(|&newest| self.version(cx, newest));
+        if newest.is_none_or(|newest| version.is_after(newest) || version.rank() > newest.rank()) {
+            self.newest.insert(Arc::clone(&version.key), item);
+        }
+        item
+    }
+
+    /// A write that would change a node's answer, and that it has not applied. `key` is that of a
+    /// single read.
+    fn missed_write(
+        &self,
+        node: NodeId,
+        key: Option<&Arc<str>>,
+        outcome: &Outcome,
+    ) -> Option<ItemIndex> {
+        let missed = |key: &Arc<str>| {
+            self.newest
+                .get(key)
+                .copied()
+                .filter(|&item| !self.tracker.item(item).delivered.contains(node))
+        };
+        match outcome {
+            Outcome::Found(_) => missed(key?),
+            Outcome::FoundAll(all) => all.iter().find_map(|(key, _)| missed(key)),
+            _ => None,
+        }
+    }
+}
+
+impl Narrator<CausalKv> for Episodes {
+    fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        self.tracker.observe(cx, id, record, log);
+        match record.kind {
+            RecordKind::Request => self.observe_request(cx, id, record, log),
+            RecordKind::Send | RecordKind::Receive | RecordKind::Drop => {
+                self.observe_message(cx, id, record, log)
+            }
+            RecordKind::Deliver => self.observe_apply(cx, id, record, log),
+            RecordKind::Reply => self.observe_reply(cx, id, record, log),
+            RecordKind::Crash => {
+                self.sessions[usize::from(record.node)].open.clear();
+                self.discarded.insert(
+                    id,
+                    self.tracker.discard_held(record.node).into_iter().collect(),
+                );
+                None
+            }
+            _ => None,
+        };
+    }
+
+    fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
+        if *log.episode(episode).kind == CATCH_UP {
+            return self
+                .writer(cx)
+                .describe_catch_up(&self.tracker.facts(episode));
+        }
+        self.describe_stage(cx, log, episode)
+            .or_else(|| self.describe_conflict(cx, log, episode))
+            .unwrap_or_default()
+    }
+
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
+        Some(
+            self.writer(cx)
+                .describe_repetition(log, episodes, &self.count_troubles(cx, episodes)),
+        )
+    }
+
+    fn describe_effect(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
+        let if_dropped = if cx.ctx.setup.no_anti_entropy {
+            "Nobody sends it again."
+        } else {
+            "Anti-entropy has to make up for it."
+        };
+        let own = self
+            .describe_fault(cx, log.episode(action).first)
+            .filter(|_| !has_sequel);
+        own.or_else(|| {
+            self.writer(cx).describe_effect(
+                log,
+                action,
+                has_sequel,
+                [if_dropped, "No write is applied twice."],
+            )
+        })
+    }
+
+    fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
+        Some(match cx.history.messages.at(message as usize) {
+            Message::Ask { .. } => "the request".into(),
+            Message::Answer { .. } => "the answer".into(),
+            Message::Replicate(_) => self.writer(cx).item(self.tracker.item_of(message)?),
+            Message::Digest { .. } | Message::Repair { .. } => "an anti-entropy message".into(),
+        })
+    }
+
+    fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {
+        self.describe_outcome(cx)
+    }
+}

@@ -1,0 +1,92 @@
+//! The lab's part in the script language.
+
+use crate::protocol::{ClientRequest, Message, Outcome, Version};
+use lightcone_base::json::Payload;
+use lightcone_protocol::ScriptProfile;
+use std::sync::Arc;
+
+pub(crate) const PROFILE: ScriptProfile = {
+    let mut profile = ScriptProfile::DEFAULT;
+    profile.background_kinds = &["anti-entropy"];
+    profile.size_settings = &["nodes", "clients"];
+    profile.message_names = &[
+        "Put",
+        "Get",
+        "Delete",
+        "GetAll",
+        "Keys",
+        "Status",
+        "Reply",
+        "Replicate",
+        "Digest",
+        "Repair",
+    ];
+    profile.examples = &[
+        include_str!("../../scripts/write-and-read.lightcone"),
+        include_str!("../../scripts/buffered-write.lightcone"),
+        include_str!("../../scripts/conflict.lightcone"),
+    ];
+    profile
+};
+
+pub(crate) fn message_name(message: &Message) -> &'static str {
+    match message {
+        Message::Ask { question, .. } => match question {
+            ClientRequest::Put { .. } => "Put",
+            ClientRequest::Get { .. } => "Get",
+            ClientRequest::Delete { .. } => "Delete",
+            ClientRequest::GetAll { .. } => "GetAll",
+            ClientRequest::Keys => "Keys",
+            ClientRequest::Status => "Status",
+        },
+        Message::Answer { .. } => "Reply",
+        Message::Replicate(_) => "Replicate",
+        Message::Digest { .. } => "Digest",
+        Message::Repair { .. } => "Repair",
+    }
+}
+
+pub(crate) fn message_payloads(message: &Message) -> Vec<String> {
+    match message {
+        Message::Ask { question, .. } => match question {
+            ClientRequest::Put { key, value } => write_payloads(key, Some(value)),
+            ClientRequest::Get { key } | ClientRequest::Delete { key } => vec![key.to_string()],
+            ClientRequest::GetAll { keys } => keys.iter().map(ToString::to_string).collect(),
+            ClientRequest::Keys | ClientRequest::Status => Vec::new(),
+        },
+        Message::Replicate(version)
+        | Message::Answer {
+            outcome: Outcome::Written(version),
+            ..
+        } => version_payloads([version]),
+        Message::Repair { versions, .. }
+        | Message::Answer {
+            outcome: Outcome::Found(Some(versions)),
+            ..
+        } => version_payloads(versions.iter()),
+        Message::Answer {
+            outcome: Outcome::FoundAll(found),
+            ..
+        } => version_payloads(
+            found
+                .iter()
+                .filter_map(|(_, versions)| versions.as_deref())
+                .flatten(),
+        ),
+        Message::Answer { .. } | Message::Digest { .. } => Vec::new(),
+    }
+}
+
+fn version_payloads<'a>(versions: impl IntoIterator<Item = &'a Arc<Version>>) -> Vec<String> {
+    versions
+        .into_iter()
+        .flat_map(|version| write_payloads(&version.key, version.value.as_ref()))
+        .collect()
+}
+
+fn write_payloads(key: &str, value: Option<&Payload>) -> Vec<String> {
+    match value.map(Payload::display_text) {
+        Some(value) => vec![format!("{key}={value}"), key.into(), value],
+        None => vec![key.into()],
+    }
+}

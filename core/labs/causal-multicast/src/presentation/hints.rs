@@ -1,0 +1,82 @@
+//! Hints for the diagram: a colour for each multicast, and bands that name what is held back.
+
+use super::labels;
+use crate::protocol::{ArrivalResult, CausalMulticast, EventKind, Message};
+use lightcone_base::clock::format_vector;
+use lightcone_lab_common::delivery_log::LoggedItem;
+use lightcone_lab_common::held_back::{HeldBack, Item, ItemId, chip_text};
+use lightcone_protocol::{DiagramHints, HintContext};
+use lightcone_trace::RecordKind;
+use lightcone_trace::hints::{Hint, MessageHint};
+
+#[derive(Clone, Default)]
+pub(crate) struct Hints {
+    held: HeldBack,
+}
+
+impl LoggedItem for Message {
+    /// Direct messages are numbered downwards, so that they never share an id with a multicast.
+    fn id(&self) -> ItemId {
+        (
+            self.origin,
+            self.direct_number
+                .map_or_else(|| self.seq(), |number| u32::MAX - number),
+        )
+    }
+
+    fn name(&self, _names: &[String]) -> String {
+        chip_text(&labels::short_label(self))
+    }
+
+    fn is_multicast(&self) -> bool {
+        self.direct_number.is_none()
+    }
+}
+
+impl Hints {
+    fn introduce(&mut self, message: &Message) -> Item {
+        self.held
+            .introduce(message.id(), || labels::short_label(message))
+    }
+}
+
+impl DiagramHints<CausalMulticast> for Hints {
+    fn observe(&mut self, cx: &HintContext<'_, CausalMulticast>, hints: &mut Vec<Hint>) {
+        let node = cx.record.node;
+        for (id, message) in cx.sent() {
+            let (Item { name, hue }, text) =
+                (self.introduce(message), labels::short_label(message));
+            let stamped = format!("{text} {}", format_vector(&message.timestamp));
+            hints.push(Hint::Message(
+                id,
+                MessageHint::new(hue).saying(&[&stamped, &text, &name]),
+            ));
+        }
+        let mut cause = None;
+        match cx.note().map(|note| &note.event) {
+            Some(EventKind::Received(message, ArrivalResult::Held(missing))) => {
+                self.held.hold(node, message.id());
+                if let [only] = &missing[..] {
+                    cause = self
+                        .held
+                        .item((only.component, only.required))
+                        .map(|item| item.name.clone());
+                }
+            }
+            Some(EventKind::Received(_, ArrivalResult::Duplicate)) => {
+                return hints.push(Hint::Note("duplicate, ignored".into()));
+            }
+            Some(EventKind::Delivered(message, _)) if message.direct_number.is_some() => {
+                self.held.deliver(node, message.id());
+            }
+            Some(EventKind::Delivered(message, _)) if cx.record.kind == RecordKind::Deliver => {
+                self.introduce(message);
+                hints.extend(self.held.release_callout(node, message.id()));
+                hints.push(self.held.deliver(node, message.id()));
+            }
+            _ if !cx.changes_band => return,
+            _ => {}
+        }
+        hints.push(Hint::Band(node, self.held.band(node, cause.as_deref())));
+    }
+}

@@ -1,0 +1,462 @@
+//! CBCAST: its messages, the buffer and the rule for delivery.
+
+mod note;
+mod setup;
+
+use crate::spec;
+use borsh::BorshSerialize;
+use lightcone_base::clock;
+use lightcone_base::json::Payload;
+use lightcone_base::shared_vec::SharedVec;
+use lightcone_lab_common::peers::{self, Vector};
+use lightcone_protocol::{Context, Input, InvalidValue, Out, ProcessInfo, Protocol};
+use lightcone_spec::{LabSpec, Values};
+use lightcone_trace::NodeId;
+pub use note::Note;
+pub(crate) use note::{ArrivalResult, DeliveryTiming, EventKind, MissingDependency};
+pub use setup::Setup;
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::sync::Arc;
+
+/// The causal multicast protocol.
+#[derive(Clone, Copy, Debug)]
+pub struct CausalMulticast;
+
+pub(crate) type Ctx = Context<CausalMulticast>;
+
+/// A multicast or a point-to-point message.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct Message {
+    pub(crate) origin: NodeId,
+    pub(crate) payload: Payload,
+    /// Vm: the number of multicasts from each process that precede this message. A multicast also
+    /// counts itself.
+    pub(crate) timestamp: Vector,
+    /// The sender's sequence number for a point-to-point message, which V does not count. `None`
+    /// for a multicast.
+    pub(crate) direct_number: Option<u32>,
+}
+
+impl Message {
+    /// The multicast's sequence number at its origin.
+    pub(crate) fn seq(&self) -> u32 {
+        self.timestamp[usize::from(self.origin)]
+    }
+
+    /// The id that checks and charts use for a multicast; `None` for a point-to-point message.
+    pub(crate) fn multicast_id(&self) -> Option<(NodeId, u64)> {
+        self.direct_number
+            .is_none()
+            .then(|| (self.origin, self.seq().into()))
+    }
+
+    pub(crate) fn has_same_id(&self, other: &Message) -> bool {
+        let name = |message: &Message| {
+            (
+                message.origin,
+                message.direct_number,
+                message.multicast_id(),
+            )
+        };
+        name(self) == name(other)
+    }
+}
+
+/// A process's persistent state.
+#[derive(Clone, Debug)]
+pub struct Disk {
+    /// V: the number of multicasts delivered from each process. The process's own component counts
+    /// multicasts sent.
+    pub(crate) vector: Vector,
+    /// Undelivered messages in order of arrival, each with a flag that is true if it had to wait.
+    pub(crate) buffer: Vec<(Arc<Message>, bool)>,
+    /// A multicast that this process has sent but not yet delivered to itself. Needed after a crash
+    /// between the two.
+    pub(crate) undelivered_own: Option<Arc<Message>>,
+    pub(crate) delivered: SharedVec<Arc<Message>>,
+    /// Number of point-to-point messages sent.
+    direct_sent_count: u32,
+    received_direct: BTreeSet<(NodeId, u32)>,
+    /// How many messages had to wait.
+    pub(crate) held_count: u64,
+}
+
+/// An update to the persistent state.
+#[derive(Clone, Debug)]
+pub enum Write {
+    /// A multicast was sent. Its local delivery is pending.
+    Sent(Arc<Message>),
+    /// The point-to-point message with this number was sent.
+    SentPrivate(u32),
+    /// A message was buffered. The flag is true if it has to wait.
+    TakenIn(Arc<Message>, bool),
+    /// A message was delivered. Holds the new V.
+    Delivered(Arc<Message>, Vector),
+    /// Broken on purpose: V counts an event other than a multicast. May also buffer a message, like
+    /// `TakenIn`.
+    Ticked(Vector, Option<(Arc<Message>, bool)>),
+}
+
+/// A user's request to a process.
+#[derive(Clone, Debug)]
+pub enum Request {
+    Local,
+    /// Sends to all processes, including the sender.
+    Multicast(Payload),
+    Send(NodeId, Payload),
+}
+
+/// A delivery that is due.
+struct Delivery {
+    pub(crate) message: Arc<Message>,
+    timing: DeliveryTiming,
+    pub(crate) before: Vector,
+    pub(crate) after: Vector,
+}
+
+/// The components of V that are too low to deliver a message (§5.1, step 2). Empty if it is
+/// deliverable.
+pub(crate) fn missing_dependencies(vector: &[u32], message: &Message) -> Vec<MissingDependency> {
+    let needed = |(k, &count): (usize, &u32)| {
+        let own_increment =
+            u32::from(message.direct_number.is_none() && k == usize::from(message.origin));
+        MissingDependency {
+            component: k as NodeId,
+            actual: vector[k],
+            required: count - own_increment,
+        }
+    };
+    message
+        .timestamp
+        .iter()
+        .enumerate()
+        .map(needed)
+        .filter(|m| m.actual < m.required)
+        .collect()
+}
+
+/// Scans the buffer in order of arrival until no more messages are deliverable. Returns the
+/// deliveries in order and advances `vector` accordingly.
+fn ready_deliveries(
+    setup: &Setup,
+    vector: &mut Vector,
+    mut waiting: Vec<(Arc<Message>, bool)>,
+) -> Vec<Delivery> {
+    let mut deliveries = Vec::new();
+    loop {
+        let before_pass = waiting.len();
+        waiting.retain(|(message, waited)| {
+            if !setup.no_buffer && !missing_dependencies(vector, message).is_empty() {
+                return true;
+            }
+            let before = Arc::clone(vector);
+            let mut merged = before.to_vec();
+            clock::merge(&mut merged, &message.timestamp);
+            *vector = merged.into();
+            let timing = if *waited {
+                DeliveryTiming::AfterWait
+            } else {
+                DeliveryTiming::Immediate
+            };
+            deliveries.push(Delivery {
+                message: Arc::clone(message),
+                timing,
+                before,
+                after: Arc::clone(vector),
+            });
+            false
+        });
+        if waiting.len() == before_pass || setup.single_pass {
+            return deliveries;
+        }
+    }
+}
+
+fn tick(me: NodeId, vector: &[u32]) -> Vector {
+    let mut next = vector.to_vec();
+    next[usize::from(me)] += 1;
+    next.into()
+}
+
+impl CausalMulticast {
+    /// §5.1, step 1: counts the multicast, sends it with the vector and delivers it locally.
+    fn multicast(ctx: &Ctx, me: NodeId, disk: &Disk, payload: &Payload, out: &mut Out<Self>) {
+        let (before, after) = (Arc::clone(&disk.vector), tick(me, &disk.vector));
+        let message = Arc::new(Message {
+            origin: me,
+            payload: payload.clone(),
+            timestamp: Arc::clone(&after),
+            direct_number: None,
+        });
+        if ctx.processes() == 1 {
+            // In a group of one there is no send, so the delivery increments V.
+            return Self::deliver(
+                Delivery {
+                    message,
+                    timing: DeliveryTiming::Immediate,
+                    before,
+                    after,
+                },
+                out,
+            );
+        }
+        let note = Note {
+            before,
+            after: Arc::clone(&after),
+            event: EventKind::Sent,
+        };
+        peers::send_to_others(
+            ctx,
+            me,
+            Arc::clone(&message),
+            note,
+            Some(Write::Sent(Arc::clone(&message))),
+            out,
+        );
+        Self::deliver(
+            Delivery {
+                message,
+                timing: DeliveryTiming::Immediate,
+                before: Arc::clone(&after),
+                after,
+            },
+            out,
+        );
+    }
+
+    /// Sends a point-to-point message. It carries V but does not increment it.
+    fn send(me: NodeId, disk: &Disk, to: NodeId, payload: &Payload, out: &mut Out<Self>) {
+        let (vector, number) = (Arc::clone(&disk.vector), disk.direct_sent_count + 1);
+        let (payload, timestamp) = (payload.clone(), Arc::clone(&vector));
+        let message = Arc::new(Message {
+            origin: me,
+            payload,
+            timestamp,
+            direct_number: Some(number),
+        });
+        let note = Note {
+            before: Arc::clone(&vector),
+            after: vector,
+            event: EventKind::SentDirect,
+        };
+        out.send_with_note(to, message, note, Some(Write::SentPrivate(number)));
+    }
+
+    /// §5.1, step 2: buffers a message, then delivers all messages that are ready.
+    fn receive(ctx: &Ctx, me: NodeId, disk: &Disk, message: &Arc<Message>, out: &mut Out<Self>) {
+        let before = Arc::clone(&disk.vector);
+        let setup = &ctx.setup;
+        let mut vector = if setup.tick_on_receive {
+            tick(me, &before)
+        } else {
+            Arc::clone(&before)
+        };
+        let after = Arc::clone(&vector);
+        let note = |arrival| Note {
+            before: Arc::clone(&before),
+            after: Arc::clone(&after),
+            event: EventKind::Received(Arc::clone(message), arrival),
+        };
+        let is_duplicate = match message.direct_number {
+            Some(number) => disk.received_direct.contains(&(message.origin, number)),
+            None => message.seq() <= disk.vector[usize::from(message.origin)],
+        };
+        if !setup.no_buffer
+            && (is_duplicate
+                || disk
+                    .buffer
+                    .iter()
+                    .any(|(held, _)| held.has_same_id(message)))
+        {
+            let write = setup
+                .tick_on_receive
+                .then(|| Write::Ticked(Arc::clone(&after), None));
+            return out.annotate_input(Some(note(ArrivalResult::Duplicate)), write);
+        }
+        let mut buffer = disk.buffer.clone();
+        buffer.push((Arc::clone(message), false));
+        let deliveries = ready_deliveries(setup, &mut vector, buffer);
+        let must_wait = !deliveries
+            .iter()
+            .any(|delivery| delivery.message.has_same_id(message));
+        let arrival = if must_wait {
+            ArrivalResult::Held(missing_dependencies(&vector, message))
+        } else {
+            ArrivalResult::Ready
+        };
+        let write = if setup.tick_on_receive {
+            Write::Ticked(Arc::clone(&after), Some((Arc::clone(message), must_wait)))
+        } else {
+            Write::TakenIn(Arc::clone(message), must_wait)
+        };
+        out.annotate_input(Some(note(arrival)), Some(write));
+        for delivery in deliveries {
+            Self::deliver(delivery, out);
+        }
+    }
+
+    /// §5.1, step 3: delivers a message, updating V and the buffer atomically.
+    fn deliver(delivery: Delivery, out: &mut Out<Self>) {
+        let Delivery {
+            message,
+            timing,
+            before,
+            after,
+        } = delivery;
+        let write = Write::Delivered(Arc::clone(&message), Arc::clone(&after));
+        let is_direct = message.direct_number.is_some();
+        let note = Note {
+            before,
+            after,
+            event: EventKind::Delivered(message, timing),
+        };
+        if is_direct {
+            out.state_with_write(note, write)
+        } else {
+            out.deliver(note, Some(write))
+        }
+    }
+}
+
+impl Protocol for CausalMulticast {
+    type Setup = Setup;
+    type State = ();
+    type Durable = Disk;
+    type Write = Write;
+    type Message = Arc<Message>;
+    type Timer = Infallible;
+    type Request = Request;
+    type Note = Note;
+
+    fn spec() -> &'static LabSpec {
+        &spec::SPEC
+    }
+
+    fn setup(values: Values<'_>, broken: &[&'static str]) -> Result<Setup, InvalidValue> {
+        Setup::new(values, broken)
+    }
+
+    fn processes(setup: &Setup) -> Vec<ProcessInfo> {
+        peers::processes(setup.processes)
+    }
+
+    fn request(
+        _ctx: &Ctx,
+        _node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Request, InvalidValue> {
+        match operation {
+            "local" => Ok(Request::Local),
+            "send" => Ok(Request::Send(args.node("to"), args.json("payload"))),
+            "multicast" => Ok(Request::Multicast(args.json("payload"))),
+            other => unreachable!("{other} is not one of the lab's operations"),
+        }
+    }
+
+    fn format(ctx: &Ctx, me: NodeId) -> Disk {
+        Disk {
+            vector: Arc::clone(&ctx.setup.clocks[usize::from(me)]),
+            buffer: Vec::new(),
+            undelivered_own: None,
+            delivered: SharedVec::default(),
+            direct_sent_count: 0,
+            received_direct: BTreeSet::new(),
+            held_count: 0,
+        }
+    }
+
+    fn write(disk: &mut Disk, write: Write) {
+        match write {
+            Write::Sent(message) => {
+                disk.vector = Arc::clone(&message.timestamp);
+                disk.undelivered_own = Some(message);
+            }
+            Write::SentPrivate(number) => disk.direct_sent_count = number,
+            Write::TakenIn(message, must_wait) => {
+                disk.received_direct
+                    .extend(message.direct_number.map(|number| (message.origin, number)));
+                disk.held_count += u64::from(must_wait);
+                disk.buffer.push((message, must_wait));
+            }
+            Write::Delivered(message, vector) => {
+                disk.undelivered_own
+                    .take_if(|undelivered| undelivered.has_same_id(&message));
+                disk.buffer.retain(|(held, _)| !held.has_same_id(&message));
+                disk.vector = vector;
+                disk.delivered.push(message);
+            }
+            Write::Ticked(vector, buffered) => {
+                disk.vector = vector;
+                if let Some((message, must_wait)) = buffered {
+                    Self::write(disk, Write::TakenIn(message, must_wait));
+                }
+            }
+        }
+    }
+
+    /// Completes the deliveries that a crash interrupted.
+    fn boot(ctx: &Ctx, _me: NodeId, disk: &Disk, out: &mut Out<Self>) {
+        let local_delivery = |message: &Arc<Message>, timing| Delivery {
+            message: Arc::clone(message),
+            timing,
+            before: Arc::clone(&disk.vector),
+            after: Arc::clone(&disk.vector),
+        };
+        let last = disk
+            .delivered
+            .len()
+            .checked_sub(1)
+            .map(|last| disk.delivered.at(last));
+        if let Some(last) = last.filter(|_| ctx.setup.deliver_before_disk) {
+            Self::deliver(local_delivery(last, DeliveryTiming::Repeated), out);
+        }
+        if let Some(undelivered) = &disk.undelivered_own {
+            Self::deliver(
+                local_delivery(undelivered, DeliveryTiming::AfterRestart),
+                out,
+            );
+        }
+        let mut vector = Arc::clone(&disk.vector);
+        for delivery in ready_deliveries(&ctx.setup, &mut vector, disk.buffer.clone()) {
+            Self::deliver(delivery, out);
+        }
+    }
+
+    fn step(
+        ctx: &Ctx,
+        me: NodeId,
+        _state: &mut (),
+        disk: &Disk,
+        input: Input<'_, Self>,
+        out: &mut Out<Self>,
+    ) {
+        match input {
+            Input::Message { message, .. } => Self::receive(ctx, me, disk, message, out),
+            Input::Request { request, .. } => match request {
+                Request::Multicast(payload) => Self::multicast(ctx, me, disk, payload, out),
+                Request::Send(to, payload) => Self::send(me, disk, *to, payload, out),
+                Request::Local => {
+                    let before = Arc::clone(&disk.vector);
+                    let ticked = ctx.setup.tick_on_local.then(|| tick(me, &before));
+                    let after = Arc::clone(ticked.as_ref().unwrap_or(&before));
+                    let note = Note {
+                        before,
+                        after,
+                        event: EventKind::Local,
+                    };
+                    out.local(note, ticked.map(|vector| Write::Ticked(vector, None)));
+                }
+            },
+        }
+    }
+
+    fn reliable_links(setup: &Setup) -> bool {
+        !setup.raw_links
+    }
+
+    fn reliable_links_reorder(setup: &Setup) -> bool {
+        setup.unordered_links
+    }
+}

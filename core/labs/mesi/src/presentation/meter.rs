@@ -1,0 +1,146 @@
+//! The metrics of all caches together.
+//!
+//! A cache's own counters advance with its input, so they include whatever a crash in mid-step
+//! cancels.
+
+use super::panels::charts::BUS_BUSY;
+use crate::protocol::note::{ChangeCause, LineChange, ServedAccess};
+use crate::protocol::stats::{CacheStats, named_transition_counts};
+use crate::protocol::{Mesi, Message, Note};
+use lightcone_coherence::{CacheEvent, CoherenceProtocol, DataSource, Transaction};
+use lightcone_protocol::{CheckContext, Meter};
+use lightcone_spec::Sample;
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
+use std::collections::BTreeMap;
+
+#[derive(Clone)]
+pub(crate) struct CacheMeter {
+    protocol: CoherenceProtocol,
+    total: CacheStats,
+    /// The BusWr or BusUpd that each cache's current access has asked for.
+    word_writes: BTreeMap<NodeId, Transaction>,
+    was_bus_used: bool,
+    busy_since_us: Option<u64>,
+}
+
+impl CacheMeter {
+    pub(crate) fn new(protocol: CoherenceProtocol) -> CacheMeter {
+        CacheMeter {
+            protocol,
+            total: CacheStats::default(),
+            word_writes: BTreeMap::new(),
+            was_bus_used: false,
+            busy_since_us: None,
+        }
+    }
+
+    fn count_access(&mut self, cache: NodeId, access: &ServedAccess) {
+        let counters = &mut self.total.counters;
+        counters.record_access(access.is_write, (!access.hit).then_some(DataSource::No));
+        if let Some(source) = access.source {
+            counters.record_fetch(
+                source
+                    .supplier
+                    .map_or(DataSource::Memory, |_| DataSource::Cache),
+            );
+        }
+        if let Some(transaction) = self.word_writes.remove(&cache) {
+            counters.record_request(transaction);
+        }
+        if let Some(miss) = &access.coherence_miss {
+            self.total.count_coherence_miss(miss);
+        }
+    }
+
+    fn count_change(&mut self, change: &LineChange) {
+        let ChangeCause::Event(event) = change.cause else {
+            return;
+        };
+        self.total.transition_counts[change.from as usize][change.to as usize] += 1;
+        if change.transaction == Some(Transaction::WriteBack) {
+            self.total.counters.record_request(Transaction::WriteBack);
+        } else if !matches!(
+            event,
+            CacheEvent::PrRd | CacheEvent::PrWr | CacheEvent::Evict
+        ) {
+            self.total
+                .counters
+                .record_snoop(change.from, change.to, change.flushed);
+        }
+    }
+}
+
+impl Meter<Mesi> for CacheMeter {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Mesi>,
+        _id: RecordId,
+        record: &Record,
+        _samples: &mut Vec<Sample>,
+    ) {
+        match cx.history.note(record) {
+            Some(Note::Served(access)) => self.count_access(record.node, access),
+            Some(Note::Changed(change)) => self.count_change(change),
+            Some(Note::Bus(bus)) if bus.started.is_some() => {
+                (self.was_bus_used, self.busy_since_us) = (true, Some(record.at_us))
+            }
+            Some(Note::Bus(bus)) if bus.ended.is_some() => self.busy_since_us = None,
+            _ if record.kind == RecordKind::Crash => drop(self.word_writes.remove(&record.node)),
+            _ if record.kind == RecordKind::Send => {
+                for id in record.message..record.message + u32::from(record.count) {
+                    if let Message::Request { transaction, .. } =
+                        cx.history.messages.at(id as usize)
+                        && transaction.writes_word()
+                    {
+                        self.word_writes.insert(record.node, *transaction);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// A fault can keep a transaction on the bus for the rest of the run.
+    fn open_interval(&self, now_us: u64) -> Option<Sample> {
+        self.was_bus_used.then_some(Sample {
+            series: BUS_BUSY,
+            value: now_us,
+            of: self.busy_since_us.unwrap_or(now_us),
+        })
+    }
+
+    fn metrics(&self, _now_us: u64) -> Vec<(&'static str, u64)> {
+        let total = &self.total;
+        let c = total.counters;
+        let mut metrics = vec![
+            ("reads", c.reads),
+            ("read_hits", c.reads - c.read_misses),
+            ("read_misses", c.read_misses),
+            ("writes", c.writes),
+            ("write_hits", c.writes - c.write_misses),
+            ("write_misses", c.write_misses),
+            (
+                "hit_percent",
+                percent(
+                    c.reads + c.writes - c.read_misses - c.write_misses,
+                    c.reads + c.writes,
+                ),
+            ),
+            ("write_backs", c.write_backs),
+            ("cache_to_cache", c.cache_to_cache),
+            ("memory_transactions", c.memory),
+            ("interventions", c.interventions),
+            ("invalidations", c.invalidations),
+            ("flushes", c.flushes),
+            ("coherence_misses", total.coherence_misses.total),
+            ("true_sharing_misses", total.coherence_misses.true_sharing),
+            ("false_sharing_misses", total.coherence_misses.false_sharing),
+        ];
+        metrics.extend(named_transition_counts(self.protocol, total));
+        metrics
+    }
+}
+
+pub(crate) fn percent(part: u64, whole: u64) -> u64 {
+    (100 * part).checked_div(whole).unwrap_or(0)
+}

@@ -1,0 +1,38 @@
+//! The lab's part in the script language.
+
+use crate::protocol::Message;
+use lightcone_protocol::ScriptProfile;
+
+pub(crate) const PROFILE: ScriptProfile = {
+    let mut profile = ScriptProfile::DEFAULT;
+    profile.size_settings = &["caches"];
+    profile.delay_us = 2_000;
+    profile.message_names = &[
+        "BusRd",
+        "BusRdX",
+        "BusUpgr",
+        "BusUpd",
+        "BusWr",
+        "WriteBack",
+        "Snoop",
+        "SnoopReply",
+        "Grant",
+        "Done",
+    ];
+    profile.examples = &[
+        include_str!("../../scripts/four-states.lightcone"),
+        include_str!("../../scripts/eviction.lightcone"),
+        include_str!("../../scripts/two-upgrades.lightcone"),
+    ];
+    profile
+};
+
+pub(crate) fn message_name(message: &Message) -> &'static str {
+    match message {
+        Message::Request { transaction, .. } => transaction.name(),
+        Message::Snoop { .. } | Message::Update { .. } => "Snoop",
+        Message::Answer { .. } => "SnoopReply",
+        Message::Grant { .. } => "Grant",
+        Message::Done { .. } => "Done",
+    }
+}

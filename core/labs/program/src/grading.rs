@@ -1,0 +1,119 @@
+//! Lists a program's tests, and writes the tests file that a student may see.
+
+use crate::checks::failed_rule_prefix;
+use crate::description::{Rule, Scenario, TestOptions};
+use crate::load::loaded_program;
+use crate::load::tests_file::describe_tests;
+use crate::recorded_verdict::{RecordedVerdict, extend_fingerprint, initial_fingerprint};
+use lightcone_base::json::quote;
+use lightcone_protocol::Lab;
+use lightcone_spec::{BuiltinScenario, ProgramError, RuleKind};
+use lightcone_trace::{RecordId, Trace};
+
+/// A scenario as a test.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TestCase {
+    pub name: String,
+    pub description: String,
+    pub options: TestOptions,
+    /// Or a sentence that says why the program cannot run it.
+    pub scenario: Result<&'static BuiltinScenario, String>,
+}
+
+fn test_case(scenario: &Scenario, builtin: Result<&'static BuiltinScenario, String>) -> TestCase {
+    TestCase {
+        name: scenario.id.clone(),
+        description: scenario.help.clone(),
+        options: scenario.test.clone(),
+        scenario: builtin,
+    }
+}
+
+/// The tests of a tests file without a program. Each has `reason` in place of its scenario.
+pub fn outline_tests(tests: &str, reason: &str) -> Result<Vec<TestCase>, ProgramError> {
+    let (_, description) = describe_tests(tests, "[]".into())?;
+    if !description.has_scenarios {
+        return Err(ProgramError {
+            line: 1,
+            message: "there are no tests; each is a function named scenario_…".into(),
+        });
+    }
+    Ok(description
+        .scenarios
+        .iter()
+        .map(|scenario| test_case(scenario, Err(reason.into())))
+        .collect())
+}
+
+/// One test for each scenario function of a loaded program, or of its tests file.
+pub fn test_cases(lab: &dyn Lab) -> Vec<TestCase> {
+    let Some(loaded) = loaded_program(lab).filter(|loaded| loaded.lab.description.has_scenarios)
+    else {
+        return Vec::new();
+    };
+    let case = |scenario: &Scenario| {
+        let builtin = match loaded
+            .unusable_scenarios
+            .iter()
+            .find(|(id, _)| *id == scenario.id)
+        {
+            Some((_, reason)) => Err(reason.clone()),
+            None => Ok(lab
+                .spec()
+                .scenario(&scenario.id)
+                .expect("a scenario is either usable or not")),
+        };
+        test_case(scenario, builtin)
+    };
+    loaded.lab.description.scenarios.iter().map(case).collect()
+}
+
+/// A violation in a run of a program under tests.
+#[derive(Clone, Copy, Debug)]
+pub struct FoundViolation<'a> {
+    pub trace: &'a Trace,
+    pub record: RecordId,
+    pub rule: &'a str,
+    pub explain: &'a str,
+    pub events: &'a [RecordId],
+}
+
+/// A tests file for the same processes and settings, without rules and scenarios. With a violation,
+/// it repeats that. `None` if the scenario's program has no tests file.
+pub fn public_tests(
+    scenario: &lightcone_scenario::Scenario,
+    violation: Option<FoundViolation<'_>>,
+) -> Option<String> {
+    let lab = loaded_program(scenario.lab)?.lab;
+    let source = &lab.description.tests.as_ref()?.public_source;
+    let Some(FoundViolation {
+        trace,
+        record,
+        rule,
+        explain,
+        events,
+    }) = violation
+    else {
+        return Some(source.clone());
+    };
+    let (rule, environment) = (lab.spec.rule(rule)?, lab.environment(&scenario.setup).ok()?);
+    let initial = initial_fingerprint(&lab.source.text, &environment.settings, &environment.broken);
+    let has_raised = |liveness: &Rule| explain.starts_with(&failed_rule_prefix(&liveness.name));
+    let verdict = RecordedVerdict {
+        rule: rule.name.into(),
+        help: rule.says.into(),
+        is_liveness: rule.sort == RuleKind::Liveness
+            || lab.description.liveness.iter().any(has_raised),
+        explain: explain.into(),
+        events: events.into(),
+        fingerprint: (0..record)
+            .map(|id| trace.record(id))
+            .fold(initial, extend_fingerprint),
+        settles_despite_annotations: true,
+    };
+    // A JSON string is also a Python string.
+    Some(format!(
+        "{source}RECORDED_VERDICT = {}\n",
+        quote(&serde_json::to_string(&verdict).ok()?)
+    ))
+}

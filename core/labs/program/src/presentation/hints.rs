@@ -1,0 +1,268 @@
+//! Hints for the diagram, derived from a program: `self.state` is the band, and repeated messages
+//! are bookkeeping.
+
+use super::views::{extend_cuts, usual_hue};
+use crate::description::cut_views;
+use crate::protocol::note::NoteContent;
+use crate::protocol::values::{format_call, format_call_with_names, visible_name};
+use crate::protocol::{Message, Python};
+use lightcone_base::json::millis_text;
+use lightcone_protocol::{Context, DiagramHints, HintContext};
+use lightcone_python_rpc::Clock;
+use lightcone_trace::causality::step_input;
+use lightcone_trace::frame::Band;
+use lightcone_trace::hints::{BandHint, CutHint, Hint, Hue, MessageHint, RunHints};
+use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+type Cx<'a> = HintContext<'a, Python>;
+
+const REPEATED: &str = "repeated messages";
+
+/// The messages of one kind on one link.
+type Channel = (NodeId, NodeId, &'static str);
+
+#[derive(Clone, Default)]
+pub(crate) struct Hints {
+    /// Message kinds in order of first appearance.
+    kinds: Vec<&'static str>,
+    /// The label of the last message that arrived on each channel since its sender last changed its
+    /// state.
+    arrived: BTreeMap<Channel, String>,
+    /// The messages in transit that only repeat such a message.
+    repeated: BTreeSet<MessageId>,
+    /// Whether the process that is taking a step was woken by a timer or by a repeated message.
+    is_repeating: bool,
+    /// The prints of the current step that are still drawn, and whether the step has sent anything.
+    prints: Vec<RecordId>,
+    has_sent: bool,
+    /// The first words of the states that the program computes, such as `promised 3`, in order of
+    /// first appearance.
+    computed_states: Vec<&'static str>,
+    cuts: Vec<CutHint>,
+}
+
+const COMPUTED_HUES: [Hue; 3] = [Hue::Blue, Hue::Purple, Hue::Teal];
+
+/// States with other names get the colours that are left, in the order in which the program
+/// mentions them. That is usually the idle state first, then the one that waits, then the one that
+/// leads or works.
+fn band_hint(
+    ctx: &Context<Python>,
+    band: Band,
+    computed_states: &mut Vec<&'static str>,
+) -> BandHint {
+    if ctx.setup.band_variable.is_some() {
+        // Equal values get equal colours, so that agreement between processes is visible.
+        return BandHint::new(
+            usual_hue(band.word).unwrap_or(Hue::of_kind(band.tone.into())),
+            &[band.word],
+        );
+    }
+    let states = &ctx.setup.lab.description.states;
+    let by_position = || {
+        let position = states
+            .iter()
+            .filter(|state| usual_hue(state).is_none())
+            .position(|state| state == band.word)?;
+        let is_free = |hue: &Hue| states.iter().all(|state| usual_hue(state) != Some(*hue));
+        let hues: &[Hue] = match states.len() {
+            2 => &[Hue::Green, Hue::Blue],
+            _ => &[Hue::Amber, Hue::Green, Hue::Blue, Hue::Purple, Hue::Teal],
+        };
+        let idle = usual_hue(&states[0]).is_none().then_some(Hue::Grey);
+        idle.into_iter()
+            .chain(hues.iter().copied())
+            .filter(is_free)
+            .nth(position)
+    };
+    // Numbers have no first word, so they all share a colour.
+    let by_first_word = || {
+        let word = band
+            .word
+            .split(|c: char| !c.is_alphabetic())
+            .next()
+            .unwrap_or_default();
+        if !computed_states.contains(&word) && computed_states.len() < COMPUTED_HUES.len() {
+            computed_states.push(word);
+        }
+        COMPUTED_HUES[computed_states
+            .iter()
+            .position(|known| *known == word)
+            .unwrap_or(0)]
+    };
+    BandHint::new(
+        usual_hue(band.word)
+            .or_else(by_position)
+            .unwrap_or_else(by_first_word),
+        &[band.word],
+    )
+}
+
+/// If all of a program's messages are routine, they are its subject.
+fn is_background(ctx: &Context<Python>, kind: &str) -> bool {
+    let description = ctx.setup.lab.description;
+    let is_routine = |kind: &str| description.routine.iter().any(|routine| routine == kind);
+    is_routine(kind)
+        && (description.anysystem.is_some()
+            || !description.kinds.iter().all(|kind| is_routine(kind)))
+}
+
+impl Hints {
+    pub(crate) fn new(ctx: &Context<Python>) -> Hints {
+        let cuts = cut_views(ctx.setup.lab.description)
+            .map(|(_, view)| CutHint::new(&view.title))
+            .collect();
+        Hints {
+            cuts,
+            ..Hints::default()
+        }
+    }
+
+    /// Where clocks differ, the axis does not tell what a process reads at a request or at either
+    /// end of a message.
+    fn clock_reading(&self, cx: &Cx<'_>) -> Option<Hint> {
+        let (environment, record) = (&cx.ctx.setup.environment, cx.record);
+        environment
+            .clocks
+            .iter()
+            .find(|clock| **clock != Clock::default())?;
+        let us = environment.clock(record.node).reading_us(record.at_us);
+        let reading = format!(
+            "clock {}{}",
+            if us < 0 { "−" } else { "" },
+            millis_text(us.unsigned_abs())
+        );
+        let is_drawn = || {
+            let kind = cx
+                .history
+                .message(record)
+                .map_or("", |message| message.kind);
+            !is_background(cx.ctx, kind) && !self.repeated.contains(&record.message)
+        };
+        let is_on_timer = || {
+            let input = step_input(cx.history.trace, cx.id);
+            input.is_some_and(|input| cx.history.trace.record(input).kind == RecordKind::Timeout)
+        };
+        match (record.kind, &cx.note()?.content) {
+            (RecordKind::Request, NoteContent::Label(label)) => {
+                Some(Hint::Note(format!("{label}, {reading}")))
+            }
+            (RecordKind::Receive, _) if is_drawn() && !self.is_repeating => {
+                Some(Hint::Note(reading))
+            }
+            (RecordKind::Send, _) if is_drawn() && is_on_timer() => Some(Hint::Note(reading)),
+            _ => None,
+        }
+    }
+
+    /// A print beside a send usually describes that send, which the arrow does already.
+    fn hide_prints(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        match cx.record.kind {
+            RecordKind::Local => self.prints.push(cx.id),
+            RecordKind::Send => self.has_sent = true,
+            RecordKind::Boot
+            | RecordKind::Restart
+            | RecordKind::Request
+            | RecordKind::Receive
+            | RecordKind::Timeout => {
+                (self.prints, self.has_sent) = (Vec::new(), false);
+            }
+            _ => {}
+        }
+        if self.has_sent {
+            hints.extend(
+                self.prints
+                    .drain(..)
+                    .map(|print| Hint::Bookkeeping(print, "prints")),
+            );
+        }
+    }
+
+    fn message(&mut self, cx: &Cx<'_>, id: MessageId, message: &Message) -> MessageHint {
+        if !self.kinds.contains(&message.kind) {
+            self.kinds.push(message.kind);
+        }
+        let hue = Hue::of_kind(
+            self.kinds
+                .iter()
+                .position(|kind| *kind == message.kind)
+                .unwrap_or_default(),
+        );
+        let label = format_call(message.kind, &message.fields);
+        let with_names = format_call_with_names(message.kind, &message.fields);
+        let hint = MessageHint::new(hue).saying(&[&with_names, &label, visible_name(message.kind)]);
+        let channel = (
+            cx.record.node,
+            cx.history.trace.message(id).to,
+            message.kind,
+        );
+        if cx
+            .ctx
+            .setup
+            .lab
+            .description
+            .routine
+            .iter()
+            .any(|kind| kind == message.kind)
+        {
+            if is_background(cx.ctx, message.kind) {
+                hint.faint().hidden_as("routine messages")
+            } else {
+                hint
+            }
+        } else if self.is_repeating && self.arrived.get(&channel) == Some(&label) {
+            self.repeated.insert(id);
+            hint.faint().hidden_as(REPEATED)
+        } else {
+            hint
+        }
+    }
+}
+
+impl DiagramHints<Python> for Hints {
+    fn for_run(&self, _ctx: &Context<Python>) -> RunHints {
+        RunHints {
+            faint_meaning: "Routine message",
+            ..RunHints::default()
+        }
+    }
+
+    fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let record = cx.record;
+        match record.kind {
+            RecordKind::Timeout => self.is_repeating = true,
+            RecordKind::Receive => self.is_repeating = self.repeated.remove(&record.message),
+            RecordKind::Request | RecordKind::Restart => self.is_repeating = false,
+            RecordKind::Drop => drop(self.repeated.remove(&record.message)),
+            _ => {}
+        }
+        if let Some(message) = cx.received() {
+            let from = cx.history.trace.message(record.message).from;
+            self.arrived.insert(
+                (from, record.node, message.kind),
+                format_call(message.kind, &message.fields),
+            );
+        }
+        if cx.changes_band {
+            self.arrived
+                .retain(|(from, to, _), _| *from != record.node && *to != record.node);
+            hints.push(Hint::Band(
+                record.node,
+                cx.band
+                    .map(|band| band_hint(cx.ctx, band, &mut self.computed_states)),
+            ));
+        }
+        hints.extend(
+            cx.sent()
+                .map(|(id, message)| Hint::Message(id, self.message(cx, id, message))),
+        );
+        self.hide_prints(cx, hints);
+        hints.extend(self.clock_reading(cx));
+        extend_cuts(cx, &mut self.cuts);
+    }
+
+    fn cuts(&self) -> &[CutHint] {
+        &self.cuts
+    }
+}

@@ -1,0 +1,50 @@
+//! A loaded program, and the settings of one of its runs.
+
+use crate::description::{Description, Process};
+use crate::interpreter::ProgramSource;
+use crate::interpreter::memory::Memory;
+use crate::recorded_verdict::RecordedVerdict;
+use borsh::BorshDeserialize;
+use lightcone_protocol::{Interrupt, InvalidValue};
+use lightcone_python_rpc::{Call, Environment, Failure};
+use lightcone_spec::LabSpec;
+
+/// The lab of one program.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ProgramLab {
+    pub(crate) source: &'static ProgramSource,
+    /// The file with the rules and scenarios, if it is another one.
+    pub(crate) tests: Option<&'static ProgramSource>,
+    pub(crate) recorded_verdict: Option<&'static RecordedVerdict>,
+    /// Of both files together.
+    pub(crate) description: &'static Description,
+    /// Those of the description, unless a setting has replaced them.
+    pub(crate) processes: &'static [Process],
+    pub(crate) spec: &'static LabSpec,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Settings {
+    pub(crate) lab: ProgramLab,
+    pub(crate) environment: Environment,
+    pub(crate) interrupt: Interrupt,
+    /// The variable that is drawn as the band, unless it is `state`.
+    pub(crate) band_variable: Option<String>,
+}
+
+impl Settings {
+    pub(crate) fn call<T: BorshDeserialize>(
+        &self,
+        call: &Call,
+        memory: &Memory,
+    ) -> Result<T, Failure> {
+        self.lab.source.call(call, &[memory], &self.interrupt)
+    }
+}
+
+pub(crate) fn no_program_error() -> InvalidValue {
+    InvalidValue::new(
+        lightcone_scenario::PROGRAM_KEY,
+        "a program has to be loaded first",
+    )
+}

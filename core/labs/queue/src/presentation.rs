@@ -1,0 +1,214 @@
+//! How a run is shown and explained.
+
+mod episodes;
+mod explain;
+mod hints;
+pub(crate) mod labels;
+pub(crate) mod panels;
+mod reasons;
+
+use crate::checks;
+use crate::protocol::note::{DeliveryState, MoveReason};
+use crate::protocol::{Ctx, Message, Note, Queue, Timer};
+use crate::spec::{script, situations};
+use lightcone_base::json::JsonObject;
+use lightcone_lab_common::labels::Quoting;
+use lightcone_protocol::episodes::Narrator;
+use lightcone_protocol::{
+    BandFn, DiagramHints, Meter, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile,
+    Situation, TimingAdvice, TracePrefix,
+};
+use lightcone_spec::{LinkSettings, Sample, Value};
+use lightcone_trace::explanation::{Explanation, Question};
+use lightcone_trace::frame::{Badge, Field, Panel, RingDetails};
+use lightcone_trace::{NodeId, RecordKind};
+
+/// Highest message number in a random acknowledgement.
+const RANDOM_ID_MAX: u64 = 6;
+
+/// Queue names for random requests. There are few, so that requests share queues.
+pub(crate) const RANDOM_QUEUE_NAMES: [&str; 3] = ["orders", "mail", "jobs"];
+
+impl Presentation for Queue {
+    const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
+
+    fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
+        labels::describe_message(ctx, message, data, Quoting::Off)
+    }
+
+    fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
+        Some(labels::describe_message(
+            ctx,
+            message,
+            &mut JsonObject::new(),
+            Quoting::On,
+        ))
+    }
+
+    fn message_kind(message: &Message) -> &'static str {
+        labels::message_kind(message)
+    }
+
+    fn message_name(message: &Message) -> &'static str {
+        script::message_name(message)
+    }
+
+    fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
+        script::message_payloads(message)
+    }
+
+    fn describe_note(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
+        labels::describe_note(ctx, note, data, Quoting::Off)
+    }
+
+    fn quoted_note_label(ctx: &Ctx, _kind: RecordKind, note: &Note) -> Option<String> {
+        labels::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
+    }
+
+    fn rule_for_event(
+        ctx: &Ctx,
+        kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
+        reasons::rule_for_event(ctx, kind, node, note)
+    }
+
+    /// The event's label, if it is a milestone.
+    fn milestone(note: &Note) -> Option<&'static str> {
+        match note {
+            Note::Moved(transition) if matches!(transition.to, DeliveryState::Dead) => {
+                Some("dead letter")
+            }
+            Note::Moved(transition) if matches!(transition.reason, MoveReason::Expired) => {
+                Some("visibility timeout expired")
+            }
+            _ => None,
+        }
+    }
+
+    fn samples(note: &Note) -> Vec<Sample> {
+        panels::charts::samples(note)
+    }
+
+    fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
+        explain::explain_event(past)
+    }
+
+    fn explain_panel_item(
+        past: &PastSearch<'_, Self>,
+        processes: &[ProcessView<'_, Self>],
+        question: Question,
+    ) -> Option<Explanation> {
+        explain::explain_panel_item(past, processes, question)
+    }
+
+    fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
+        panels::fields(ctx, me, process)
+    }
+
+    const BAND: Option<BandFn<Self>> = Some(panels::band);
+
+    fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
+        panels::badges(ctx, processes)
+    }
+
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(
+            timer,
+            Timer::Heartbeat | Timer::Disk | Timer::Work | Timer::Delay
+        )
+    }
+
+    fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
+        Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::QueueNarrator::new(ctx)))
+    }
+
+    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
+        crate::compat::panels::panels(ctx, processes)
+    }
+
+    fn ring_details(
+        prefix: &TracePrefix<'_, Self>,
+        processes: &[ProcessView<'_, Self>],
+        _title: &str,
+    ) -> RingDetails {
+        panels::ring::details(prefix.ctx, processes)
+    }
+
+    fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
+        panels::views(prefix, processes)
+    }
+
+    fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(panels::charts::QueueMeter::default()))
+    }
+
+    fn metrics(
+        ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
+        panels::charts::metrics(ctx, processes, now_us)
+    }
+
+    fn random_argument(
+        ctx: &Ctx,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
+        match param {
+            "queue" => Some(Value::Text(
+                RANDOM_QUEUE_NAMES[(bits % RANDOM_QUEUE_NAMES.len() as u64) as usize].into(),
+            )),
+            "message_id" if operation == "ack" => {
+                let producer = ctx.roles.iter().position(|role| *role == "producer")?;
+                Some(Value::Text(format!(
+                    "{}-{}",
+                    ctx.names[producer],
+                    1 + bits % RANDOM_ID_MAX
+                )))
+            }
+            "via" => Some(Value::Text("any".into())),
+            _ => None,
+        }
+    }
+
+    fn situations(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Situation> {
+        situations::situations(ctx, processes)
+    }
+
+    fn setup_warnings(ctx: &Ctx) -> Vec<String> {
+        ctx.setup
+            .positions
+            .as_ref()
+            .map(|positions| positions.warnings.clone())
+            .unwrap_or_default()
+    }
+
+    fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
+        Some(panels::timing::timing_advice(&ctx.setup, link))
+    }
+
+    fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
+        checks::all_checks(ctx)
+    }
+
+    lightcone_protocol::former_hooks!(
+        rule_for_event,
+        explain_event,
+        explain_panel_item,
+        timing_advice,
+        checks
+    );
+}

@@ -1,0 +1,245 @@
+//! The queue's episodes: clients' requests, expired deliveries, and changes of owners and replicas.
+//!
+//! A request that a fault, a repair or a takeover interrupts continues in a new episode, so steps
+//! stay in order of time.
+
+mod facts;
+mod rebalancing;
+mod requests;
+mod summary;
+mod wording;
+
+use crate::protocol::{Ctx, Id, Message, Note, Queue, Receipt};
+use facts::{Client, Job, JobFacts, JobId};
+use lightcone_protocol::CheckContext;
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+};
+use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind};
+use rebalancing::{BrokerView, Ownership, Rebalancing};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+type Cx<'a> = CheckContext<'a, Queue>;
+
+static PRODUCE: EpisodeKind = EpisodeKind::new("message", "messages").folding_bursts();
+static CONSUME: EpisodeKind = EpisodeKind::new("poll", "polls").folded_after(2);
+static DELIVERY: EpisodeKind = EpisodeKind::new("delivery", "deliveries");
+static REDELIVERY: EpisodeKind = EpisodeKind::new("redelivery", "redeliveries").headline();
+static ACK: EpisodeKind = EpisodeKind::new("ack", "acks").folded_after(2);
+static CONTROL: EpisodeKind =
+    EpisodeKind::new("control request", "control requests").folded_after(2);
+static EXPIRY: EpisodeKind = EpisodeKind::new("timeout", "timeouts").folded_after(2);
+static DELAY: EpisodeKind = EpisodeKind::new("delay", "delays").folded_after(2);
+static DEAD_LETTER: EpisodeKind = EpisodeKind::new("dead letter", "dead letters").headline();
+static TAKEOVER: EpisodeKind = EpisodeKind::new("takeover", "takeovers").headline();
+static HANDOVER: EpisodeKind = EpisodeKind::new("handover", "handovers");
+static FAILED_CHANGE: EpisodeKind = EpisodeKind::new("failed ring change", "failed ring changes");
+static JOIN: EpisodeKind = EpisodeKind::new("join", "joins").headline();
+static LEAVE: EpisodeKind = EpisodeKind::new("departure", "departures").headline();
+
+#[derive(Clone, Default)]
+pub(crate) struct QueueNarrator {
+    jobs: Vec<Job>,
+    /// Both are indexed by process.
+    clients: Vec<Client>,
+    brokers: Vec<BrokerView>,
+    queues: BTreeMap<Rc<str>, Ownership>,
+    /// The brokers that are on the ring, by their own account.
+    members: Vec<NodeId>,
+    /// Deliveries that a broker has recorded but not yet sent.
+    unsent: BTreeSet<Receipt>,
+    job_facts: EpisodeMap<JobFacts>,
+    rebalancings: BTreeMap<EpisodeId, Rebalancing>,
+    effects: BTreeMap<EpisodeId, summary::Effect>,
+    /// The record of the latest fault, repair or similar action.
+    last_fault: RecordId,
+    /// The number of jobs that have continued since then.
+    continued_jobs: usize,
+    last_takeover: RecordId,
+}
+
+/// The record being observed.
+struct Event<'a> {
+    cx: &'a Cx<'a>,
+    id: RecordId,
+    record: &'a Record,
+    log: &'a mut EpisodeLog,
+}
+
+impl Event<'_> {
+    fn is_action(&self, id: RecordId) -> bool {
+        let episode = self.log.owner(id).map(|episode| self.log.episode(episode));
+        episode.is_some_and(|episode| episode.first == id && *episode.kind == EpisodeKind::ACTION)
+    }
+
+    /// Moves the record into an episode, together with the timeout that caused it.
+    fn assign(&mut self, episode: EpisodeId) {
+        self.log.assign(self.id, Some(episode));
+        if let Some(timeout) = self.unassigned_timeout() {
+            self.log.assign(timeout, Some(episode));
+        }
+    }
+
+    fn unassigned_timeout(&self) -> Option<RecordId> {
+        let is_timeout = |cause| self.cx.history.trace.record(cause).kind == RecordKind::Timeout;
+        Some(self.record.cause).filter(|&cause| {
+            cause < self.id && self.log.owner(cause).is_none() && is_timeout(cause)
+        })
+    }
+
+    fn sent(&self) -> std::ops::Range<MessageId> {
+        self.record.message..self.record.message + u32::from(self.record.count)
+    }
+}
+
+impl QueueNarrator {
+    pub(crate) fn new(ctx: &Ctx) -> QueueNarrator {
+        let (processes, ring) = (ctx.processes(), ctx.setup.initial_ring());
+        let (clients, brokers) = (
+            vec![Client::default(); processes],
+            vec![BrokerView::default(); processes],
+        );
+        let with_owner = |queue: Rc<str>| {
+            let owner = ring.owner(ring.position(&queue))?;
+            Some((
+                queue,
+                Ownership {
+                    serving: vec![owner],
+                    latest: owner,
+                },
+            ))
+        };
+        let queues = ctx.setup.given_queues().filter_map(with_owner).collect();
+        let members = (0..ctx.setup.initial_members as NodeId).collect();
+        QueueNarrator {
+            clients,
+            brokers,
+            queues,
+            members,
+            ..QueueNarrator::default()
+        }
+    }
+
+    fn job_of_request(&self, client: NodeId, number: u32) -> Option<JobId> {
+        *self.clients[usize::from(client)]
+            .jobs_by_number
+            .get(number as usize)?
+    }
+
+    fn producing_job(&self, id: Id) -> Option<JobId> {
+        self.job_of_request(id.producer, id.n)
+    }
+
+    /// Begins an episode that is told as an effect of the latest fault, if no request has come
+    /// between them.
+    fn begin_sequel(&self, event: &mut Event<'_>, kind: &'static EpisodeKind) -> EpisodeId {
+        let episode = event
+            .log
+            .begin(kind, event.unassigned_timeout().unwrap_or(event.id));
+        if let Some(action) = event
+            .log
+            .current_action()
+            .filter(|action| self.effects.contains_key(action))
+        {
+            event.log.join(episode, action);
+        }
+        episode
+    }
+
+    fn observe_action(&mut self, event: &mut Event<'_>) {
+        let (record, Some(episode)) = (event.record, event.log.owner(event.id)) else {
+            return;
+        };
+        if matches!(record.kind, RecordKind::Refused | RecordKind::Violation)
+            || matches!(
+                event.cx.history.action(record),
+                Some(Action::Workload(_) | Action::Request(_))
+            )
+        {
+            return;
+        }
+        (self.last_fault, self.continued_jobs) = (event.id, 0);
+        self.effects.insert(episode, self.effect_of(event));
+        if record.kind == RecordKind::Crash {
+            self.forget_jobs(record.node, event.id);
+            self.forget_broker(record.node);
+        }
+    }
+}
+
+impl Narrator<Queue> for QueueNarrator {
+    fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        let event = &mut Event {
+            cx,
+            id,
+            record,
+            log,
+        };
+        if event.is_action(id) {
+            return self.observe_action(event);
+        }
+        match record.kind {
+            RecordKind::Timeout => {}
+            RecordKind::Request => self.observe_request(event),
+            RecordKind::Send => self.observe_send(event),
+            _ if matches!(cx.history.message(record), Some(Message::Heartbeat { .. })) => {
+                event.log.assign(id, None)
+            }
+            RecordKind::Receive => self.observe_receive(event),
+            RecordKind::Drop => self.observe_loss(event),
+            _ => match cx.history.note(record) {
+                Some(Note::Saved(saved)) => saved
+                    .items
+                    .iter()
+                    .for_each(|item| self.observe_write(event, item)),
+                Some(Note::Moved(transition)) => self.observe_transition(event, transition),
+                Some(note) if usize::from(record.node) < cx.ctx.setup.brokers.count() => {
+                    self.observe_broker(event, note)
+                }
+                Some(note) => self.observe_client(event, note),
+                None => {}
+            },
+        }
+    }
+
+    fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
+        match (self.job_facts.get(episode), self.rebalancings.get(&episode)) {
+            (Some(facts), _) => self.describe_job(cx, log.episode(episode), facts),
+            (_, Some(rebalancing)) => {
+                self.describe_rebalancing(cx, log.episode(episode), rebalancing)
+            }
+            _ => Wording::default(),
+        }
+    }
+
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
+        self.summarise(cx, log, episodes)
+    }
+
+    fn describe_effect(
+        &self,
+        _cx: &Cx<'_>,
+        _log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
+        self.effects.get(&action)?.text(has_sequel)
+    }
+
+    fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
+        Some(format!(
+            "the {}",
+            wording::message_noun(cx.history.messages.at(message as usize))
+        ))
+    }
+
+    fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
+        self.describe_outcome(cx, log)
+    }
+}

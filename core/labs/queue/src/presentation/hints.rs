@@ -1,0 +1,544 @@
+//! Hints for the diagram: a broker has a track for each queue, whose band follows the message that
+//! it has handled last.
+
+use super::labels;
+use crate::protocol::note::{DeliveryState, MoveReason, RequestResult, TransitionNote};
+use crate::protocol::{
+    BrokerReply, ClientRequest, Ctx, Id, Message, MessagePhase, Note, Queue, StoredMessage,
+};
+use lightcone_base::format::{capitalised, pluralize};
+use lightcone_base::json::millis_text;
+use lightcone_lab_common::labels::{short_name, shorten};
+use lightcone_protocol::episodes::join_with_and;
+use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
+use lightcone_trace::frame::Band;
+use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
+use lightcone_trace::{NodeId, RecordKind};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+type Cx<'a> = HintContext<'a, Queue>;
+
+/// With more queues, a broker has one band, which names up to the second number of them.
+const TRACKED_QUEUES_MAX: usize = 3;
+const NAMED_QUEUES_MAX: usize = 6;
+
+#[derive(Clone, Default)]
+pub(crate) struct Hints {
+    /// The text of each message.
+    bodies: BTreeMap<Id, String>,
+    brokers: BTreeMap<NodeId, BrokerLane>,
+    /// The tracks whose bands the current record changes.
+    changed_queues: Vec<Rc<str>>,
+    /// The broker that has become each queue's owner last.
+    owners: BTreeMap<Rc<str>, NodeId>,
+    /// The message that each consumer received last.
+    received: BTreeMap<NodeId, Id>,
+    has_owner_changed: bool,
+    roles: Roles,
+}
+
+#[derive(Clone, Default)]
+struct BrokerLane {
+    tracks: BTreeMap<Rc<str>, Track>,
+    /// A band such as "Joining", which covers all tracks.
+    status: Option<BandHint>,
+    /// The status with which the broker has started, until it changes.
+    initial_status: Option<BandHint>,
+}
+
+#[derive(Clone, Default)]
+struct Track {
+    is_owner: bool,
+    /// The unacknowledged messages on the broker's disk.
+    copies: BTreeSet<Id>,
+    /// The state of the message that the owner has handled last.
+    message_band: Option<BandHint>,
+}
+
+/// A role stands for the whole run, so "owner" and "replica" are used only while one queue stays on
+/// the same brokers.
+#[derive(Clone, Default)]
+enum Roles {
+    #[default]
+    Unassigned,
+    Assigned {
+        replicas: Vec<NodeId>,
+    },
+    Withdrawn,
+}
+
+fn has_tracks(cx: &Cx<'_>) -> bool {
+    matches!(
+        cx.ctx.roles.get(usize::from(cx.record.node)),
+        Some(&"broker" | &"store")
+    )
+}
+
+/// The queue that a record is about.
+fn queue_of<'a>(cx: &Cx<'a>) -> Option<&'a Rc<str>> {
+    match cx.note() {
+        Some(Note::Moved(transition)) => Some(&transition.queue),
+        Some(Note::Saved(saved)) => saved.items.first().map(|item| &item.queue),
+        Some(Note::Serves { queue, .. } | Note::Dropped(queue, _)) => Some(queue),
+        _ => cx.history.message(cx.record)?.queue(),
+    }
+}
+
+const UPDATES: &str = "later updates to replicas";
+
+fn request_hint(request: &ClientRequest) -> MessageHint {
+    match request {
+        ClientRequest::Produce { body, .. } => MessageHint::new(Hue::Blue).saying(&[
+            &format!("produce {}", shorten(&body.display_text())),
+            "produce",
+        ]),
+        ClientRequest::Consume { .. } => MessageHint::new(Hue::Black).saying(&["consume"]),
+        ClientRequest::Ack { .. } => MessageHint::new(Hue::Green).saying(&["ack"]),
+        ClientRequest::Call { .. } => MessageHint::new(Hue::Purple),
+    }
+}
+
+impl Hints {
+    fn name(&self, ctx: &Ctx, id: Id) -> String {
+        self.bodies
+            .get(&id)
+            .cloned()
+            .unwrap_or_else(|| labels::id_text(ctx, id))
+    }
+
+    fn learn(&mut self, item: &StoredMessage) {
+        if let Some(body) = &item.body {
+            self.bodies
+                .entry(item.id)
+                .or_insert_with(|| shorten(&body.display_text()));
+        }
+    }
+
+    fn message(&self, cx: &Cx<'_>, message: &Message) -> MessageHint {
+        let minor = MessageHint::new(Hue::Grey).faint();
+        match message {
+            Message::Ask { ask, .. } => request_hint(ask),
+            Message::Route { ask, .. } => request_hint(ask).saying(&["forward"]).faint(),
+            Message::Answer { answer, .. } => match answer {
+                BrokerReply::Delivered { item, delivery, .. } => {
+                    let name = self.name(cx.ctx, item.id);
+                    let again = if delivery.count > 1 { " again" } else { "" };
+                    MessageHint::new(Hue::Blue).saying(&[&format!("{name}{again}"), &name])
+                }
+                BrokerReply::Acked(Ok(())) => minor.hidden_as("replies to acks"),
+                BrokerReply::Acked(Err(_)) => MessageHint::new(Hue::Red),
+                BrokerReply::Produced | BrokerReply::Empty | BrokerReply::Called(..) => minor,
+            },
+            Message::Heartbeat { .. } => minor.hidden_as("heartbeats"),
+            Message::Copy { items, .. }
+                if items.iter().any(|item| item.phase == MessagePhase::Live) =>
+            {
+                MessageHint::new(Hue::Blue).saying(&["copy"])
+            }
+            Message::Stored { has: stored, .. }
+                if stored
+                    .iter()
+                    .any(|(_, stage)| stage.phase == MessagePhase::Live) =>
+            {
+                let answers_offer = matches!(cx.trigger(), Some((_, Message::Offer { .. })));
+                if answers_offer {
+                    minor.hidden_as(UPDATES)
+                } else {
+                    minor.saying(&["stored"])
+                }
+            }
+
+            Message::Fetch { .. } => MessageHint::new(Hue::Teal).faint(),
+            Message::Copy { .. }
+            | Message::Stored { .. }
+            | Message::Offer { .. }
+            | Message::Mark { .. }
+            | Message::Marked { .. }
+            | Message::Commit { .. } => minor.hidden_as(UPDATES),
+        }
+    }
+
+    fn state_band(&self, ctx: &Ctx, transition: &TransitionNote) -> BandHint {
+        let name = self.name(ctx, transition.id);
+        let (hue, state, word) = match transition.to {
+            DeliveryState::Ready => (Hue::Blue, "ready".to_string(), "Ready"),
+            DeliveryState::InFlight if transition.reason == MoveReason::Delivered => (
+                Hue::Amber,
+                format!(
+                    "invisible for up to {} ms",
+                    millis_text(ctx.setup.visibility_us)
+                ),
+                "Invisible",
+            ),
+            DeliveryState::InFlight => (Hue::Amber, "invisible".into(), "Invisible"),
+            DeliveryState::Acked if transition.reason == MoveReason::RemovedOnDelivery => {
+                (Hue::Grey, "deleted".into(), "Deleted")
+            }
+            DeliveryState::Acked => (Hue::Green, "acknowledged".into(), "Acked"),
+            DeliveryState::Dead => (Hue::Purple, "a dead letter".into(), "Dead"),
+            DeliveryState::Delayed => (Hue::Grey, "delayed".into(), "Delayed"),
+        };
+        let sentence = format!("{name} is {state}");
+        let with_queue = format!("{}: {sentence}", short_name(&transition.queue));
+        BandHint::new(
+            hue,
+            &[
+                &format!("Owns {with_queue}"),
+                &with_queue,
+                &sentence,
+                &format!("{name}: {}", word.to_lowercase()),
+                word,
+            ],
+        )
+    }
+
+    fn change_track(&mut self, node: NodeId, queue: &Rc<str>) -> &mut Track {
+        if !self.changed_queues.contains(queue) {
+            self.changed_queues.push(Rc::clone(queue));
+        }
+        self.brokers
+            .entry(node)
+            .or_default()
+            .tracks
+            .entry(Rc::clone(queue))
+            .or_default()
+    }
+
+    fn track(&self, node: NodeId, queue: &str) -> Option<&Track> {
+        self.brokers.get(&node)?.tracks.get(queue)
+    }
+
+    fn set_owner(&mut self, node: NodeId, queue: &Rc<str>, is_owner: bool, hints: &mut Vec<Hint>) {
+        if self
+            .track(node, queue)
+            .is_some_and(|track| track.is_owner == is_owner)
+        {
+            return;
+        }
+        let track = self.change_track(node, queue);
+        (track.is_owner, track.message_band) = (is_owner, None);
+        if is_owner
+            && self
+                .owners
+                .insert(Rc::clone(queue), node)
+                .is_some_and(|previous| previous != node)
+        {
+            self.has_owner_changed = true;
+            hints.push(Hint::Callout("Becomes owner".into()));
+        }
+    }
+
+    fn update_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let node = cx.record.node;
+        match cx.note() {
+            Some(Note::Asked(asked))
+                if !matches!(
+                    asked.result,
+                    RequestResult::Forwarded | RequestResult::Dropped
+                ) =>
+            {
+                self.set_owner(node, asked.request.queue(), true, hints);
+            }
+            Some(Note::Serves {
+                queue, from_now, ..
+            }) => self.set_owner(node, queue, *from_now, hints),
+            Some(Note::Moved(transition)) => {
+                self.change_track(node, &transition.queue).message_band =
+                    Some(self.state_band(cx.ctx, transition));
+                if transition.reason == MoveReason::Expired {
+                    hints.push(Hint::Callout("Timeout".into()));
+                }
+            }
+            Some(Note::Saved(saved)) => {
+                if cx.record.cause < cx.id {
+                    hints.push(Hint::Bookkeeping(cx.record.cause, "disk writes"));
+                }
+                for item in saved.items.iter() {
+                    self.learn(item);
+                    let copies = &mut self.change_track(node, &item.queue).copies;
+                    if item.phase == MessagePhase::Live {
+                        copies.insert(item.id);
+                    } else {
+                        copies.remove(&item.id);
+                    }
+                }
+            }
+            Some(Note::Dropped(queue, ids)) => self
+                .change_track(node, queue)
+                .copies
+                .retain(|id| !ids.contains(id)),
+            _ => {}
+        }
+    }
+
+    /// Returns whether the status has changed, and with it every track.
+    fn update_status(&mut self, cx: &Cx<'_>) -> bool {
+        let (status, is_crash) = (self.band(cx, cx.band), cx.record.kind == RecordKind::Crash);
+        let lane = self.brokers.entry(cx.record.node).or_default();
+        if lane.status == status && !is_crash && cx.record.kind != RecordKind::Restart {
+            return false;
+        }
+        if cx.record.kind == RecordKind::Boot {
+            lane.initial_status.clone_from(&status);
+        }
+        lane.status = status;
+        // Tracks that are added later replace the lane's band, so the status needs one now.
+        if let Some(queue) = self
+            .owners
+            .keys()
+            .next()
+            .filter(|_| lane.tracks.is_empty() && lane.status.is_some())
+        {
+            lane.tracks.insert(Rc::clone(queue), Track::default());
+        }
+        lane.tracks
+            .values_mut()
+            .for_each(|track| track.is_owner &= !is_crash);
+        self.changed_queues = lane.tracks.keys().cloned().collect();
+        true
+    }
+
+    /// A broker's band where it has no tracks: what it owns, once there are several queues.
+    fn lane_band(&self, cx: &Cx<'_>) -> Option<BandHint> {
+        let lane = self
+            .brokers
+            .get(&cx.record.node)
+            .filter(|_| cx.record.kind != RecordKind::Crash)?;
+        if self.owners.len() < 2 || lane.status.is_some() {
+            return self.track_band(cx, self.changed_queues.last().map_or("", |queue| queue));
+        }
+        let owned = || {
+            lane.tracks
+                .iter()
+                .filter(|(_, track)| track.is_owner)
+                .map(|(queue, _)| queue)
+        };
+        let count = Some(owned().count()).filter(|count| *count > 0)?;
+        let names = (count <= NAMED_QUEUES_MAX).then(|| {
+            format!(
+                "Owns {}",
+                join_with_and(owned().map(|queue| short_name(queue)))
+            )
+        });
+        let counted = [
+            format!("Owns {}", pluralize(count as u64, "queue", "queues")),
+            "Owner".into(),
+        ];
+        Some(BandHint {
+            wordings: names.into_iter().chain(counted).collect(),
+            hue: Hue::Teal,
+            ..BandHint::default()
+        })
+    }
+
+    fn track_band(&self, cx: &Cx<'_>, queue: &str) -> Option<BandHint> {
+        let lane = self
+            .brokers
+            .get(&cx.record.node)
+            .filter(|_| cx.record.kind != RecordKind::Crash)?;
+        let Some(track) = lane.tracks.get(queue).filter(|_| lane.status.is_none()) else {
+            return lane.status.clone();
+        };
+        if track.is_owner {
+            let idle = || {
+                BandHint::new(
+                    Hue::Teal,
+                    &[&format!("Owns {}", short_name(queue)), "Owner"],
+                )
+            };
+            return Some(track.message_band.clone().unwrap_or_else(idle));
+        }
+        let name = self.name(cx.ctx, *track.copies.first()?);
+        // A single track has no label, so the band names its queue where there is room.
+        let with_queue = |text: &str| format!("{text} in {}", short_name(queue));
+        Some(match track.copies.len() {
+            1 => {
+                let text = format!("Has a copy of {name}");
+                BandHint::new(
+                    Hue::Grey,
+                    &[&with_queue(&text), &text, "Has a copy", "Copy"],
+                )
+            }
+            count => {
+                let (long, short) = (
+                    format!("Has copies of {count} messages"),
+                    format!("{count} copies"),
+                );
+                BandHint::new(
+                    Hue::Grey,
+                    &[&with_queue(&long), &with_queue(&short), &short],
+                )
+            }
+        })
+    }
+
+    fn band(&self, cx: &Cx<'_>, band: Option<Band>) -> Option<BandHint> {
+        let node = cx.record.node;
+        match band.map(|band| band.word) {
+            Some("processing") => {
+                let name = self
+                    .received
+                    .get(&node)
+                    .map(|id| self.name(cx.ctx, *id))
+                    .unwrap_or_default();
+                Some(BandHint::new(
+                    Hue::Green,
+                    &[&format!("Works on {name}"), "Works"],
+                ))
+            }
+            Some(word @ ("catching up" | "joining" | "leaving")) => {
+                Some(BandHint::new(Hue::Purple, &[&capitalised(word)]))
+            }
+            Some("out") => Some(BandHint::new(Hue::Grey, &["Not in the ring", "Out"])),
+            _ => None,
+        }
+    }
+
+    /// Names the brokers of the first queue that accepts a message, and puts its owner beside the
+    /// clients.
+    fn assign_roles(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        if cx.record.kind == RecordKind::Boot
+            && cx.ctx.roles[usize::from(cx.record.node)] != "store"
+        {
+            hints.push(Hint::Role(
+                cx.record.node,
+                cx.ctx.roles[usize::from(cx.record.node)],
+            ));
+        }
+        if let Some(Note::Asked(request)) = cx.note()
+            && let (Some(owner), RequestResult::Accepted, Roles::Unassigned) =
+                (request.owner, request.result, &self.roles)
+        {
+            let has_replicas = !cx.ctx.setup.shared_storage && !cx.ctx.setup.broken.no_replication;
+            self.roles = Roles::Assigned {
+                replicas: request.replicas.clone(),
+            };
+            hints.extend(
+                request
+                    .replicas
+                    .iter()
+                    .filter(|_| has_replicas)
+                    .map(|&replica| Hint::Role(replica, "replica")),
+            );
+            hints.push(Hint::Role(owner, "owner"));
+            let mut brokers: Vec<NodeId> = (0..cx.ctx.setup.brokers.count() as NodeId).collect();
+            brokers.sort_by_key(|broker| (*broker == owner, request.replicas.contains(broker)));
+            hints.push(Hint::Order(brokers));
+        }
+        let Roles::Assigned { replicas } = &self.roles else {
+            return;
+        };
+        let brokers = 0..cx.ctx.setup.brokers.count() as NodeId;
+        let has_other_role = |(node, lane): (&NodeId, &BrokerLane)| {
+            lane.tracks
+                .values()
+                .any(|track| !track.copies.is_empty() && !replicas.contains(node))
+        };
+        let gives_up = matches!(
+            cx.note(),
+            Some(
+                Note::Serves {
+                    from_now: false,
+                    ..
+                } | Note::Dropped(..)
+            )
+        );
+        if gives_up
+            || self.has_owner_changed
+            || self.owners.len() > 1
+            || self.brokers.range(brokers.clone()).any(has_other_role)
+        {
+            self.roles = Roles::Withdrawn;
+            hints.extend(brokers.map(|broker| Hint::Role(broker, "broker")));
+        }
+    }
+}
+
+impl DiagramHints<Queue> for Hints {
+    fn for_run(&self, _ctx: &Ctx) -> RunHints {
+        RunHints {
+            faint_meaning: "",
+            ..RunHints::default()
+        }
+    }
+
+    fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let node = cx.record.node;
+        if let Some(Message::Answer {
+            answer: BrokerReply::Delivered { item, .. },
+            ..
+        }) = cx.received()
+        {
+            self.received.insert(node, item.id);
+        }
+        for (id, message) in cx.sent() {
+            // A broker may deliver something else than was produced, if its disk is corrupt.
+            if let Message::Answer {
+                answer: BrokerReply::Delivered { item, .. },
+                ..
+            } = message
+            {
+                self.bodies.extend(
+                    item.body
+                        .as_ref()
+                        .map(|body| (item.id, shorten(&body.display_text()))),
+                );
+            }
+            if let Message::Ask {
+                n,
+                ask: ClientRequest::Produce { body, .. },
+            } = message
+            {
+                self.bodies.insert(
+                    Id {
+                        producer: node,
+                        n: *n,
+                    },
+                    shorten(&body.display_text()),
+                );
+            }
+            hints.push(Hint::Message(id, self.message(cx, message)));
+        }
+        self.changed_queues.clear();
+        self.update_tracks(cx, hints);
+        self.assign_roles(cx, hints);
+        if let Some(Note::Failed { .. }) = cx.note() {
+            hints.push(Hint::Callout("Fails".into()));
+        }
+        if has_tracks(cx) {
+            let may_change = cx.changes_band
+                || matches!(cx.record.kind, RecordKind::Crash | RecordKind::Restart);
+            if may_change && self.update_status(cx) || !self.changed_queues.is_empty() {
+                hints.push(Hint::Band(node, self.lane_band(cx)));
+            }
+        } else if cx.changes_band {
+            hints.push(Hint::Band(node, self.band(cx, cx.band)));
+        }
+    }
+
+    fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
+        let (node, owner) = (cx.record.node, TrackOwner::Process(cx.record.node));
+        if !has_tracks(cx) {
+            return;
+        }
+        if self.owners.len() > TRACKED_QUEUES_MAX {
+            return hints.push(TrackHint::Withdraw);
+        }
+        let lane = self.brokers.entry(node).or_default();
+        let initial = if lane.initial_status == lane.status {
+            lane.initial_status.clone()
+        } else {
+            lane.initial_status.take()
+        };
+        for queue in &self.changed_queues {
+            hints.push(TrackHint::Declare(owner, Rc::clone(queue), initial.clone()));
+            hints.push(TrackHint::Band(
+                owner,
+                Rc::clone(queue),
+                self.track_band(cx, queue),
+            ));
+        }
+        hints.extend(queue_of(cx).cloned().map(TrackHint::Subject));
+    }
+}

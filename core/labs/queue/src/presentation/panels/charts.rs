@@ -1,0 +1,254 @@
+//! The lab's metrics and time series.
+
+use super::{merged_messages, owner_states};
+use crate::protocol::note::{DeliveryState, MoveReason, ReplyNote};
+use crate::protocol::{
+    BrokerReply, Ctx, Id, Message, MessagePhase, MessageStage, Note, Queue, StoredMessage,
+};
+use lightcone_lab_common::display::{running_total, series};
+use lightcone_protocol::{CheckContext, Meter, ProcessView};
+use lightcone_spec::{Aggregation, Sample, Series};
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(crate) static SERIES: [Series; 9] = [
+    running_total("Messages so far", "answered"),
+    running_total("Messages so far", "processed"),
+    series(
+        "From a message's birth to its delivery",
+        "µs",
+        Aggregation::Spread,
+    ),
+    series(
+        "Depth: ready messages when one was delivered",
+        "",
+        Aggregation::Spread,
+    ),
+    series(
+        "Lag: messages not acknowledged when one was delivered",
+        "",
+        Aggregation::Spread,
+    ),
+    series("Live copies on all disks", "", Aggregation::Level),
+    running_total("Once more", "redelivered"),
+    running_total("Once more", "processed again"),
+    series(
+        "Balance of the ring: largest share of the mean share",
+        "%",
+        Aggregation::Spread,
+    ),
+];
+
+/// The samples that a note contributes. Series are identified by their index in `SERIES`.
+pub(crate) fn samples(note: &Note) -> Vec<Sample> {
+    let sample = |series, value| Sample {
+        series,
+        value,
+        of: 0,
+    };
+    match note {
+        Note::Replied(replied) => match &**replied {
+            ReplyNote::Produced { .. } => vec![sample(0, 1)],
+            _ => Vec::new(),
+        },
+        Note::Processed { .. } => vec![sample(1, 1)],
+        Note::Came {
+            latency_us,
+            levels: depth_and_lag,
+            ..
+        } => {
+            let depth_and_lag = depth_and_lag
+                .map(|(depth, lag)| [sample(3, u64::from(depth)), sample(4, u64::from(lag))]);
+            latency_us
+                .map(|us| sample(2, us))
+                .into_iter()
+                .chain(depth_and_lag.into_iter().flatten())
+                .collect()
+        }
+        Note::Stands(status_note) => vec![sample(8, status_note.balance_percent)],
+        _ => Vec::new(),
+    }
+}
+
+/// Counts across brokers and consumers, which do not know what the others have delivered or
+/// processed.
+#[derive(Clone, Default)]
+pub(crate) struct QueueMeter {
+    produced: u64,
+    delivered: BTreeSet<Id>,
+    redeliveries: u64,
+    processed: BTreeSet<Id>,
+    duplicates: u64,
+    arrivals: u64,
+    total_latency_us: u64,
+    acks_refused: u64,
+    copies: BTreeMap<(NodeId, Id), MessageStage>,
+}
+
+impl Meter<Queue> for QueueMeter {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Queue>,
+        _id: RecordId,
+        record: &Record,
+        samples: &mut Vec<Sample>,
+    ) {
+        let sample = |series, value| Sample {
+            series,
+            value,
+            of: 0,
+        };
+        let live = |stage: Option<MessageStage>| {
+            u64::from(stage.is_some_and(|stage| stage.phase == MessagePhase::Live))
+        };
+        let copy_change = |before, after| Sample {
+            series: 5,
+            value: live(after),
+            of: live(before),
+        };
+        match cx.history.note(record) {
+            Some(Note::Saved(saved)) => {
+                for item in saved.items.iter() {
+                    let before = self.copies.get(&(record.node, item.id)).copied();
+                    let after = before.map_or(item.stage(), |before| before.max(item.stage()));
+                    self.copies.insert((record.node, item.id), after);
+                    samples.push(copy_change(before, Some(after)));
+                }
+            }
+            Some(Note::Dropped(_, ids)) => {
+                samples.extend(
+                    ids.iter()
+                        .map(|id| copy_change(self.copies.remove(&(record.node, *id)), None)),
+                );
+            }
+            Some(Note::Moved(moved))
+                if moved.to == DeliveryState::InFlight
+                    && moved.reason == MoveReason::Delivered
+                    && !self.delivered.insert(moved.id) =>
+            {
+                self.redeliveries += 1;
+                samples.push(sample(6, 1));
+            }
+            Some(Note::Processed { id, .. }) if !self.processed.insert(*id) => {
+                self.duplicates += 1;
+                samples.push(sample(7, 1));
+            }
+            Some(Note::Replied(reply)) if matches!(**reply, ReplyNote::Produced { .. }) => {
+                self.produced += 1
+            }
+            _ if record.kind == RecordKind::Send => {
+                let sent = (0..u32::from(record.count))
+                    .map(|i| cx.history.messages.at((record.message + i) as usize));
+                let refusals = sent.filter(|message| {
+                    matches!(
+                        message,
+                        Message::Answer {
+                            answer: BrokerReply::Acked(Err(_)),
+                            ..
+                        }
+                    )
+                });
+                self.acks_refused += refusals.count() as u64;
+            }
+            Some(Note::Came {
+                latency_us: Some(us),
+                ..
+            }) => {
+                self.arrivals += 1;
+                self.total_latency_us += us;
+            }
+            // The shared store knows no ring.
+            Some(Note::Booted(booted)) if cx.ctx.setup.brokers.has(record.node) => {
+                samples.push(sample(8, booted.balance_percent))
+            }
+            _ => {}
+        }
+    }
+
+    fn metrics(&self, now_us: u64) -> Vec<(&'static str, u64)> {
+        let processed = self.processed.len() as u64 + self.duplicates;
+        vec![
+            ("produced", self.produced),
+            ("delivered", self.delivered.len() as u64 + self.redeliveries),
+            ("processed", processed),
+            (
+                "processed_a_second",
+                (processed * 1_000_000).checked_div(now_us).unwrap_or(0),
+            ),
+            (
+                "delivery_us_mean",
+                self.total_latency_us
+                    .checked_div(self.arrivals)
+                    .unwrap_or(0),
+            ),
+            ("redelivered", self.redeliveries),
+            ("duplicates", self.duplicates),
+            ("acks_refused", self.acks_refused),
+        ]
+    }
+}
+
+/// The state of a live message. One that no running owner knows has the state that the next owner
+/// would give it.
+fn delivery_state(
+    item: &StoredMessage,
+    processes: &[ProcessView<'_, Queue>],
+    now_us: u64,
+) -> DeliveryState {
+    let owners = || owner_states(processes, &item.queue);
+    let id = &item.id;
+    if owners().any(|owner| owner.in_flight.contains_key(id) || owner.retiring.contains(id)) {
+        DeliveryState::InFlight
+    } else if owners().any(|owner| owner.ready.contains(*id)) {
+        DeliveryState::Ready
+    } else if now_us < item.born_us + item.schedule.delay_us
+        || owners().any(|owner| owner.delayed.contains_key(id) || owner.uncommitted.contains(id))
+    {
+        DeliveryState::Delayed
+    } else if item.attempts() > 0 {
+        DeliveryState::InFlight
+    } else {
+        DeliveryState::Ready
+    }
+}
+
+pub(crate) fn metrics(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    now_us: u64,
+) -> Vec<(&'static str, u64)> {
+    let queues: BTreeSet<_> = processes
+        .iter()
+        .flat_map(|process| process.durable.log.keys())
+        .collect();
+    let items: Vec<StoredMessage> = queues
+        .into_iter()
+        .flat_map(|queue| merged_messages(processes, queue).into_values())
+        .collect();
+    let in_phase = |phase| items.iter().filter(|item| item.phase == phase).count() as u64;
+    let live = items.iter().filter(|item| item.phase == MessagePhase::Live);
+    let in_state = |state| {
+        live.clone()
+            .filter(|item| delivery_state(item, processes, now_us) == state)
+            .count() as u64
+    };
+    // Only a broker itself changes its status, and it keeps it through a crash.
+    let is_member = |broker: &NodeId| {
+        processes[usize::from(*broker)]
+            .durable
+            .membership
+            .status(*broker)
+            .is_on_ring()
+    };
+    let members = (0..ctx.setup.brokers.count() as NodeId).filter(is_member);
+    let ring = ctx.setup.ring(members.clone());
+    vec![
+        ("depth", in_state(DeliveryState::Ready)),
+        ("in_flight", in_state(DeliveryState::InFlight)),
+        ("lag", in_phase(MessagePhase::Live)),
+        ("acked", in_phase(MessagePhase::Acked)),
+        ("dead", in_phase(MessagePhase::Dead)),
+        ("members", members.count() as u64),
+        ("balance_percent", ring.balance_percent()),
+    ]
+}

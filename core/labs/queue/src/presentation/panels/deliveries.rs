@@ -1,0 +1,251 @@
+//! The panel that shows each message's state and what became of its deliveries.
+
+use super::queues::{delayed_until_us, invisible_until_us, is_uncommitted, why_held_question};
+use super::ring::serving_brokers;
+use crate::presentation::labels::{id_text, receipt_text};
+use crate::protocol::note::{DeliveryState, MoveReason, TransitionNote};
+use crate::protocol::{Ctx, Delivery, Id, MessagePhase, Note, Queue};
+use lightcone_base::format::pluralize;
+use lightcone_base::json::Payload;
+use lightcone_lab_common::chips::{ROWS_MAX, dash, format_ms, omission_note};
+use lightcone_lab_common::labels::shorten;
+use lightcone_protocol::{ProcessView, TracePrefix};
+use lightcone_trace::frame::{Chip, ChipRow, ChipStyle, Panel};
+use lightcone_trace::hints::Hue;
+use lightcone_trace::{NodeId, Record, RecordId};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// One delivery of a message.
+struct Attempt {
+    delivery: Delivery,
+    record: RecordId,
+    sent_us: u64,
+    /// Why and when it ended.
+    end: Option<(MoveReason, u64)>,
+}
+
+struct MessageHistory<'a> {
+    id: Id,
+    queue: &'a Rc<str>,
+    /// Disks drop it once the message is acknowledged.
+    body: Option<&'a Payload>,
+    attempts: Vec<Attempt>,
+    /// The latest change of state, its record, and the broker that made it.
+    latest: Option<(DeliveryState, RecordId, NodeId)>,
+}
+
+impl MessageHistory<'_> {
+    fn apply(&mut self, id: RecordId, record: &Record, transition: &TransitionNote) {
+        self.latest = Some((transition.to, id, record.node));
+        let Some(delivery) = transition.delivery else {
+            return;
+        };
+        let attempt = self
+            .attempts
+            .iter_mut()
+            .rfind(|attempt| attempt.delivery.receipt == delivery.receipt);
+        match (transition.reason, attempt) {
+            (MoveReason::Delivered, None) => {
+                self.attempts.push(Attempt {
+                    delivery,
+                    record: id,
+                    sent_us: record.at_us,
+                    end: None,
+                });
+            }
+            // A late acknowledgement may still be accepted after the timeout.
+            (
+                reason @ (MoveReason::Acknowledged | MoveReason::RemovedOnDelivery),
+                Some(attempt),
+            ) => {
+                attempt.end = Some((reason, record.at_us));
+            }
+            (
+                reason @ (MoveReason::Expired | MoveReason::Nacked | MoveReason::DeliveryLimit),
+                Some(attempt),
+            ) => {
+                attempt.end.get_or_insert((reason, record.at_us));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The messages in the order in which brokers first had them.
+fn message_histories<'a>(prefix: &TracePrefix<'a, Queue>) -> Vec<MessageHistory<'a>> {
+    let (mut all, mut positions) = (Vec::new(), BTreeMap::new());
+    let mut position = |all: &mut Vec<MessageHistory<'a>>, id: Id, queue: &'a Rc<str>| -> usize {
+        *positions.entry(id).or_insert_with(|| {
+            all.push(MessageHistory {
+                id,
+                queue,
+                body: None,
+                attempts: Vec::new(),
+                latest: None,
+            });
+            all.len() - 1
+        })
+    };
+    for (id, record, note) in prefix.recent() {
+        match note {
+            Some(Note::Saved(saved)) => {
+                for item in saved.items.iter() {
+                    let i = position(&mut all, item.id, &item.queue);
+                    all[i].body = all[i].body.or(item.body.as_ref());
+                }
+            }
+            Some(Note::Moved(transition)) => {
+                let i = position(&mut all, transition.id, &transition.queue);
+                all[i].apply(id, record, transition);
+            }
+            _ => {}
+        }
+    }
+    all
+}
+
+/// The message's state now, in the colour of the diagram's band.
+fn state_chip(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    message: &MessageHistory<'_>,
+) -> Chip {
+    let mut copies = processes
+        .iter()
+        .filter_map(|process| process.durable.log.get(message.queue)?.get(&message.id));
+    let Some(mut item) = copies.next().cloned() else {
+        return Chip::new("On no disk", ChipStyle::Soft, Hue::Red);
+    };
+    copies.for_each(|copy| item.merge(copy));
+    let owners = serving_brokers(ctx, processes, message.queue);
+    let is_removed = message
+        .attempts
+        .iter()
+        .any(|attempt| matches!(attempt.end, Some((MoveReason::RemovedOnDelivery, _))));
+    // While an owner writes the end of a delivery to disk, the message is neither in flight nor
+    // ready.
+    let is_ending = matches!(message.latest, Some((DeliveryState::InFlight, _, broker)) if owners.contains(&broker));
+    let (text, hue) = match item.phase {
+        MessagePhase::Acked if is_removed => {
+            return Chip::new("Deleted", ChipStyle::Soft, Hue::Grey);
+        }
+        MessagePhase::Acked => return Chip::new("Acknowledged", ChipStyle::Soft, Hue::Green),
+        MessagePhase::Dead => ("Dead letter", Hue::Purple),
+        MessagePhase::Live if owners.is_empty() => ("No owner", Hue::Red),
+        MessagePhase::Live if delayed_until_us(processes, &item).is_some() => {
+            ("Delayed", Hue::Grey)
+        }
+        MessagePhase::Live if is_uncommitted(processes, &item) => ("Replicating", Hue::Grey),
+        MessagePhase::Live
+            if is_ending || invisible_until_us(processes, message.queue, item.id).is_some() =>
+        {
+            ("Invisible", Hue::Amber)
+        }
+        MessagePhase::Live => ("Ready", Hue::Blue),
+    };
+    Chip::new(text, ChipStyle::Soft, hue).with_question(why_held_question(item.id))
+}
+
+/// `deadline_us` is the end of the visibility timeout, if the delivery is still open.
+fn outcome_chip(attempt: &Attempt, deadline_us: Option<u64>) -> Chip {
+    let (words, us, hue) = match (attempt.end, deadline_us) {
+        (Some((MoveReason::Acknowledged, us)), _) => ("Acked at", us, Hue::Green),
+        (Some((MoveReason::RemovedOnDelivery, us)), _) => ("Deleted at", us, Hue::Grey),
+        (Some((MoveReason::Nacked, us)), _) => ("Returned at", us, Hue::Red),
+        (Some((_, us)), _) => ("No ack by", us, Hue::Red),
+        (None, Some(us)) => ("Ack due by", us, Hue::Black),
+        (None, None) => return Chip::muted("No ack recorded"),
+    };
+    Chip::new(format!("{words} {}", format_ms(us)), ChipStyle::Text, hue)
+}
+
+/// One row for each delivery, and for each message without one. A message's last row has its state.
+pub(super) fn panel(
+    prefix: &TracePrefix<'_, Queue>,
+    processes: &[ProcessView<'_, Queue>],
+) -> Panel {
+    let (ctx, messages) = (prefix.ctx, message_histories(prefix));
+    let has_several_queues = messages
+        .iter()
+        .any(|message| message.queue != messages[0].queue);
+    let latest = messages
+        .iter()
+        .filter_map(|message| Some(message.latest?.1))
+        .max();
+    let mut rows = Vec::new();
+    for message in &messages[messages.len().saturating_sub(prefix.row_limit(ROWS_MAX))..] {
+        let name = message.body.map_or_else(
+            || id_text(ctx, message.id),
+            |body| shorten(&body.display_text()),
+        );
+        let mut header = vec![Chip::bold(name)];
+        header.extend(
+            has_several_queues.then(|| Chip::muted(format!("in {}", shorten(message.queue)))),
+        );
+        let last = message.attempts.len().saturating_sub(1);
+        for i in 0..=last {
+            let (attempt, mut cells) = (message.attempts.get(i), vec![header.clone()]);
+            cells[0].extend((i > 0).then(|| Chip::muted("again")));
+            cells.extend(attempt.map_or_else(
+                || [dash(), dash(), dash(), dash()],
+                |attempt| {
+                    let deadline_us = invisible_until_us(processes, message.queue, message.id)
+                        .filter(|_| i == last);
+                    let Delivery {
+                        consumer, receipt, ..
+                    } = attempt.delivery;
+                    let (sent, receipt) = (
+                        Chip::text(format_ms(attempt.sent_us)),
+                        Chip::text(receipt_text(ctx, receipt)),
+                    );
+                    [
+                        Chip::bold(ctx.name(consumer)),
+                        sent,
+                        receipt,
+                        outcome_chip(attempt, deadline_us),
+                    ]
+                    .map(|chip| vec![chip])
+                },
+            ));
+            cells.push(if i == last {
+                vec![state_chip(ctx, processes, message)]
+            } else {
+                Vec::new()
+            });
+            let changed = message.latest.map(|(_, record, _)| record);
+            let is_current = i == last && changed.is_some() && changed == latest;
+            rows.push(ChipRow {
+                cells,
+                is_current,
+                event: attempt.map(|attempt| attempt.record).or(changed),
+            });
+        }
+    }
+    let conclusion = if prefix.is_truncated() {
+        omission_note(true).trim_start().into()
+    } else if messages.is_empty() {
+        "No broker has stored a message yet.".into()
+    } else {
+        let deliveries = messages
+            .iter()
+            .map(|message| message.attempts.len() as u64)
+            .sum::<u64>();
+        let (deliveries, count) = (
+            pluralize(deliveries, "delivery", "deliveries"),
+            pluralize(messages.len() as u64, "message", "messages"),
+        );
+        format!(
+            "{deliveries} of {count}.{}",
+            omission_note(messages.len() > prefix.row_limit(ROWS_MAX))
+        )
+    };
+    let caption = "A message stays in its queue until a consumer acknowledges it.";
+    Panel::chips(
+        "Deliveries",
+        caption,
+        &["Message", "To", "Sent", "Receipt", "Outcome", "State"],
+        rows,
+        conclusion,
+    )
+}

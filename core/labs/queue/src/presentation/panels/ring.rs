@@ -1,0 +1,460 @@
+//! The ring panel: virtual nodes, queue positions, and the arcs that move when a broker joins or
+//! leaves.
+
+use super::{live_count_on_disk, merged_messages, newest_membership};
+use crate::protocol::members::Rings;
+use crate::protocol::positions::QUEUES_MAX;
+use crate::protocol::{Ctx, MemberStatus, MembershipTable, MessagePhase, Queue, Ring, as_broker};
+use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel};
+use lightcone_lab_common::labels::shorten;
+use lightcone_protocol::ProcessView;
+use lightcone_trace::NodeId;
+use lightcone_trace::explanation::Topic;
+use lightcone_trace::frame::{
+    Cell, Highlight, Panel, RingDetails, RingKey, RingMember, RingMove, RingPosition,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// Number of palette colours that brokers cycle through.
+const TONE_COUNT: NodeId = 8;
+
+/// Reduces a 64-bit position to the precision needed for drawing.
+fn drawing_position(position: u64) -> RingPosition {
+    (position >> 32) as RingPosition
+}
+
+/// The names of all queues.
+pub(super) fn queue_names(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> BTreeSet<Rc<str>> {
+    let known = processes
+        .iter()
+        .filter_map(as_broker)
+        .flat_map(|broker| broker.queues.keys());
+    known
+        .chain(
+            processes
+                .iter()
+                .flat_map(|process| process.durable.log.keys()),
+        )
+        .cloned()
+        .chain(ctx.setup.given_queues())
+        .collect()
+}
+
+/// The brokers that currently serve a queue. During a partition there may be several.
+pub(crate) fn serving_brokers(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    queue: &Rc<str>,
+) -> Vec<NodeId> {
+    let serves = |b: &NodeId| {
+        let queue_state =
+            as_broker(&processes[usize::from(*b)]).and_then(|broker| broker.queues.get(queue));
+        queue_state.is_some_and(|queue_state| queue_state.owner_state.is_some())
+    };
+    ctx.setup.brokers.all().filter(serves).collect()
+}
+
+/// The ring for the page, which calls the first broker of a walk the owner, and keeps showing what
+/// has moved.
+///
+/// A crashed broker is passed over once another one serves its queue.
+pub(super) fn view(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
+    let mut panel = panel(ctx, processes);
+    let Panel::Ring {
+        keys, moves, says, ..
+    } = &mut panel
+    else {
+        return panel;
+    };
+    let table = newest_membership(ctx, processes);
+    let (ring, drawn) = (
+        Rings::from_table(ctx, table).current,
+        drawn_brokers(ctx, table),
+    );
+    for (key, queue) in keys.iter_mut().zip(queue_names(ctx, processes)) {
+        key.walk = walk(ctx, &drawn, available_points(ctx, processes, &ring, &queue));
+    }
+    *moves = moving_arcs(&compared_rings(ctx, table), &drawn);
+    if !moves.is_empty() {
+        *says += " Thick arcs change owner.";
+    }
+    panel
+}
+
+/// The points clockwise from a queue, without those of crashed brokers if another one has taken it
+/// over.
+fn available_points(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    ring: &Ring,
+    queue: &Rc<str>,
+) -> impl Iterator<Item = (u64, NodeId)> {
+    let is_down = |broker: NodeId| processes[usize::from(broker)].state.is_none();
+    let position = ring.position(queue);
+    let is_taken_over = ring.owner(position).is_some_and(is_down)
+        && !serving_brokers(ctx, processes, queue).is_empty();
+    ring.points_from(position)
+        .filter(move |(_, broker)| !(is_taken_over && is_down(*broker)))
+}
+
+fn is_changing(table: &MembershipTable) -> bool {
+    table
+        .brokers_where(|status| status.is_on_ring() != status.is_on_next_ring())
+        .next()
+        .is_some()
+}
+
+/// The rings before and after the change that is under way, or else the first ring and the current
+/// one.
+fn compared_rings(ctx: &Ctx, table: &MembershipTable) -> Rings {
+    let rings = Rings::from_table(ctx, table);
+    if is_changing(table) {
+        rings
+    } else {
+        Rings {
+            current: ctx.setup.initial_ring(),
+            ..rings
+        }
+    }
+}
+
+pub(crate) fn details(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> RingDetails {
+    let table = newest_membership(ctx, processes);
+    let (rings, queues) = (compared_rings(ctx, table), queue_names(ctx, processes));
+    let moved = |(index, queue): (usize, &Rc<str>)| {
+        let former = rings.current.owner(rings.current.position(queue))?;
+        let (_, owner) = available_points(ctx, processes, &rings.next, queue).next()?;
+        (owner != former).then(|| {
+            (
+                index,
+                shorten(queue),
+                [former, owner].map(|broker| ctx.name(broker).to_string()),
+            )
+        })
+    };
+    let moved = Vec::from_iter(queues.iter().enumerate().filter_map(moved));
+    let [singular, plural] = if is_changing(table) {
+        ["moves", "move"]
+    } else {
+        ["has moved", "have moved since the start"]
+    };
+    let mut details = RingDetails::default();
+    details.size = ctx.setup.positions.as_ref().map(|positions| positions.size);
+    details.conclusion = match moved.as_slice() {
+        [] if rings.current.points() == rings.next.points() => String::new(),
+        [] => format!("No queue {singular}."),
+        [(_, queue, [former, owner])] => format!(
+            "{} {queue} {singular}, from {former} to {owner}.",
+            if queues.len() > 1 {
+                "Only"
+            } else {
+                "The queue"
+            }
+        ),
+        several => format!("{} of {} queues {plural}.", several.len(), queues.len()),
+    };
+    details.moved_keys = moved
+        .into_iter()
+        .filter(|(index, ..)| *index < QUEUES_MAX)
+        .map(|(index, _, owners)| (index as u16, owners))
+        .collect();
+    details
+}
+
+/// A joining broker's points are already drawn, in a pale colour, to show which arcs will move.
+fn drawn_brokers(ctx: &Ctx, table: &MembershipTable) -> Vec<NodeId> {
+    ctx.setup
+        .brokers
+        .all()
+        .filter(|b| table.status(*b) != MemberStatus::Out)
+        .collect()
+}
+
+pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
+    let table = newest_membership(ctx, processes);
+    let rings = Rings::from_table(ctx, table);
+    let drawn = drawn_brokers(ctx, table);
+    let shares: BTreeMap<NodeId, u64> = rings.current.shares_ppm().into_iter().collect();
+    let member = |b: &NodeId| {
+        let up = processes[usize::from(*b)].state.is_some();
+        let ring = if table.status(*b) == MemberStatus::Joining {
+            &rings.next
+        } else {
+            &rings.current
+        };
+        RingMember {
+            name: ctx.name(*b).into(),
+            says: describe_member(ctx, *b, if up { table.status(*b).name() } else { "down" }),
+            tone: (b % TONE_COUNT) as u8,
+            mark: match (up, table.status(*b)) {
+                (false, _) => Highlight::Bad,
+                (true, MemberStatus::Member) => Highlight::Plain,
+                (true, _) => Highlight::Held,
+            },
+            points: ring
+                .points()
+                .iter()
+                .filter(|(_, broker)| broker == b)
+                .map(|(point, _)| drawing_position(*point))
+                .collect(),
+            share_ppm: shares.get(b).copied().unwrap_or(0),
+        }
+    };
+    let key = |queue: &Rc<str>| queue_marker(ctx, processes, &rings.current, &drawn, queue);
+    Panel::Ring {
+        title: "Ring".into(),
+        says: describe_ring(ctx, processes, &rings),
+        members: drawn.iter().map(member).collect(),
+        keys: queue_names(ctx, processes)
+            .iter()
+            .take(QUEUES_MAX)
+            .map(key)
+            .collect(),
+        moves: moving_arcs(&rings, &drawn),
+    }
+}
+
+fn describe_member(ctx: &Ctx, broker: NodeId, status: &str) -> String {
+    match ctx
+        .setup
+        .positions
+        .as_ref()
+        .map(|positions| positions.describe_broker(broker))
+    {
+        Some(positions) if status == MemberStatus::Member.name() => format!("at {positions}"),
+        Some(positions) => format!("{status}, at {positions}"),
+        None => status.into(),
+    }
+}
+
+/// A share of the ring in percent, with one decimal.
+fn format_percent(ppm: u64) -> String {
+    let tenths = (ppm + 500) / 1_000;
+    format!("{}.{} %", tenths / 10, tenths % 10)
+}
+
+fn describe_ring(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], rings: &Rings) -> String {
+    let points = match &ctx.setup.positions {
+        Some(positions) => format!(
+            "Positions run clockwise from 0, at the top, to {}",
+            positions.size - 1
+        ),
+        None => format!("Points per broker: {}", ctx.setup.virtual_nodes),
+    };
+    let mut description = format!(
+        "{points}. Each arc belongs to the broker at its end. Clockwise from a queue's position, \
+         the first broker is its owner and the next ones are its replicas ({}). The largest share \
+         is {} % of the mean.",
+        if ctx.setup.shared_storage {
+            "none with a shared store".into()
+        } else {
+            format!("replication factor {}", ctx.setup.replicas)
+        },
+        rings.current.balance_percent()
+    );
+    let moved = processes.iter().filter_map(as_broker).max_by_key(|b| {
+        b.membership
+            .entries()
+            .iter()
+            .map(|s| s.version)
+            .sum::<u32>()
+    });
+    if let Some(movement) = moved.and_then(|broker| broker.ring_movement) {
+        description += &format!(
+            " The latest membership change moves {} of the ring; the ideal is {}.",
+            format_percent(movement.actual_ppm),
+            format_percent(movement.ideal_ppm)
+        );
+    }
+    description
+}
+
+/// The first distinct brokers at these points, one for each replica.
+fn walk(
+    ctx: &Ctx,
+    drawn: &[NodeId],
+    points: impl Iterator<Item = (u64, NodeId)>,
+) -> Vec<(u16, RingPosition)> {
+    let mut walk: Vec<(u16, RingPosition)> = Vec::new();
+    for (point, broker) in points {
+        let Some(member) = drawn.iter().position(|b| *b == broker).map(|i| i as u16) else {
+            continue;
+        };
+        if walk.len() < ctx.setup.replicas && walk.iter().all(|(listed, _)| *listed != member) {
+            walk.push((member, drawing_position(point)));
+        }
+    }
+    walk
+}
+
+fn queue_marker(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    ring: &Ring,
+    drawn: &[NodeId],
+    queue: &Rc<str>,
+) -> RingKey {
+    let position = ring.position(queue);
+    let walk = walk(ctx, drawn, ring.points_from(position));
+    let servers = serving_brokers(ctx, processes, queue);
+    let first = walk.first().map(|(member, _)| drawn[usize::from(*member)]);
+    let mark = match servers.as_slice() {
+        [] => Highlight::Missing,
+        [one] if Some(*one) == first => Highlight::Plain,
+        _ => Highlight::Held,
+    };
+    let live = live_message_count(processes, queue);
+    let description = format!(
+        "{live} unacknowledged, served by {}",
+        names_or_dash(ctx, servers)
+    );
+    RingKey {
+        label: shorten(queue) + &ctx.setup.position_suffix(queue),
+        at: drawing_position(position),
+        walk,
+        says: description,
+        mark,
+    }
+}
+
+/// Messages of a queue that are live on some disk and done on none.
+fn live_message_count(processes: &[ProcessView<'_, Queue>], queue: &Rc<str>) -> usize {
+    merged_messages(processes, queue)
+        .values()
+        .filter(|item| item.phase == MessagePhase::Live)
+        .count()
+}
+
+/// The arcs that have a different owner on the next ring.
+fn moving_arcs(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
+    let mut positions: Vec<u64> = rings
+        .current
+        .points()
+        .iter()
+        .chain(rings.next.points())
+        .map(|(point, _)| *point)
+        .collect();
+    positions.sort_unstable();
+    positions.dedup();
+    let previous_points = positions
+        .iter()
+        .cycle()
+        .skip(positions.len().saturating_sub(1));
+    let moving_arc = |(to, from): (&u64, &u64)| {
+        let next = rings.next.owner(*to)?;
+        let member = drawn.iter().position(|b| *b == next)? as u16;
+        (rings.current.owner(*to) != Some(next)).then_some(RingMove {
+            from: drawing_position(*from),
+            to: drawing_position(*to),
+            member,
+        })
+    };
+    positions
+        .iter()
+        .zip(previous_points)
+        .filter_map(moving_arc)
+        .collect()
+}
+
+/// A table of each broker's status and share of the ring.
+pub(crate) fn brokers_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
+    let table = newest_membership(ctx, processes);
+    let rings = Rings::from_table(ctx, table);
+    let shares_by_broker =
+        |ring: &Ring| -> BTreeMap<NodeId, u64> { ring.shares_ppm().into_iter().collect() };
+    let (now, next) = (
+        shares_by_broker(&rings.current),
+        shares_by_broker(&rings.next),
+    );
+    let queues = queue_names(ctx, processes);
+    let row = |b: NodeId| {
+        let process = &processes[usize::from(b)];
+        let (status, up) = (table.status(b), process.state.is_some());
+        let share = |shares: &BTreeMap<NodeId, u64>| {
+            shares
+                .get(&b)
+                .map_or_else(|| "–".into(), |ppm| format_percent(*ppm))
+        };
+        let (share_now, share_next) = (share(&now), share(&next));
+        let next_share_cell = Cell::marked(
+            share_next.clone(),
+            mark_if(share_next != share_now, Highlight::Ahead),
+        );
+        let served_count = queues
+            .iter()
+            .filter(|queue| serving_brokers(ctx, processes, queue).contains(&b))
+            .count();
+        let status_text = if up { status.name() } else { "down" };
+        let is_changing = up && matches!(status, MemberStatus::Joining | MemberStatus::Leaving);
+        let cells = vec![
+            Cell::marked(
+                status_text,
+                if up && status == MemberStatus::Member {
+                    Highlight::Plain
+                } else {
+                    Highlight::Held
+                },
+            )
+            .with_question(is_changing.then_some(Topic::Waiting.about(b, 0))),
+            Cell::plain(share_now),
+            next_share_cell,
+            Cell::plain(served_count.to_string()),
+            Cell::plain(live_count_on_disk(process).to_string()),
+        ];
+        (ctx.name(b).to_string(), cells)
+    };
+    table_panel(
+        "Brokers",
+        &format!(
+            "Each broker's share of the ring, now and once pending joins and departures are \
+             complete. The ideal share is {}.",
+            format_percent(1_000_000 / now.len().max(1) as u64)
+        ),
+        &[
+            "Status",
+            "Share",
+            "Share after changes",
+            "Queues served",
+            "Live copies",
+        ],
+        ctx.setup.brokers.all().map(row),
+    )
+}
+
+/// A table of the queues in ring order, if the ring has a given size.
+pub(super) fn positions_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Option<Panel> {
+    let positions = ctx.setup.positions.as_ref()?;
+    let initial_ring = ctx.setup.initial_ring();
+    let mut queues = Vec::from_iter(queue_names(ctx, processes));
+    queues.sort_by_key(|queue| positions.of_queue(queue));
+    let row = |queue: &Rc<str>| {
+        let (initial, owners) = (
+            initial_ring.owner(initial_ring.position(queue)),
+            serving_brokers(ctx, processes, queue),
+        );
+        let states = owners.iter().filter_map(|owner| {
+            as_broker(&processes[usize::from(*owner)])?
+                .queues
+                .get(queue)
+        });
+        let is_replica = |broker: &NodeId| !owners.contains(broker) && !ctx.setup.shared_storage;
+        let replicas = states
+            .flat_map(|state| state.target_replicas.iter().copied())
+            .filter(is_replica);
+        let mark = mark_if(owners != initial.as_slice(), Highlight::Ahead);
+        let cells = vec![
+            Cell::plain(positions.of_queue(queue).to_string()),
+            Cell::plain(names_or_dash(ctx, initial)),
+            Cell::marked(names_or_dash(ctx, owners.iter().copied()), mark),
+            Cell::plain(names_or_dash(ctx, replicas)),
+        ];
+        (shorten(queue), cells)
+    };
+    Some(table_panel(
+        "Positions",
+        "A queue belongs to the first available broker at or after its position.",
+        &["Position", "Initial owner", "Owner", "Other replicas"],
+        queues.iter().map(row),
+    ))
+}

@@ -1,0 +1,462 @@
+//! Failure detection and membership: heartbeats, suspicion, joining and leaving.
+
+use super::placement::compute_placement;
+use super::queue_state::QueueState;
+use super::state::MembershipRequest;
+use super::{owner, replication, storage};
+use crate::protocol::note::{PhaseCounts, QueueStatus, ReplyNote};
+use crate::protocol::{Broker, Effects, MemberStatus, Message, Note, Queue, Timer};
+use lightcone_lab_common::step::StepContext;
+use lightcone_trace::{NodeId, RecordId};
+use std::rc::Rc;
+
+/// After this many suspicion timeouts, a restarted broker serves even if its peers have not
+/// confirmed that it has caught up. One-way link failures could otherwise block it forever.
+const CATCH_UP_TIMEOUTS_MAX: u64 = 5;
+
+const TOO_FEW_MEMBERS: &str = "too few would be left for all copies";
+
+impl Broker {
+    /// Recomputes owners and replicas after a broker has joined, left, been suspected or been heard
+    /// from again.
+    pub(super) fn update_placement(&mut self, cx: StepContext<'_, Queue>, out: &mut Effects) {
+        let names: Vec<Rc<str>> = self.queues.keys().cloned().collect();
+        for name in &names {
+            let mut queue_state = self
+                .queues
+                .remove(name)
+                .expect("no queue is removed while placements are updated");
+            let was_serving = queue_state.owner_state.is_some();
+            compute_placement(cx, self, &mut queue_state);
+            let serves = queue_state.owner == Some(cx.me) && self.is_serving;
+            let note = (serves != was_serving).then(|| queue_state.set_serving(cx, serves));
+            queue_state.rebuild_unconfirmed(cx, self.membership.status(cx.me));
+            self.queues.insert(Rc::clone(name), queue_state);
+            if let Some(note) = note {
+                out.state(note);
+            }
+        }
+        replication::replicate_all(cx, self, out);
+        for name in &names {
+            replication::drop_surplus_copies(cx, self, name, out);
+            owner::confirm_to_producers(cx, self, name, out);
+        }
+    }
+
+    /// Treats any message from a broker as a sign of life.
+    pub(super) fn note_alive(
+        &mut self,
+        cx: StepContext<'_, Queue>,
+        from: NodeId,
+        out: &mut Effects,
+    ) {
+        let Some(peer) = self.peers.get_mut(usize::from(from)) else {
+            return;
+        };
+        peer.last_heard_us = cx.now_us;
+        if std::mem::take(&mut peer.suspected) {
+            self.update_placement(cx, out);
+        }
+    }
+
+    /// Whether all unsuspected peers report that this broker has caught up.
+    fn is_caught_up(&self, cx: StepContext<'_, Queue>) -> bool {
+        cx.ctx.setup.brokers.all_except(cx.me).all(|b| {
+            let peer = &self.peers[usize::from(b)];
+            peer.suspected || peer.reports_caught_up
+        })
+    }
+}
+
+/// Suspects silent peers, retries unanswered messages and sends heartbeats.
+pub(super) fn on_heartbeat_timer(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    out: &mut Effects,
+) {
+    let setup = &cx.ctx.setup;
+    let mut changed = false;
+    for other in cx.ctx.setup.brokers.all_except(cx.me) {
+        let peer = &mut broker.peers[usize::from(other)];
+        if !peer.suspected && cx.now_us > peer.last_heard_us + setup.suspect_us {
+            // The peer may have crashed, so only its own heartbeat can set `is_serving` again.
+            (peer.suspected, peer.is_serving) = (true, false);
+            changed = true;
+        }
+    }
+    if changed {
+        broker.update_placement(cx, out);
+    }
+    replication::replicate_all(cx, broker, out);
+    storage::retry_store_requests(cx, broker, out);
+    // Arming the timer here keeps the retries and the heartbeats in separate events.
+    out.arm(Timer::Heartbeat, setup.heartbeat_us, setup.heartbeat_us);
+    send_heartbeats(cx, broker, out);
+}
+
+/// Sends each peer a heartbeat, which also reports whether that peer has caught up.
+pub(super) fn send_heartbeats(cx: StepContext<'_, Queue>, broker: &Broker, out: &mut Effects) {
+    for to in cx.ctx.setup.brokers.all_except(cx.me) {
+        let caught_up = broker
+            .queues
+            .values()
+            .all(|queue_state| queue_state.is_caught_up(cx, to));
+        let (table, incarnation, serves) = (
+            broker.membership.clone(),
+            broker.incarnation,
+            broker.is_serving,
+        );
+        let receiver_incarnation = broker.peers[usize::from(to)].incarnation;
+        out.send(
+            to,
+            Message::Heartbeat {
+                table,
+                life: incarnation,
+                serves,
+                caught_up,
+                of_life: receiver_incarnation,
+            },
+        );
+    }
+}
+
+pub(super) fn on_heartbeat(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    from: NodeId,
+    message: &Message,
+    out: &mut Effects,
+) {
+    let Message::Heartbeat {
+        table,
+        life: incarnation,
+        serves,
+        caught_up,
+        of_life: receiver_incarnation,
+    } = message
+    else {
+        return;
+    };
+    // Ignore a heartbeat sent before the peer's last restart.
+    if *incarnation < broker.peers[usize::from(from)].incarnation {
+        return;
+    }
+    let merged = broker.membership.merged(table);
+    let new_table = merged != broker.membership;
+    if new_table {
+        broker.adopt_membership(cx, merged);
+    }
+    let (same_table, own_incarnation) = (*table == broker.membership, broker.incarnation);
+    let peer = &mut broker.peers[usize::from(from)];
+    let (was_serving, restarted) = (
+        peer.is_serving,
+        peer.incarnation != 0 && peer.incarnation != *incarnation,
+    );
+    (
+        peer.incarnation,
+        peer.is_serving,
+        peer.reports_caught_up,
+        peer.has_same_table,
+    ) = (
+        *incarnation,
+        *serves,
+        *caught_up && same_table && *receiver_incarnation == own_incarnation,
+        same_table,
+    );
+    if restarted {
+        for queue_state in broker.queues.values_mut() {
+            if let Some(progress) = queue_state.replication.get_mut(&from) {
+                progress.reset();
+            }
+        }
+    }
+    if new_table || restarted || was_serving != *serves {
+        broker.update_placement(cx, out);
+    }
+}
+
+/// Runs after every step: starts serving once caught up, and completes a join or leave once its
+/// handover is done.
+pub(super) fn advance_membership(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    out: &mut Effects,
+) {
+    let status = broker.membership.status(cx.me);
+    let within_deadline =
+        cx.now_us < broker.boot_us + CATCH_UP_TIMEOUTS_MAX * cx.ctx.setup.suspect_us;
+    if !broker.is_serving && (broker.is_caught_up(cx) || !within_deadline) {
+        broker.is_serving = true;
+        broker.update_placement(cx, out);
+        send_heartbeats(cx, broker, out);
+    }
+    let next = match status {
+        MemberStatus::Joining if broker.is_serving && broker.is_caught_up(cx) => {
+            MemberStatus::Member
+        }
+        MemberStatus::Leaving if broker.can_leave(cx) => MemberStatus::Out,
+        // Other brokers are leaving too, and too few would remain.
+        MemberStatus::Leaving
+            if broker
+                .membership
+                .brokers_where(MemberStatus::is_on_next_ring)
+                .count()
+                < cx.ctx.setup.replicas =>
+        {
+            set_member_status(cx, broker, MemberStatus::Member, out);
+            return fail_pending_request(cx, broker, TOO_FEW_MEMBERS, out);
+        }
+        _ => return,
+    };
+    set_member_status(cx, broker, next, out);
+    if let Some(MembershipRequest {
+        id: request,
+        is_join,
+    }) = broker.membership_request.take()
+    {
+        let description = if is_join {
+            "its share is here"
+        } else {
+            "others have its share"
+        };
+        let items = if is_join {
+            broker.stored_since_join
+        } else {
+            broker
+                .queues
+                .values()
+                .map(QueueState::live_count)
+                .sum::<u64>() as u32
+        };
+        out.reply(
+            request,
+            Note::Replied(Box::new(ReplyNote::Moved {
+                joins: is_join,
+                ok: true,
+                standing: next,
+                says: description,
+                items,
+            })),
+        );
+    }
+}
+
+impl Broker {
+    /// Whether the handover is complete and no request is pending. At least R remaining members
+    /// must know of the departure, so concurrent departures cannot leave too few.
+    fn can_leave(&self, cx: StepContext<'_, Queue>) -> bool {
+        let is_remaining = |b: &NodeId| {
+            let peer = &self.peers[usize::from(*b)];
+            *b != cx.me && peer.has_same_table && !peer.suspected
+        };
+        // Count only full members, since a join may still be cancelled.
+        if self
+            .membership
+            .brokers_where(|status| status == MemberStatus::Member)
+            .filter(is_remaining)
+            .count()
+            < cx.ctx.setup.replicas
+        {
+            return false;
+        }
+        let has_pending_work = |queue_state: &QueueState| {
+            queue_state
+                .owner_state
+                .as_ref()
+                .is_some_and(|f| !f.unconfirmed.is_empty() || !f.retiring.is_empty())
+        };
+        if !self.journal.is_empty()
+            || !self.remote_writes.is_empty()
+            || self.queues.values().any(has_pending_work)
+        {
+            return false;
+        }
+        cx.ctx.setup.shared_storage
+            || self
+                .queues
+                .values()
+                .all(|queue_state| queue_state.is_handed_over(cx))
+    }
+}
+
+/// Changes this broker's member status and announces it at once.
+fn set_member_status(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    status: MemberStatus,
+    out: &mut Effects,
+) {
+    let table = broker.membership.with_status(cx.me, status);
+    broker.adopt_membership(cx, table);
+    broker.update_placement(cx, out);
+    send_heartbeats(cx, broker, out);
+}
+
+pub(super) fn on_join(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    request: RecordId,
+    out: &mut Effects,
+) {
+    match broker.membership.status(cx.me) {
+        MemberStatus::Out => {
+            (broker.membership_request, broker.stored_since_join) = (
+                Some(MembershipRequest {
+                    id: request,
+                    is_join: true,
+                }),
+                0,
+            );
+            set_member_status(cx, broker, MemberStatus::Joining, out);
+        }
+        MemberStatus::Leaving => {
+            fail_pending_request(cx, broker, "it was asked to stay", out);
+            set_member_status(cx, broker, MemberStatus::Member, out);
+            reply_to_membership_request(
+                broker,
+                cx,
+                request,
+                true,
+                true,
+                "it had not gone yet",
+                out,
+            );
+        }
+        MemberStatus::Joining => {
+            reply_to_membership_request(broker, cx, request, true, false, "it is about to", out)
+        }
+        MemberStatus::Member => {
+            reply_to_membership_request(broker, cx, request, true, false, "it is on the ring", out)
+        }
+    }
+}
+
+pub(super) fn on_leave(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    request: RecordId,
+    out: &mut Effects,
+) {
+    let others = broker
+        .membership
+        .brokers_where(MemberStatus::is_on_next_ring)
+        .filter(|b| *b != cx.me)
+        .count();
+    match broker.membership.status(cx.me) {
+        MemberStatus::Member if others < cx.ctx.setup.replicas => {
+            reply_to_membership_request(broker, cx, request, false, false, TOO_FEW_MEMBERS, out);
+        }
+        MemberStatus::Member => {
+            broker.membership_request = Some(MembershipRequest {
+                id: request,
+                is_join: false,
+            });
+            set_member_status(cx, broker, MemberStatus::Leaving, out);
+        }
+        MemberStatus::Joining => {
+            fail_pending_request(cx, broker, "it was asked to stay away", out);
+            set_member_status(cx, broker, MemberStatus::Out, out);
+            reply_to_membership_request(
+                broker,
+                cx,
+                request,
+                false,
+                true,
+                "it had not come yet",
+                out,
+            );
+        }
+        MemberStatus::Leaving => {
+            reply_to_membership_request(broker, cx, request, false, false, "it is about to", out)
+        }
+        MemberStatus::Out => reply_to_membership_request(
+            broker,
+            cx,
+            request,
+            false,
+            false,
+            "it is not on the ring",
+            out,
+        ),
+    }
+}
+
+/// Fails the pending join or leave request.
+fn fail_pending_request(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    description: &'static str,
+    out: &mut Effects,
+) {
+    if let Some(MembershipRequest {
+        id: request,
+        is_join,
+    }) = broker.membership_request.take()
+    {
+        reply_to_membership_request(broker, cx, request, is_join, false, description, out);
+    }
+}
+
+fn reply_to_membership_request(
+    broker: &Broker,
+    cx: StepContext<'_, Queue>,
+    request: RecordId,
+    is_join: bool,
+    ok: bool,
+    description: &'static str,
+    out: &mut Effects,
+) {
+    let status = broker.membership.status(cx.me);
+    out.reply(
+        request,
+        Note::Replied(Box::new(ReplyNote::Moved {
+            joins: is_join,
+            ok,
+            standing: status,
+            says: description,
+            items: 0,
+        })),
+    );
+}
+
+pub(super) fn on_status(
+    cx: StepContext<'_, Queue>,
+    broker: &Broker,
+    request: RecordId,
+    out: &mut Effects,
+) {
+    let queue = |queue_state: &QueueState| {
+        let in_flight = queue_state
+            .owner_state
+            .as_ref()
+            .map_or(0, |owner_state| owner_state.in_flight.len() as u32);
+        let PhaseCounts { live, dead, acked } = PhaseCounts::of(queue_state.items.values());
+        QueueStatus {
+            name: queue_state.name.clone(),
+            owner: queue_state.owner,
+            live,
+            in_flight,
+            dead,
+            acked,
+        }
+    };
+    out.reply(
+        request,
+        Note::Replied(Box::new(ReplyNote::Status {
+            standing: broker.membership.status(cx.me),
+            serves: broker.is_serving,
+            members: broker
+                .membership
+                .brokers_where(MemberStatus::is_on_ring)
+                .collect(),
+            suspects: cx
+                .ctx
+                .setup
+                .brokers
+                .all_except(cx.me)
+                .filter(|b| broker.peers[usize::from(*b)].suspected)
+                .collect(),
+            queues: broker.queues.values().map(queue).collect(),
+        })),
+    );
+}

@@ -1,0 +1,564 @@
+//! Serving a queue: what its owner does for producers and consumers.
+
+use super::control;
+use super::delivery::InFlightDelivery;
+use super::journal::AfterWrite;
+use super::queue_state::QueueState;
+use super::request::RequestId;
+use super::state::LastDelivery;
+use crate::protocol::note::{
+    DeliveryState, MoveReason, RequestNote, RequestResult, TransitionNote,
+};
+use crate::protocol::{
+    Broker, BrokerReply, ClientRequest, ControlCall, Delivery, DiskChange, Effects, Id, Message,
+    MessagePhase, Note, Queue, Receipt, RefusalReason, Schedule, StoredMessage, Write,
+};
+use lightcone_base::json::Payload;
+use lightcone_lab_common::step::StepContext;
+use lightcone_trace::NodeId;
+use std::rc::Rc;
+
+/// Forwarding limit, after which a request is dropped. Brokers may disagree about the owner for a
+/// while.
+const HOPS_MAX: u8 = 3;
+
+/// Handles a direct or forwarded client request and returns a note with the outcome.
+pub(super) fn on_client_request(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    request_id: RequestId,
+    request: &ClientRequest,
+    hops: u8,
+    out: &mut Effects,
+) -> Note {
+    let RequestId { client, number: n } = request_id;
+    let queue = request.queue();
+    let queue_state = broker.queue_mut(cx, queue);
+    let (owner, replicas) = (queue_state.owner, queue_state.target_replicas.clone());
+    let note = |result| {
+        Note::Asked(Box::new(RequestNote {
+            request: request.clone(),
+            result,
+            owner,
+            replicas,
+        }))
+    };
+    if queue_state.owner_state.is_none() {
+        let to = owner.filter(|owner| *owner != cx.me && hops < HOPS_MAX);
+        if let Some(to) = to {
+            out.send(
+                to,
+                Message::Route {
+                    client,
+                    n,
+                    ask: request.clone(),
+                    hops: hops + 1,
+                },
+            );
+        }
+        return note(if to.is_some() {
+            RequestResult::Forwarded
+        } else {
+            RequestResult::Dropped
+        });
+    }
+    // Other brokers may have written to the shared store, so fetch again before reporting an empty
+    // queue.
+    let finds_nothing = matches!(request, ClientRequest::Consume { .. })
+        && queue_state
+            .owner_state
+            .as_ref()
+            .is_some_and(|f| f.ready.is_empty());
+    let needs_all = matches!(
+        request,
+        ClientRequest::Call {
+            call: ControlCall { delivery: None, .. },
+            ..
+        }
+    );
+    let needs_fetch =
+        !queue_state.is_loaded || ((finds_nothing || needs_all) && !queue_state.just_loaded);
+    if let Some(store) = cx.ctx.setup.store().filter(|_| needs_fetch) {
+        queue_state.is_loaded = false;
+        let is_call = |request: &ClientRequest| matches!(request, ClientRequest::Call { .. });
+        queue_state.deferred_requests.retain(|(other, deferred)| {
+            other.client != client || is_call(deferred) != is_call(request)
+        });
+        queue_state
+            .deferred_requests
+            .push((request_id, request.clone()));
+        out.send(
+            store,
+            Message::Fetch {
+                queue: Rc::clone(queue),
+            },
+        );
+        return note(RequestResult::AwaitingFetch);
+    }
+    let result = match request {
+        ClientRequest::Produce { body, schedule, .. } => on_produce(
+            cx,
+            broker,
+            queue,
+            Id {
+                producer: client,
+                n,
+            },
+            body,
+            *schedule,
+            out,
+        ),
+        ClientRequest::Call { call, .. } => {
+            control::on_control_call(cx, broker, queue, request_id, *call, out)
+        }
+        ClientRequest::Consume { .. } => on_consume(cx, broker, queue, request_id, out),
+        ClientRequest::Ack { id, receipt, .. } => {
+            on_ack(cx, broker, queue, request_id, *id, *receipt, out)
+        }
+    };
+    note(result)
+}
+
+/// Writes a new message to disk. The producer is answered once enough brokers have it.
+fn on_produce(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    id: Id,
+    body: &Payload,
+    schedule: Schedule,
+    out: &mut Effects,
+) -> RequestResult {
+    let is_being_written = broker.journal.pending_writes_of(id).next().is_some()
+        || broker.remote_writes.contains_key(&(Rc::clone(queue), id));
+    let queue_state = broker.queue_mut(cx, queue);
+    let stored_phase = queue_state.items.get(&id).map(|item| item.phase);
+    if stored_phase.is_none() && !is_being_written && queue_state.refuses_messages(&cx.ctx.setup) {
+        return RequestResult::TooFewReplicas;
+    }
+    if let Some(owner_state) = &mut queue_state.owner_state {
+        owner_state.unconfirmed.insert(id);
+    }
+    if let Some(phase) = stored_phase {
+        confirm_to_producers(cx, broker, queue, out);
+        return RequestResult::DuplicateMessage(phase);
+    }
+    if is_being_written {
+        return RequestResult::DuplicateMessage(MessagePhase::Live);
+    }
+    let (queue, born_us) = (Rc::clone(queue), cx.now_us);
+    let item = StoredMessage {
+        id,
+        queue,
+        body: Some(body.clone()),
+        born_us,
+        phase: MessagePhase::Live,
+        last: None,
+        schedule,
+        redriven_at: 0,
+    };
+    broker.save(cx, item, AfterWrite::MakeAvailable, out);
+    if cx.ctx.setup.broken.ack_before_disk {
+        out.send(
+            id.producer,
+            Message::Answer {
+                n: id.n,
+                answer: BrokerReply::Produced,
+            },
+        );
+    }
+    RequestResult::Accepted
+}
+
+/// Answers the producers whose messages are on enough disks.
+pub(super) fn confirm_to_producers(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    out: &mut Effects,
+) {
+    let setup = &cx.ctx.setup;
+    let Some(queue_state) = broker.queues.get_mut(queue) else {
+        return;
+    };
+    let Some(mut owner_state) = queue_state.owner_state.take() else {
+        return;
+    };
+    let mut answered = Vec::new();
+    owner_state.unconfirmed.retain(|id| {
+        let Some(item) = queue_state.items.get(id) else {
+            return true;
+        };
+        let one_copy_suffices =
+            !setup.acks_all || setup.shared_storage || setup.broken.no_replication;
+        let enough = one_copy_suffices
+            || item.phase == MessagePhase::Acked
+            || queue_state.copy_count(cx, *id) >= queue_state.copies_needed(setup);
+        if enough {
+            answered.push(*id);
+        }
+        !enough
+    });
+    queue_state.owner_state = Some(owner_state);
+    for id in answered {
+        out.send(
+            id.producer,
+            Message::Answer {
+                n: id.n,
+                answer: BrokerReply::Produced,
+            },
+        );
+    }
+}
+
+/// Delivers the first ready message. A retry gets the same delivery while that is still in flight.
+fn on_consume(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    request_id: RequestId,
+    out: &mut Effects,
+) -> RequestResult {
+    if let Some(LastDelivery {
+        request_number,
+        id,
+        receipt,
+    }) = broker.last_deliveries.get(&request_id.client).copied()
+    {
+        let flight = broker
+            .queue_mut(cx, queue)
+            .owner_state
+            .as_ref()
+            .and_then(|owner_state| owner_state.in_flight.get(&id).copied());
+        match flight.filter(|flight| flight.delivery.receipt == receipt) {
+            _ if request_number > request_id.number => return RequestResult::Outdated,
+            Some(InFlightDelivery {
+                delivery,
+                deferred_reply: Some(_),
+                ..
+            }) if request_number == request_id.number => {
+                replicate_delivery(cx, broker, queue, id, delivery, out);
+                return RequestResult::DeliveryUnrecorded;
+            }
+            Some(InFlightDelivery { delivery, .. }) if request_number == request_id.number => {
+                send_delivery(cx, broker, queue, request_id, id, delivery, out);
+                return RequestResult::DeliveryResent;
+            }
+            // A new request, or a retry whose delivery has already expired.
+            _ => {}
+        }
+    }
+    let queue_state = broker.queue_mut(cx, queue);
+    let Some(id) = queue_state
+        .owner_state
+        .as_mut()
+        .and_then(|owner_state| owner_state.ready.pop())
+    else {
+        request_id.reply(BrokerReply::Empty, out);
+        return RequestResult::Empty;
+    };
+    let count = queue_state
+        .items
+        .get(&id)
+        .map_or(0, StoredMessage::receive_count)
+        + 1;
+    broker.delivery_count += 1;
+    let receipt = Receipt {
+        broker: cx.me,
+        n: broker.delivery_count,
+    };
+    broker.last_deliveries.insert(
+        request_id.client,
+        LastDelivery {
+            request_number: request_id.number,
+            id,
+            receipt,
+        },
+    );
+    let delivery = Delivery {
+        count,
+        receipt,
+        consumer: request_id.client,
+    };
+    let deferred_reply = cx.ctx.setup.records_delivery_first().then_some(request_id);
+    mark_in_flight(cx, broker, queue, id, delivery, deferred_reply, out);
+    if deferred_reply.is_none() {
+        send_delivery(cx, broker, queue, request_id, id, delivery, out);
+    }
+    replicate_delivery(cx, broker, queue, id, delivery, out);
+    RequestResult::Delivered
+}
+
+/// Makes a message invisible and persists the delivery.
+fn mark_in_flight(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    id: Id,
+    delivery: Delivery,
+    deferred_reply: Option<RequestId>,
+    out: &mut Effects,
+) {
+    let setup = &cx.ctx.setup;
+    let queue_state = broker.queue_mut(cx, queue);
+    let until_us = cx.now_us + setup.visibility_us;
+    if let Some(item) = queue_state.items.get_mut(&id) {
+        item.last = Some(delivery);
+    }
+    if let Some(owner_state) = &mut queue_state.owner_state {
+        owner_state.in_flight.insert(
+            id,
+            InFlightDelivery {
+                delivery,
+                invisible_until_us: until_us,
+                deferred_reply,
+            },
+        );
+    }
+    let note = queue_state.transition_note(id, DeliveryState::InFlight, MoveReason::Delivered);
+    let mut changes = vec![DiskChange::Delivered];
+    if !setup.shared_storage {
+        changes.push(DiskChange::DeliveryMark(Rc::clone(queue), id, delivery));
+    }
+    out.state_with_write(note, Write(changes));
+}
+
+/// Sends a delivery to its consumer once the shared store has recorded it, unless it has expired.
+pub(super) fn on_delivery_recorded(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    id: Id,
+    receipt: Receipt,
+    out: &mut Effects,
+) {
+    broker.input_note = Some(Note::Nothing);
+    let flight = broker
+        .queue_mut(cx, queue)
+        .owner_state
+        .as_mut()
+        .and_then(|owner_state| owner_state.in_flight.get_mut(&id));
+    let Some(flight) = flight.filter(|flight| flight.delivery.receipt == receipt) else {
+        return;
+    };
+    let delivery = flight.delivery;
+    if let Some(request) = flight.deferred_reply.take() {
+        send_delivery(cx, broker, queue, request, id, delivery, out);
+    }
+}
+
+fn send_delivery(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    request_id: RequestId,
+    id: Id,
+    delivery: Delivery,
+    out: &mut Effects,
+) {
+    let queue_state = broker.queue_mut(cx, queue);
+    let (Some(item), Some(owner_state)) = (queue_state.items.get(&id), &queue_state.owner_state)
+    else {
+        return;
+    };
+    let depth = owner_state.ready.len() as u32;
+    let lag = depth + owner_state.in_flight.len() as u32;
+    let visibility_us = cx.ctx.setup.visibility_us;
+    let answer = BrokerReply::Delivered {
+        item: item.clone(),
+        delivery,
+        visibility_us,
+        depth,
+        lag,
+    };
+    request_id.reply(answer, out);
+}
+
+/// Reports a delivery to the replicas or the store. With `ack-on-delivery`, removes the message
+/// instead.
+fn replicate_delivery(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    id: Id,
+    delivery: Delivery,
+    out: &mut Effects,
+) {
+    let setup = &cx.ctx.setup;
+    let queue_state = broker.queue_mut(cx, queue);
+    if setup.broken.ack_on_delivery {
+        let tombstone = queue_state
+            .items
+            .get(&id)
+            .map(|item| item.to_tombstone(Some(delivery)));
+        if let Some(owner_state) = &mut queue_state.owner_state {
+            owner_state.in_flight.remove(&id);
+            owner_state.retiring.insert(id);
+        }
+        if let Some(tombstone) = tombstone {
+            broker.save(cx, tombstone, AfterWrite::RemoveOnDelivery, out);
+        }
+        return;
+    }
+    let mut recipients: Vec<NodeId> = queue_state
+        .target_replicas
+        .iter()
+        .copied()
+        .filter(|t| *t != cx.me)
+        .collect();
+    if setup.broken.no_replication {
+        recipients.clear();
+    }
+    if let Some(store) = setup.store() {
+        recipients = vec![store];
+    }
+    for broker in recipients {
+        out.send(
+            broker,
+            Message::Mark {
+                queue: Rc::clone(queue),
+                id,
+                delivery,
+            },
+        );
+    }
+}
+
+/// Handles an acknowledgement, which is valid only for the latest delivery.
+fn on_ack(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    request_id: RequestId,
+    id: Id,
+    receipt: Receipt,
+    out: &mut Effects,
+) -> RequestResult {
+    let queue_state = broker.queue_mut(cx, queue);
+    let result = validate_ack(cx, queue_state, request_id.client, id, receipt);
+    match result {
+        Ok(Some(delivery)) => {
+            let item = queue_state
+                .items
+                .get(&id)
+                .map(|item| item.to_tombstone(Some(delivery)));
+            if let Some(owner_state) = &mut queue_state.owner_state {
+                owner_state.remove(id);
+                owner_state.retiring.insert(id);
+            }
+            if let Some(item) = item {
+                broker.save(cx, item, AfterWrite::ConfirmAck(request_id), out);
+            }
+            RequestResult::AckAccepted
+        }
+        // A duplicate: answer again if the first acknowledgement has reached the disk.
+        Ok(None) => {
+            if queue_state
+                .items
+                .get(&id)
+                .is_some_and(|item| item.phase == MessagePhase::Acked)
+            {
+                request_id.reply(BrokerReply::Acked(Ok(())), out);
+            }
+            RequestResult::DuplicateAck
+        }
+        Err(refusal) => {
+            request_id.reply(BrokerReply::Acked(Err(refusal)), out);
+            RequestResult::AckRefused(refusal)
+        }
+    }
+}
+
+/// Validates an acknowledgement. Returns the delivery that it ends, or `None` for a duplicate.
+fn validate_ack(
+    cx: StepContext<'_, Queue>,
+    queue_state: &QueueState,
+    client: NodeId,
+    id: Id,
+    receipt: Receipt,
+) -> Result<Option<Delivery>, RefusalReason> {
+    let (Some(item), Some(owner_state)) = (queue_state.items.get(&id), &queue_state.owner_state)
+    else {
+        return Err(RefusalReason::Unknown);
+    };
+    let last = item.last.filter(|last| last.receipt == receipt);
+    if item.phase == MessagePhase::Acked || owner_state.retiring.contains(&id) {
+        return last.map(|_| None).ok_or(RefusalReason::Over);
+    }
+    if cx.ctx.setup.broken.stale_ack_accepted && item.phase == MessagePhase::Live {
+        // Broken on purpose: accept any receipt.
+        return Ok(Some(Delivery {
+            count: item.receive_count(),
+            receipt,
+            consumer: client,
+        }));
+    }
+    let in_flight = owner_state
+        .in_flight
+        .get(&id)
+        .map(|flight| flight.delivery)
+        .filter(|d| d.receipt == receipt);
+    let is_queued = owner_state.ready.contains(id) || owner_state.delayed.contains_key(&id);
+    let timed_out =
+        last.filter(|_| cx.ctx.setup.accept_late_ack && is_queued && item.attempts() > 0);
+    match in_flight.or(timed_out) {
+        Some(delivery) if delivery.consumer == client => Ok(Some(delivery)),
+        Some(_) => Err(RefusalReason::NotYours),
+        None => Err(RefusalReason::Over),
+    }
+}
+
+/// Updates the delivery state after a message has reached stable storage.
+pub(super) fn update_delivery_state(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    item: &StoredMessage,
+    reason: MoveReason,
+    out: &mut Effects,
+) {
+    let queue_state = broker.queue_mut(cx, &item.queue);
+    let Some(item) = queue_state.items.get(&item.id).cloned() else {
+        return;
+    };
+    let is_committed = queue_state.is_committed(cx, &item);
+    let new_state = queue_state
+        .owner_state
+        .as_mut()
+        .and_then(|owner_state| owner_state.track_message(cx, &item, is_committed));
+    if let Some(to) = new_state {
+        out.state(queue_state.transition_note(item.id, to, reason));
+    }
+}
+
+/// Retires a message once its tombstone or dead letter is stored. A merge may have advanced its
+/// phase beyond `retired`.
+pub(super) fn retire_message(
+    queue_state: &mut QueueState,
+    retired: &StoredMessage,
+    reason: MoveReason,
+    out: &mut Effects,
+) {
+    let id = retired.id;
+    if let Some(owner_state) = &mut queue_state.owner_state {
+        owner_state.retiring.remove(&id);
+        owner_state.remove(id);
+    }
+    let dead = queue_state
+        .items
+        .get(&id)
+        .is_some_and(|item| item.phase == MessagePhase::Dead);
+    let to = if dead {
+        DeliveryState::Dead
+    } else {
+        DeliveryState::Acked
+    };
+    let (queue, receives) = (Rc::clone(&queue_state.name), retired.receive_count());
+    out.state(Note::Moved(Box::new(TransitionNote {
+        id,
+        queue,
+        to,
+        receive_count: receives,
+        delivery: retired.last,
+        reason,
+    })));
+}

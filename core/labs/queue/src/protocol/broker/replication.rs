@@ -1,0 +1,328 @@
+//! Replication: every replica gets each message, and no broker deletes one too early.
+//!
+//! One mechanism handles new messages, joins, catching up after a crash, and merging after a
+//! partition: the owner of a queue pushes its messages to its targets, and every other broker
+//! pushes its messages to the owner. A new message is sent at once. A bulk transfer sends the ids
+//! first (`Offer`), then only the messages that the receiver lacks (`Copy`). Anything unconfirmed
+//! is sent again.
+
+use super::journal::AfterWrite;
+use super::queue_state::{CopyStatus, QueueState, ReplicaProgress};
+use super::{commit, owner};
+use crate::protocol::{
+    Broker, Delivery, DiskChange, Effects, Id, Message, MessagePhase, MessageStage, Note, Queue,
+    StoredMessage, Write,
+};
+use lightcone_lab_common::step::StepContext;
+use lightcone_trace::NodeId;
+use std::rc::Rc;
+
+/// Maximum number of messages per `Copy`: the batch size of a handover.
+const COPY_BATCH_MAX: usize = 64;
+/// Maximum number of ids per `Offer`.
+const OFFER_BATCH_MAX: usize = 2_000;
+
+/// Replicates every queue.
+pub(super) fn replicate_all(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &mut Effects) {
+    let names: Vec<Rc<str>> = broker.queues.keys().cloned().collect();
+    for name in &names {
+        replicate_queue(cx, broker, name, false, out);
+    }
+}
+
+/// Replicates a queue's unconfirmed messages. Unless `send_directly` is set, their ids are offered
+/// first.
+pub(super) fn replicate_queue(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    name: &Rc<str>,
+    send_directly: bool,
+    out: &mut Effects,
+) {
+    let (status, resend_us) = (broker.membership.status(cx.me), cx.ctx.setup.retry_us);
+    let Some(queue_state) = broker.queues.get_mut(name) else {
+        return;
+    };
+    let mut replication = std::mem::take(&mut queue_state.replication);
+    for (to, progress) in &mut replication {
+        let (mut copies, mut offers) = (Vec::new(), Vec::new());
+        let ReplicaProgress {
+            copies: statuses,
+            unconfirmed,
+        } = progress;
+        unconfirmed.retain(|id| {
+            let Some(item) = queue_state.items.get(id) else {
+                return false;
+            };
+            if statuses
+                .get(id)
+                .is_some_and(|copy_status| queue_state.is_settled(cx, status, *id, copy_status))
+            {
+                return false;
+            }
+            let is_first = !statuses.contains_key(id);
+            let copy_status = statuses.entry(*id).or_default();
+            let is_due = is_first
+                || copy_status.sent_us == 0
+                || cx.now_us >= copy_status.sent_us + resend_us;
+            let is_up_to_date = copy_status.stage >= Some(item.stage());
+            if is_due
+                && (is_up_to_date || (is_first && !send_directly))
+                && offers.len() < OFFER_BATCH_MAX
+            {
+                offers.push((*id, item.stage()));
+                copy_status.sent_us = cx.now_us.max(1);
+            } else if is_due && !is_up_to_date && copies.len() < COPY_BATCH_MAX {
+                copies.push(item.clone());
+                copy_status.sent_us = cx.now_us.max(1);
+            }
+            true
+        });
+        if !offers.is_empty() {
+            out.send(
+                *to,
+                Message::Offer {
+                    queue: Rc::clone(name),
+                    ids: offers.into(),
+                },
+            );
+        }
+        if !copies.is_empty() {
+            out.send(
+                *to,
+                Message::Copy {
+                    queue: Rc::clone(name),
+                    items: copies.into(),
+                },
+            );
+        }
+    }
+    queue_state.replication = replication;
+}
+
+/// Handles `Copy`. New messages are confirmed once they are on disk, known ones immediately.
+pub(super) fn on_copy(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    from: NodeId,
+    queue: &Rc<str>,
+    items: &[StoredMessage],
+    out: &mut Effects,
+) {
+    let mut already_stored = Vec::new();
+    for item in items.iter() {
+        note_peer_has(broker.queue_mut(cx, queue), from, item.id, item.stage());
+        if broker
+            .queue_mut(cx, queue)
+            .items
+            .get(&item.id)
+            .is_some_and(|local| local.stage() >= item.stage())
+        {
+            already_stored.push(item.id);
+        } else if !broker.journal.pending_writes_of(item.id).any(|e| {
+            e.item.stage() >= item.stage() && e.after_write == AfterWrite::ConfirmCopy(from)
+        }) {
+            broker.save(cx, item.clone(), AfterWrite::ConfirmCopy(from), out);
+        }
+    }
+    broker.input_note = Some(Note::Copied {
+        new: (items.len() - already_stored.len()) as u32,
+        known: already_stored.len() as u32,
+    });
+    if !already_stored.is_empty() {
+        send_storage_status(cx, broker, from, queue, &already_stored, out);
+    }
+}
+
+/// Handles `Offer` by reporting which of the messages this broker has.
+pub(super) fn on_offer(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    from: NodeId,
+    queue: &Rc<str>,
+    ids: &[(Id, MessageStage)],
+    out: &mut Effects,
+) {
+    let queue_state = broker.queue_mut(cx, queue);
+    let mut new_count = 0;
+    for (id, stage) in ids.iter() {
+        note_peer_has(queue_state, from, *id, *stage);
+        new_count += u32::from(
+            queue_state
+                .items
+                .get(id)
+                .is_none_or(|local| local.stage() < *stage),
+        );
+    }
+    broker.input_note = Some(Note::Copied {
+        new: new_count,
+        known: ids.len() as u32 - new_count,
+    });
+    let ids: Vec<Id> = ids.iter().map(|(id, _)| *id).collect();
+    send_storage_status(cx, broker, from, queue, &ids, out);
+}
+
+/// Records that `from` has a message on its disk.
+fn note_peer_has(queue_state: &mut QueueState, from: NodeId, id: Id, stage: MessageStage) {
+    if let Some(progress) = queue_state.replication.get_mut(&from) {
+        let copy_status = progress.copies.entry(id).or_default();
+        copy_status.stage = copy_status.stage.max(Some(stage));
+        if queue_state
+            .items
+            .get(&id)
+            .is_some_and(|local| local.stage() > stage)
+        {
+            progress.unconfirmed.insert(id);
+        }
+    }
+}
+
+/// Sends `Stored`: which of `ids` are on this disk, which are missing and which are safe.
+pub(super) fn send_storage_status(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    to: NodeId,
+    queue: &Rc<str>,
+    ids: &[Id],
+    out: &mut Effects,
+) {
+    let table = broker.membership.clone();
+    let queue_state = broker.queue_mut(cx, queue);
+    let stored: Vec<(Id, MessageStage)> = ids
+        .iter()
+        .filter_map(|id| Some((*id, queue_state.items.get(id)?.stage())))
+        .collect();
+    let missing: Vec<Id> = ids
+        .iter()
+        .copied()
+        .filter(|id| !queue_state.items.contains_key(id))
+        .collect();
+    let safe: Vec<Id> = ids
+        .iter()
+        .copied()
+        .filter(|id| queue_state.is_fully_replicated(cx, *id))
+        .collect();
+    let queue = Rc::clone(queue);
+    out.send(
+        to,
+        Message::Stored {
+            queue,
+            has: stored.into(),
+            lacks: missing.into(),
+            safe: safe.into(),
+            table,
+        },
+    );
+}
+
+pub(super) fn on_stored(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    from: NodeId,
+    message: &Message,
+    out: &mut Effects,
+) {
+    let Message::Stored {
+        queue,
+        has: stored,
+        lacks: missing,
+        safe,
+        table,
+    } = message
+    else {
+        return;
+    };
+
+    let same_table = *table == broker.membership;
+    let Some(queue_state) = broker.queues.get_mut(queue) else {
+        return;
+    };
+    let Some(progress) = queue_state.replication.get_mut(&from) else {
+        return;
+    };
+    for (id, stage) in stored.iter() {
+        let copy_status = progress.copies.entry(*id).or_default();
+        // Replies may be reordered, but the stage on a disk only advances.
+        *copy_status = CopyStatus {
+            stage: copy_status.stage.max(Some(*stage)),
+            is_confirmed: same_table || copy_status.is_confirmed,
+            ..*copy_status
+        };
+        // The sender has an older stage, so send the newer one at once.
+        if queue_state
+            .items
+            .get(id)
+            .is_some_and(|local| Some(local.stage()) > copy_status.stage)
+        {
+            copy_status.sent_us = 0;
+            progress.unconfirmed.insert(*id);
+        }
+    }
+    for id in missing.iter() {
+        // The sender has deleted the message or never had it.
+        progress.copies.insert(*id, CopyStatus::default());
+        progress.unconfirmed.insert(*id);
+    }
+    for id in safe.iter().filter(|_| same_table) {
+        progress.copies.entry(*id).or_default().is_safe = true;
+    }
+    commit::send_commits_to_replica(queue_state, from, stored, out);
+    replicate_queue(cx, broker, queue, true, out);
+    drop_surplus_copies(cx, broker, queue, out);
+    owner::confirm_to_producers(cx, broker, queue, out);
+}
+
+/// If this broker is not a replica of the queue, deletes the copies that the owner has declared
+/// safe.
+pub(super) fn drop_surplus_copies(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    out: &mut Effects,
+) {
+    let Some(queue_state) = broker.queues.get_mut(queue) else {
+        return;
+    };
+    if !queue_state.holds_surplus_copies(cx) {
+        return;
+    }
+    let owner = queue_state
+        .owner
+        .and_then(|owner| queue_state.replication.get(&owner));
+    let safe = |id: &&Id| {
+        owner
+            .and_then(|progress| progress.copies.get(id))
+            .is_some_and(|copy_status| copy_status.is_safe)
+    };
+    let ids: Rc<[Id]> = queue_state.items.keys().filter(safe).copied().collect();
+    if ids.is_empty() {
+        return;
+    }
+    for id in ids.iter() {
+        queue_state.remove_message(*id);
+        for progress in queue_state.replication.values_mut() {
+            progress.copies.remove(id);
+            progress.unconfirmed.remove(id);
+        }
+    }
+    out.persist(
+        Note::Dropped(Rc::clone(queue), Rc::clone(&ids)),
+        Write(vec![DiskChange::Dropped(Rc::clone(queue), ids)]),
+    );
+}
+
+/// Records a delivery made by another broker. The write is instantaneous and is not confirmed.
+pub(super) fn on_delivery_mark(broker: &mut Broker, queue: &Rc<str>, id: Id, delivery: Delivery) {
+    broker.input_note = Some(Note::Nothing);
+    if let Some(item) = broker
+        .queues
+        .get_mut(queue)
+        .and_then(|queue_state| queue_state.items.get_mut(&id))
+        && item.phase == MessagePhase::Live
+    {
+        item.last = item.last.max(Some(delivery));
+    }
+    broker
+        .input_writes
+        .push(DiskChange::DeliveryMark(Rc::clone(queue), id, delivery));
+}

@@ -1,0 +1,192 @@
+//! The durable store that all brokers use with `storage: shared`.
+
+use super::journal::{AfterWrite, Journal, JournalEntry};
+use crate::protocol::note::{BootNote, PhaseCounts, SaveNote};
+use crate::protocol::{
+    Ctx, Disk, DiskChange, Effects, Id, MembershipTable, Message, MessagePhase, Note, Queue,
+    StoredMessage, Timer, Write,
+};
+use lightcone_protocol::Input;
+use lightcone_trace::NodeId;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// What the store holds in memory.
+#[derive(Clone, Debug)]
+pub(crate) struct SharedStore {
+    pub(crate) log: BTreeMap<Rc<str>, BTreeMap<Id, StoredMessage>>,
+    journal: Journal,
+    /// Only fills the `table` field of replies; the store ignores membership.
+    table: MembershipTable,
+}
+
+/// Starts from what is on disk.
+pub(crate) fn boot(disk: &Disk, out: &mut Effects) -> SharedStore {
+    let booted = BootNote {
+        incarnation: disk.incarnation + 1,
+        phase_counts: PhaseCounts::of(disk.log.values().flat_map(BTreeMap::values)),
+        torn_writes: disk.unfinished_writes.len() as u32,
+        torn_accepted: false,
+        balance_percent: 100,
+    };
+    out.annotate_input(
+        Some(Note::Booted(Box::new(booted))),
+        Some(Write(vec![DiskChange::Incarnation(disk.incarnation + 1)])),
+    );
+    SharedStore {
+        log: disk.log.clone(),
+        journal: Journal::default(),
+        table: disk.membership.clone(),
+    }
+}
+
+pub(crate) fn step(ctx: &Ctx, store: &mut SharedStore, input: Input<'_, Queue>, out: &mut Effects) {
+    match input {
+        Input::Message {
+            from,
+            message: Message::Copy { items, .. },
+        } => on_copy(ctx, store, from, items, out),
+        Input::Message {
+            from,
+            message: Message::Fetch { queue },
+        } => on_fetch(store, from, queue, out),
+        Input::Message {
+            from,
+            message:
+                Message::Mark {
+                    queue,
+                    id,
+                    delivery,
+                },
+        } => {
+            if let Some(item) = store.log.get_mut(queue).and_then(|log| log.get_mut(id))
+                && item.phase == MessagePhase::Live
+            {
+                item.last = item.last.max(Some(*delivery));
+            }
+            let change = DiskChange::DeliveryMark(Rc::clone(queue), *id, *delivery);
+            out.annotate_input(None, Some(Write(vec![change])));
+            out.send(
+                from,
+                Message::Marked {
+                    queue: Rc::clone(queue),
+                    id: *id,
+                    receipt: delivery.receipt,
+                },
+            );
+        }
+        Input::Timeout(Timer::Disk) => on_written(ctx, store, out),
+        Input::Message { .. } | Input::Timeout(_) | Input::Request { .. } => {
+            unreachable!("the store gets only Copy, Fetch, Mark and its disk timer")
+        }
+    }
+}
+
+/// Writes new messages to disk and confirms known ones at once.
+fn on_copy(
+    ctx: &Ctx,
+    store: &mut SharedStore,
+    from: NodeId,
+    items: &[StoredMessage],
+    out: &mut Effects,
+) {
+    for item in items {
+        let stored = store
+            .log
+            .get(&item.queue)
+            .and_then(|log| log.get(&item.id))
+            .map(StoredMessage::stage);
+        if stored >= Some(item.stage()) {
+            send_storage_status(store, from, item, out);
+        } else {
+            store.journal.enqueue(JournalEntry {
+                item: item.clone(),
+                after_write: AfterWrite::ConfirmCopy(from),
+            });
+        }
+    }
+    begin_write(ctx, store, out);
+}
+
+/// Starts the next batch if the disk is idle.
+fn begin_write(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
+    let batch = store.journal.begin_batch();
+    if !batch.is_empty() {
+        out.annotate_input(None, Some(Write(batch)));
+        out.arm(Timer::Disk, ctx.setup.disk_us, ctx.setup.disk_us);
+    }
+}
+
+/// Sends a whole queue to the broker that serves it.
+fn on_fetch(store: &SharedStore, from: NodeId, queue: &Rc<str>, out: &mut Effects) {
+    let items: Rc<[StoredMessage]> = store
+        .log
+        .get(queue)
+        .into_iter()
+        .flat_map(BTreeMap::values)
+        .cloned()
+        .collect();
+    out.send(
+        from,
+        Message::Copy {
+            queue: Rc::clone(queue),
+            items,
+        },
+    );
+}
+
+/// Handles the completion of a batch.
+fn on_written(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
+    let written = store.journal.finish_batch();
+    let count_live = |store: &SharedStore| {
+        store
+            .log
+            .values()
+            .flat_map(BTreeMap::values)
+            .filter(|item| item.phase == MessagePhase::Live)
+            .count() as u64
+    };
+    let before = count_live(store);
+    for JournalEntry { item, .. } in &written {
+        let log = store.log.entry(Rc::clone(&item.queue)).or_default();
+        log.entry(item.id)
+            .and_modify(|stored| stored.merge(item))
+            .or_insert_with(|| item.clone());
+    }
+    let items: Rc<[StoredMessage]> = written.iter().map(|entry| entry.item.clone()).collect();
+    let saved = SaveNote {
+        items: Rc::clone(&items),
+        live_before: before,
+        live_after: count_live(store),
+    };
+    out.persist(
+        Note::Saved(Box::new(saved)),
+        Write(vec![DiskChange::Saved(items)]),
+    );
+    for JournalEntry { item, after_write } in &written {
+        if let AfterWrite::ConfirmCopy(from) = after_write {
+            send_storage_status(store, *from, item, out);
+        }
+    }
+    begin_write(ctx, store, out);
+}
+
+fn send_storage_status(store: &SharedStore, to: NodeId, item: &StoredMessage, out: &mut Effects) {
+    let stage = store
+        .log
+        .get(&item.queue)
+        .and_then(|log| log.get(&item.id))
+        .map_or(item.stage(), StoredMessage::stage);
+    let (none, table) = (Rc::new([]), store.table.clone());
+    let queue = Rc::clone(&item.queue);
+    out.send(
+        to,
+        Message::Stored {
+            queue,
+            has: Rc::new([(item.id, stage)]),
+            lacks: none.clone(),
+            safe: none,
+            table,
+        },
+    );
+}

@@ -1,0 +1,314 @@
+//! Notes on events: the values from which labels, `data` and explanations are built.
+
+use super::{
+    ClientRequest, ControlCall, ControlResult, Delivery, Id, MemberStatus, MembershipTable,
+    MessagePhase, Receipt, RefusalReason, StoredMessage,
+};
+use borsh::BorshSerialize;
+use lightcone_base::json::Payload;
+use lightcone_trace::NodeId;
+use std::rc::Rc;
+
+/// The protocol's annotation of an event.
+#[derive(Clone, Debug, BorshSerialize)]
+pub enum Note {
+    Booted(Box<BootNote>),
+    Asked(Box<RequestNote>),
+    /// A broker has received a `Copy` or an `Offer`.
+    Copied {
+        /// Messages that it lacked or had in an earlier phase.
+        new: u32,
+        /// Messages that it already had in the same or a later phase.
+        known: u32,
+    },
+    Saved(Box<SaveNote>),
+    /// Copies were deleted because they are safe on other brokers.
+    Dropped(Rc<str>, Rc<[Id]>),
+    Moved(Box<TransitionNote>),
+    /// A broker starts (`from_now`) or stops serving a queue.
+    Serves {
+        queue: Rc<str>,
+        from_now: bool,
+        ready: u32,
+        /// Messages in flight. Their visibility timeouts restart.
+        in_flight: u32,
+        /// The new owner, if it is another broker.
+        instead: Option<NodeId>,
+    },
+    Stands(Box<StatusNote>),
+    Replied(Box<ReplyNote>),
+    /// A consumer has received a message.
+    Came {
+        /// Time from `born_us` to arrival; `None` if `late`.
+        latency_us: Option<u64>,
+        /// The consumer was no longer waiting for this delivery, or it is a duplicate.
+        late: bool,
+        /// The queue's depth and lag, as reported by the broker.
+        levels: Option<(u32, u32)>,
+        /// How often it was delivered.
+        count: u32,
+    },
+    /// A consumer has processed a message.
+    Processed {
+        id: Id,
+        queue: Rc<str>,
+        body: Payload,
+        /// 1 the first time; 2 if this consumer has already processed the message since it booted.
+        times: u32,
+    },
+    /// A consumer has failed to process a message and will not acknowledge it.
+    Failed {
+        id: Id,
+        queue: Rc<str>,
+    },
+    /// A consumer has received the answer to its acknowledgement.
+    AckAnswered {
+        id: Id,
+        result: Result<(), RefusalReason>,
+    },
+    /// The record needs no annotation.
+    Nothing,
+}
+
+/// The numbers of live messages, dead letters and tombstones.
+#[derive(Clone, Copy, Debug, Default, BorshSerialize)]
+pub(crate) struct PhaseCounts {
+    pub(crate) live: u32,
+    pub(crate) dead: u32,
+    pub(crate) acked: u32,
+}
+
+impl PhaseCounts {
+    pub(crate) fn of<'a>(items: impl Iterator<Item = &'a StoredMessage>) -> PhaseCounts {
+        let mut counts = PhaseCounts::default();
+        for item in items {
+            match item.phase {
+                MessagePhase::Live => counts.live += 1,
+                MessagePhase::Dead => counts.dead += 1,
+                MessagePhase::Acked => counts.acked += 1,
+            }
+        }
+        counts
+    }
+}
+
+/// A process has started.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct BootNote {
+    pub(crate) incarnation: u32,
+    /// The messages on its disk.
+    pub(crate) phase_counts: PhaseCounts,
+    /// Number of torn writes, and whether they were accepted as complete (broken on purpose).
+    pub(crate) torn_writes: u32,
+    pub(crate) torn_accepted: bool,
+    /// Largest share of the ring over the mean share, in percent.
+    pub(crate) balance_percent: u64,
+}
+
+/// A request received by a broker, and its outcome.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct RequestNote {
+    pub(crate) request: ClientRequest,
+    pub(crate) result: RequestResult,
+    /// The queue's owner and replicas, in this broker's view.
+    pub(crate) owner: Option<NodeId>,
+    pub(crate) replicas: Vec<NodeId>,
+}
+
+/// The outcome of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
+pub(crate) enum RequestResult {
+    /// Forwarded to the owner.
+    Forwarded,
+    /// Dropped: the hop limit is reached, or there is no broker to forward it to.
+    Dropped,
+    /// It waits until the shared store has sent the queue.
+    AwaitingFetch,
+    /// The message goes to disk.
+    Accepted,
+    /// The message is known: the producer has sent it again.
+    DuplicateMessage(MessagePhase),
+    /// A message is delivered.
+    Delivered,
+    /// A retry gets the same delivery again.
+    DeliveryResent,
+    /// No message is ready.
+    Empty,
+    /// The acknowledgement goes to disk.
+    AckAccepted,
+    /// A duplicate acknowledgement.
+    DuplicateAck,
+    AckRefused(RefusalReason),
+    /// A late duplicate of an answered request.
+    Outdated,
+    /// A retry whose delivery the shared store has not confirmed yet.
+    DeliveryUnrecorded,
+    CallExecuted(Result<(), RefusalReason>),
+    /// A duplicate call gets the same answer again.
+    DuplicateCall,
+    /// Refused: fewer than `min_replicas` replicas are in sync.
+    TooFewReplicas,
+}
+
+/// Messages are on disk.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct SaveNote {
+    pub(crate) items: Rc<[StoredMessage]>,
+    /// Live messages on this disk before the write.
+    pub(crate) live_before: u64,
+    pub(crate) live_after: u64,
+}
+
+/// A message has changed state at its queue's owner.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct TransitionNote {
+    pub(crate) id: Id,
+    pub(crate) queue: Rc<str>,
+    pub(crate) to: DeliveryState,
+    pub(crate) receive_count: u32,
+    pub(crate) delivery: Option<Delivery>,
+    pub(crate) reason: MoveReason,
+}
+
+/// A message's delivery state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
+pub(crate) enum DeliveryState {
+    Ready,
+    InFlight,
+    Acked,
+    Dead,
+    Delayed,
+}
+
+impl DeliveryState {
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            DeliveryState::Ready => "ready",
+            DeliveryState::InFlight => "in-flight",
+            DeliveryState::Acked => "acked",
+            DeliveryState::Dead => "dead",
+            DeliveryState::Delayed => "delayed",
+        }
+    }
+}
+
+/// Why a message changed state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
+pub(crate) enum MoveReason {
+    Produced,
+    Delivered,
+    /// Its visibility timeout ran out.
+    Expired,
+    Acknowledged,
+    /// It was removed on delivery (broken on purpose).
+    RemovedOnDelivery,
+    /// It reached `max_receives`.
+    DeliveryLimit,
+    /// Another broker sent the message or a newer state of it.
+    Copied,
+    /// Its consumer sent a nack.
+    Nacked,
+    /// Its delay ended.
+    DelayEnded,
+    Redriven,
+    /// Enough replicas have it.
+    Committed,
+}
+
+impl MoveReason {
+    /// The name used in the trace.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            MoveReason::Produced => "produced",
+            MoveReason::Delivered => "delivered",
+            MoveReason::Expired => "expired",
+            MoveReason::Acknowledged => "acknowledged",
+            MoveReason::RemovedOnDelivery => "handed out",
+            MoveReason::DeliveryLimit => "delivered too often",
+            MoveReason::Copied => "copied",
+            MoveReason::Nacked => "returned",
+            MoveReason::DelayEnded => "due",
+            MoveReason::Redriven => "redriven",
+            MoveReason::Committed => "committed",
+        }
+    }
+}
+
+/// A broker's status and its view of the membership.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct StatusNote {
+    pub(crate) status: MemberStatus,
+    pub(crate) is_serving: bool,
+    pub(crate) suspects: Vec<NodeId>,
+    pub(crate) table: MembershipTable,
+    /// The table has changed since the last such note.
+    pub(crate) table_changed: bool,
+    pub(crate) balance_percent: u64,
+    /// How much of the ring the last membership change moved.
+    pub(crate) ring_movement: Option<RingMovement>,
+}
+
+/// The fraction of the ring that changes owner in a membership change, in parts per million.
+#[derive(Clone, Copy, Debug, BorshSerialize)]
+pub(crate) struct RingMovement {
+    pub(crate) actual_ppm: u64,
+    /// The fraction that would move if all brokers had equal shares.
+    pub(crate) ideal_ppm: u64,
+}
+
+/// A queue's owner in one broker's view, and the numbers of its messages on that broker.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct QueueStatus {
+    pub(crate) name: Rc<str>,
+    pub(crate) owner: Option<NodeId>,
+    pub(crate) live: u32,
+    pub(crate) in_flight: u32,
+    pub(crate) dead: u32,
+    pub(crate) acked: u32,
+}
+
+/// The reply to a user's request.
+#[derive(Clone, Debug, BorshSerialize)]
+pub enum ReplyNote {
+    Produced {
+        queue: Rc<str>,
+        id: Id,
+    },
+    Consumed {
+        queue: Rc<str>,
+        /// `None` if the queue had no ready message.
+        got: Option<(StoredMessage, Delivery)>,
+    },
+    /// The queue is empty after `count` messages.
+    Drained {
+        queue: Rc<str>,
+        count: u32,
+    },
+    Acked {
+        id: Id,
+        receipt: Option<Receipt>,
+        result: Result<(), RefusalReason>,
+    },
+    Status {
+        standing: MemberStatus,
+        /// Whether the broker has caught up.
+        serves: bool,
+        members: Vec<NodeId>,
+        suspects: Vec<NodeId>,
+        queues: Vec<QueueStatus>,
+    },
+    /// The result of `join` or `leave`.
+    Moved {
+        /// True for `join`, false for `leave`.
+        joins: bool,
+        ok: bool,
+        standing: MemberStatus,
+        /// The result in words, or the reason for a refusal.
+        says: &'static str,
+        /// Number of messages handed over.
+        items: u32,
+    },
+    Called(ControlCall, ControlResult),
+    /// The request refers to a delivery that this consumer has not received.
+    NotReceived,
+}

@@ -1,0 +1,90 @@
+//! The lab's part in the script language.
+
+use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Message, StoredMessage};
+use lightcone_protocol::ScriptProfile;
+
+pub(crate) const PROFILE: ScriptProfile = {
+    let mut profile = ScriptProfile::DEFAULT;
+    profile.size_settings = &["brokers", "producers", "consumers"];
+    profile.message_names = &[
+        "Produce",
+        "Consume",
+        "Ack",
+        "Nack",
+        "Extend",
+        "DeadLetters",
+        "Redrive",
+        "Confirm",
+        "Deliver",
+        "Empty",
+        "Reply",
+        "Heartbeat",
+        "Copy",
+        "Offer",
+        "Stored",
+        "Commit",
+        "Mark",
+        "Marked",
+        "Fetch",
+    ];
+    profile.examples = &[
+        include_str!("../../scripts/produce-and-consume.lightcone"),
+        include_str!("../../scripts/redelivery.lightcone"),
+        include_str!("../../scripts/join.lightcone"),
+    ];
+    profile
+};
+
+pub(crate) fn message_name(message: &Message) -> &'static str {
+    match message {
+        Message::Ask { ask, .. } | Message::Route { ask, .. } => match ask {
+            ClientRequest::Produce { .. } => "Produce",
+            ClientRequest::Consume { .. } => "Consume",
+            ClientRequest::Ack { .. } => "Ack",
+            ClientRequest::Call { call, .. } => match call.verb {
+                ControlKind::Nack => "Nack",
+                ControlKind::Extend => "Extend",
+                ControlKind::DeadLetters => "DeadLetters",
+                ControlKind::Redrive => "Redrive",
+            },
+        },
+        Message::Answer { answer, .. } => match answer {
+            BrokerReply::Produced => "Confirm",
+            BrokerReply::Delivered { .. } => "Deliver",
+            BrokerReply::Empty => "Empty",
+            BrokerReply::Acked(_) | BrokerReply::Called(..) => "Reply",
+        },
+        Message::Heartbeat { .. } => "Heartbeat",
+        Message::Copy { .. } => "Copy",
+        Message::Offer { .. } => "Offer",
+        Message::Stored { .. } => "Stored",
+        Message::Commit { .. } => "Commit",
+        Message::Mark { .. } => "Mark",
+        Message::Marked { .. } => "Marked",
+        Message::Fetch { .. } => "Fetch",
+    }
+}
+
+pub(crate) fn message_payloads(message: &Message) -> Vec<String> {
+    match message {
+        Message::Ask { ask, .. } | Message::Route { ask, .. } => match ask {
+            ClientRequest::Produce { queue, body, .. } => {
+                vec![body.display_text(), queue.to_string()]
+            }
+            _ => vec![ask.queue().to_string()],
+        },
+        Message::Answer {
+            answer: BrokerReply::Delivered { item, .. },
+            ..
+        } => bodies_and_queue(std::slice::from_ref(item), &item.queue),
+        Message::Copy { queue, items } => bodies_and_queue(items, queue),
+        _ => Vec::from_iter(message.queue().map(ToString::to_string)),
+    }
+}
+
+fn bodies_and_queue(items: &[StoredMessage], queue: &str) -> Vec<String> {
+    let bodies = items
+        .iter()
+        .filter_map(|item| Some(item.body.as_ref()?.display_text()));
+    bodies.chain([queue.into()]).collect()
+}

@@ -1,0 +1,248 @@
+//! How a run is shown and explained.
+
+mod episodes;
+mod explain;
+mod hints;
+pub(crate) mod labels;
+pub(crate) mod meter;
+pub(crate) mod panels;
+mod reasons;
+
+use crate::checks;
+use crate::protocol::log::config::servers_json;
+use crate::protocol::note::{LockChange, ReconfigureResult};
+use crate::protocol::{Config, Ctx, Log, Message, Note, RaftLock, ServerReplyNote, Timer, setup};
+use crate::spec::{script, situations};
+use lightcone_base::json::{JsonObject, Payload};
+use lightcone_protocol::episodes::Narrator;
+use lightcone_protocol::{
+    BandFn, DiagramHints, DynamicRole, Extensions, Meter, PastSearch, Presentation, ProcessView,
+    RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
+};
+use lightcone_spec::{LinkSettings, Value};
+use lightcone_trace::explanation::{Explanation, Question};
+use lightcone_trace::frame::{Badge, Ballot, Field, Panel};
+use lightcone_trace::{NodeId, RecordKind};
+
+/// Lock names for random requests. There are few, so that requests conflict.
+const RANDOM_LOCK_NAMES: [&str; 4] = ["a", "b", "c", "d"];
+
+fn is_progress(timer: Timer) -> bool {
+    matches!(
+        timer,
+        Timer::Transfer | Timer::Hold | Timer::CatchUp | Timer::Lease
+    )
+}
+
+fn ballot(message: &Message) -> Option<Ballot> {
+    match message {
+        // PreVotes do not count as ballots.
+        Message::RequestVote { pre: false, .. } => Some(Ballot::Stands),
+        Message::Vote {
+            granted,
+            pre: false,
+            ..
+        } => Some(if *granted { Ballot::Yes } else { Ballot::No }),
+        _ => None,
+    }
+}
+
+impl Presentation for RaftLock {
+    const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
+
+    const EXTENSIONS: Extensions<Self> = Extensions {
+        ballot,
+        is_progress,
+        ..Extensions::NONE
+    };
+
+    /// Generates an argument for a random request.
+    fn random_argument(
+        ctx: &Ctx,
+        _operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
+        let name = |n: u64| RANDOM_LOCK_NAMES[(n % RANDOM_LOCK_NAMES.len() as u64) as usize];
+        match param {
+            "resource_id" => Some(Value::Text(name(bits).into())),
+            "resource_ids" => {
+                // One to three names. They are distinct because the step is coprime to the number of
+                // names.
+                let count = 1 + (bits >> 8) % 3;
+                let (start, step) = (bits >> 16, if bits & 16 == 0 { 1 } else { 3 });
+                let list = lightcone_base::json::list(
+                    (0..count).map(|i| lightcone_base::json::quote(name(start % 4 + i * step))),
+                );
+                Payload::from_json(&list).ok().map(Value::Json)
+            }
+            // One request in three is shared, so that queues contain both modes.
+            "lock_type" => Some(Value::Text(
+                if bits.is_multiple_of(3) {
+                    "shared"
+                } else {
+                    "exclusive"
+                }
+                .into(),
+            )),
+            "for_ms" => Some(Value::Int(1_000 + bits % 40_000)),
+            "as" => Some(Value::Text(
+                if bits % 4 == 3 { "learner" } else { "voter" }.into(),
+            )),
+            "voters" => {
+                // About three servers in four, and at least one.
+                let count = ctx.setup.servers.count();
+                let mask = (bits | bits >> 16) as u16 & Config::with_first_voters(count).voters
+                    | 1 << ((bits >> 32) % count as u64);
+                Payload::from_json(&servers_json(ctx, mask))
+                    .ok()
+                    .map(Value::Json)
+            }
+            "via" => Some(Value::Text("any".into())),
+            _ => None,
+        }
+    }
+
+    fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
+        labels::describe_message(ctx, message, data)
+    }
+
+    fn message_kind(message: &Message) -> &'static str {
+        labels::message_kind(message)
+    }
+
+    fn message_name(message: &Message) -> &'static str {
+        script::message_name(message)
+    }
+
+    fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
+        script::message_payloads(message)
+    }
+
+    fn processes_in_role(
+        _ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        role: DynamicRole,
+    ) -> Vec<NodeId> {
+        (0..)
+            .zip(processes)
+            .filter(|(_, process)| script::has_role(process, role))
+            .map(|(node, _)| node)
+            .collect()
+    }
+
+    fn describe_note(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
+        labels::describe_note(ctx, note, data)
+    }
+
+    fn rule_for_event(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
+        reasons::rule_for_event(ctx, node, note)
+    }
+
+    fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
+        explain::explain_event(past)
+    }
+
+    fn explain_panel_item(
+        past: &PastSearch<'_, Self>,
+        processes: &[ProcessView<'_, Self>],
+        question: Question,
+    ) -> Option<Explanation> {
+        explain::explain_panel_item(past, processes, question)
+    }
+
+    fn fields(ctx: &Ctx, _me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
+        panels::fields(ctx, process)
+    }
+
+    const BAND: Option<BandFn<Self>> = Some(panels::band);
+
+    fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
+        panels::badges::badges(ctx, processes)
+    }
+
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(timer, Timer::Heartbeat | Timer::KeepAlive | Timer::Hold)
+    }
+
+    fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
+        Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::RaftNarrator::new(ctx)))
+    }
+
+    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
+        crate::compat::panels(ctx, processes)
+    }
+
+    fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
+        panels::views(prefix, processes)
+    }
+
+    fn situations(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Situation> {
+        situations::situations(ctx, processes)
+    }
+
+    fn setup_warnings(ctx: &Ctx) -> Vec<String> {
+        let voters = Log::default().config_at(ctx, 0).voters.count_ones() as usize;
+        setup::initial_state::impossible_election(&ctx.setup.initial_states[..voters])
+            .into_iter()
+            .collect()
+    }
+
+    fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
+        Some(situations::timing_advice(&ctx.setup, link))
+    }
+
+    const PROCESS_LIST_ARGS: &[&str] = &["voters"];
+
+    fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
+        checks::rule_checks(ctx)
+    }
+
+    /// The milestone's name, if this event is one that users may want to jump to.
+    fn milestone(note: &Note) -> Option<&'static str> {
+        match note {
+            Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
+            Note::Believes(note) if matches!(note.change, LockChange::LeaseExpired { .. }) => {
+                Some("lease expired")
+            }
+            Note::Served(served)
+                if matches!(
+                    **served,
+                    ServerReplyNote::Members {
+                        result: ReconfigureResult::Done,
+                        ..
+                    }
+                ) =>
+            {
+                Some("membership changed")
+            }
+            _ => None,
+        }
+    }
+
+    fn meter(ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(meter::ClusterMeter::new(&ctx.setup)))
+    }
+
+    lightcone_protocol::former_hooks!(
+        rule_for_event,
+        explain_event,
+        explain_panel_item,
+        timing_advice,
+        checks
+    );
+}

@@ -1,0 +1,326 @@
+//! Sorts records into elections, requests, catch-ups and other episodes. [`wording`] turns them
+//! into sentences.
+
+mod cluster;
+mod elections;
+mod requests;
+mod wording;
+
+use crate::protocol::locks::committed::CommittedLocks;
+use crate::protocol::log::config::servers_in;
+use crate::protocol::{Config, Ctx, Message, Note, RaftLock, Role, Term};
+use cluster::{ActionEffect, CatchUp, ServerRequest};
+use elections::{Election, StepDown};
+use lightcone_protocol::CheckContext;
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+};
+use lightcone_trace::frame::Status;
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use requests::{ClientState, Operation};
+use wording::Writer;
+
+type Cx<'a> = CheckContext<'a, RaftLock>;
+
+/// What the records so far say about a server.
+#[derive(Clone)]
+struct ServerState {
+    role: Role,
+    term: Term,
+    config: Config,
+    /// The last election in which it campaigned.
+    election: Option<EpisodeId>,
+    /// A bit for each leader whose entries it has missed, other than by random loss.
+    missed_from: u16,
+    /// Whether the network has lost an append or heartbeat for it since the last that arrived.
+    has_lost_heartbeat: bool,
+    catch_up: Option<EpisodeId>,
+    /// The transfer or change of members that it is working on.
+    request: Option<EpisodeId>,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct RaftNarrator {
+    servers: Vec<ServerState>,
+    /// Indexed by process, so the servers' places are unused.
+    clients: Vec<ClientState>,
+    locks: CommittedLocks,
+    elections: EpisodeMap<Election>,
+    step_downs: EpisodeMap<StepDown>,
+    catch_ups: EpisodeMap<CatchUp>,
+    server_requests: EpisodeMap<ServerRequest>,
+    operations: EpisodeMap<Operation>,
+    effects: EpisodeMap<ActionEffect>,
+    /// The record of the latest fault, repair or change of the network.
+    last_fault: RecordId,
+    /// The latest election that could reach a majority, and the latest that was won.
+    last_election: Option<EpisodeId>,
+    last_win: Option<EpisodeId>,
+    /// The input of the current step, and the episode that its remaining effects go to instead of
+    /// the input's.
+    input: RecordId,
+    effects_owner: Option<EpisodeId>,
+}
+
+/// The narrator at one record.
+struct Observer<'a, 'b> {
+    state: &'a mut RaftNarrator,
+    cx: &'a Cx<'b>,
+    log: &'a mut EpisodeLog,
+    id: RecordId,
+    record: &'a Record,
+}
+
+fn note_at<'a>(cx: &Cx<'a>, id: RecordId) -> Option<&'a Note> {
+    cx.history.note(cx.history.trace.record(id))
+}
+
+impl RaftNarrator {
+    pub(crate) fn new(ctx: &Ctx) -> RaftNarrator {
+        let server = ServerState {
+            role: Role::Follower,
+            term: 0,
+            config: ctx.setup.config,
+            election: None,
+            missed_from: 0,
+            has_lost_heartbeat: false,
+            catch_up: None,
+            request: None,
+        };
+        RaftNarrator {
+            servers: vec![server; ctx.setup.servers.count()],
+            clients: vec![ClientState::default(); ctx.names.len()],
+            ..RaftNarrator::default()
+        }
+    }
+
+    fn server(&self, node: NodeId) -> &ServerState {
+        &self.servers[usize::from(node)]
+    }
+
+    /// The servers that consider themselves leaders.
+    fn leaders(&self) -> impl Iterator<Item = NodeId> {
+        (0..self.servers.len() as NodeId).filter(|&node| self.server(node).role == Role::Leader)
+    }
+
+    fn leader(&self) -> Option<NodeId> {
+        self.leaders().max_by_key(|&node| self.server(node).term)
+    }
+
+    /// The voters that can answer a server, including itself.
+    fn reachable_voters(&self, log: &EpisodeLog, node: NodeId) -> u16 {
+        let faults = log.faults();
+        let can_answer = |peer: &NodeId| {
+            faults.status(node) == Status::Up && faults.obstacle(*peer, node).is_none()
+        };
+        servers_in(self.server(node).config.all_voters())
+            .filter(can_answer)
+            .fold(0, |mask, peer| mask | 1 << peer)
+    }
+
+    fn reaches_majority(&self, log: &EpisodeLog, node: NodeId) -> bool {
+        self.server(node)
+            .config
+            .is_quorum(self.reachable_voters(log, node))
+    }
+}
+
+impl<'b> Observer<'_, 'b> {
+    fn at(&self, id: RecordId) -> &'b Record {
+        self.cx.history.trace.record(id)
+    }
+
+    fn server(&mut self, node: NodeId) -> &mut ServerState {
+        &mut self.state.servers[usize::from(node)]
+    }
+
+    fn first_of(&self, episode: EpisodeId) -> RecordId {
+        self.log.episode(episode).first
+    }
+
+    fn begins_episode(&self, id: RecordId) -> bool {
+        self.log
+            .owner(id)
+            .is_some_and(|episode| self.first_of(episode) == id)
+    }
+
+    /// Moves a record, unless it is the first of its episode, as an action is.
+    fn assign(&mut self, id: RecordId, episode: Option<EpisodeId>) {
+        if !self.begins_episode(id) {
+            self.log.assign(id, episode);
+        }
+    }
+
+    /// Begins an episode at the step's input or, if that is needed elsewhere, at the current
+    /// record.
+    fn begin_at_input(&mut self, kind: &'static EpisodeKind) -> EpisodeId {
+        let input = self.state.input;
+        let is_free = !self.begins_episode(input) && self.at(input).kind == RecordKind::Timeout;
+        self.log.begin(kind, if is_free { input } else { self.id })
+    }
+
+    /// Gives an episode the current record and the rest of the step.
+    fn take_effects(&mut self, episode: EpisodeId) {
+        self.assign(self.id, Some(episode));
+        self.state.effects_owner = Some(episode);
+    }
+
+    /// Joins an episode to the latest action or election.
+    fn join_latest_cause(&mut self, episode: EpisodeId) {
+        self.log.episode_mut(episode).joined_to =
+            self.log.current_action().max(self.state.last_election);
+    }
+
+    /// For the receipt of a server's reply: the `send` record of the message that it answers.
+    fn answered_send(&self, receipt: &Record) -> RecordId {
+        self.at(self
+            .at(self.cx.history.trace.message(receipt.message).send)
+            .cause)
+            .cause
+    }
+
+    fn observe(&mut self) {
+        use RecordKind::{
+            Boot, Deliver, Drop, Persist, Receive, Request, Restart, Send, State, Timeout,
+        };
+        let (record, history) = (self.record, &self.cx.history);
+        match record.kind {
+            Boot | Restart | Receive | Request | Timeout => {
+                (self.state.input, self.state.effects_owner) = (self.id, None)
+            }
+            Send | Persist | State | Deliver if self.state.effects_owner.is_some() => {
+                self.log.assign(self.id, self.state.effects_owner);
+            }
+            _ => {}
+        }
+        if let Some(action) = self
+            .log
+            .current_action()
+            .filter(|&action| self.first_of(action) == self.id)
+        {
+            self.on_action(action);
+        }
+        let note = history.note(record);
+        if matches!(record.kind, Send | Receive | Drop)
+            && record.message != NONE
+            && let Some(message) = history.message(record)
+        {
+            self.on_message(message, note);
+        }
+        match note {
+            Some(Note::Stands(status)) => self.on_status(status),
+            Some(Note::Saved(saved)) => self.on_saved(saved),
+            Some(Note::Applied(applied)) => self.on_applied(applied),
+            Some(Note::Believes(locks)) => self.on_belief(locks),
+            Some(Note::Replied(reply)) => self.on_client_reply(reply),
+            Some(Note::Served(reply)) => self.on_server_reply(reply),
+            _ => {}
+        }
+        match record.kind {
+            Request if self.cx.ctx.setup.servers.has(record.node) => self.on_server_request(),
+            Request => self.on_client_request(),
+            _ => {}
+        }
+    }
+
+    fn on_message(&mut self, message: &Message, note: Option<&Note>) {
+        use RecordKind::{Drop, Receive, Send};
+        let route = self.cx.history.trace.message(self.record.message);
+        let (from, to) = (route.from, route.to);
+        match (self.record.kind, message) {
+            (
+                Send,
+                &Message::RequestVote {
+                    term,
+                    pre,
+                    transfer,
+                    ..
+                },
+            ) => self.on_campaign(term, pre, transfer),
+            (_, Message::RequestVote { .. }) => self.on_vote_request(from, to, route.send, note),
+            (Receive | Drop, &Message::Vote { term, granted, pre }) => {
+                self.on_vote(from, to, granted.then_some((term, pre)))
+            }
+            (Receive, Message::AppendEntries { .. } | Message::InstallSnapshot { .. }) => {
+                self.on_append(from, message, note)
+            }
+            (Drop, Message::AppendEntries { entries, .. }) => {
+                self.on_lost_append(from, to, !entries.is_empty())
+            }
+            (Receive | Drop, Message::AppendReply { result: Ok(_), .. }) => self.on_replication(),
+            (Receive | Drop, Message::TimeoutNow { .. }) => self.on_timeout_now(from),
+            (Send, Message::Ask { serial, ask, .. }) => self.on_ask_sent(to, *serial, ask),
+            (_, Message::Ask { serial, .. }) => self.on_ask(from, to, *serial),
+            (_, Message::Answer { serial, answer, .. }) => {
+                self.on_answer(to, *serial, answer, note)
+            }
+            (_, Message::KeepAlive { .. }) => self.on_keep_alive(from),
+            _ => {}
+        }
+    }
+}
+
+impl Narrator<RaftLock> for RaftNarrator {
+    fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        Observer {
+            state: self,
+            cx,
+            log,
+            id,
+            record,
+        }
+        .observe();
+    }
+
+    fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .describe(episode)
+        .unwrap_or_default()
+    }
+
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .describe_repetition(episodes)
+    }
+
+    fn describe_effect(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .describe_effect(action, has_sequel)
+    }
+
+    fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
+        wording::name_message(cx.history.messages.at(message as usize)).map(String::from)
+    }
+
+    fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .outcome()
+    }
+}

@@ -1,0 +1,539 @@
+//! Why a server wins or loses an election, a message is rejected, or a client waits for a lock or
+//! loses it.
+
+use crate::protocol::locks::{DeadlockPolicy, LockEffect, LockEffectKind};
+use crate::protocol::note::{LockChange, ReconfigureResult};
+use crate::protocol::{
+    AppendResult, AppliedEntry, ClientReply, ClientRequest, Index, Message, Note, Outcome,
+    RaftLock, Role, ServerReplyNote, StatusNote, Term, VoteNote, VoteReason, as_server,
+};
+use lightcone_lab_common::labels::{join_names, quoted, shorten};
+use lightcone_protocol::{PastSearch, ProcessView};
+use lightcone_trace::explanation::{Explanation, Question, Topic};
+use lightcone_trace::{MessageId, NodeId, RecordId};
+
+pub(crate) fn explain_event(past: &PastSearch<'_, RaftLock>) -> Option<Explanation> {
+    let me = past.record().node;
+    match past.note() {
+        Some(Note::Voted(voted)) => explain_refused_vote(past, me, voted),
+        Some(Note::Appended(appended)) => {
+            let cause = match appended.result {
+                AppendResult::StaleTerm { current } => message_announcing_term(past, me, current),
+                AppendResult::Rejected { .. } => last_append_message(past, me),
+                _ => return None,
+            };
+            past.rule_explanation(&[past.arrow(), cause])
+                .map(Explanation::rejecting)
+        }
+        Some(Note::Stands(status)) => explain_role_change(past, me, status),
+        Some(Note::Applied(applied)) => {
+            let find_effect = |change| applied.effects.iter().find(|effect| effect.kind == change);
+            let effect = [
+                LockEffectKind::Aborted,
+                LockEffectKind::Expired,
+                LockEffectKind::Queued,
+            ]
+            .into_iter()
+            .find_map(find_effect)?;
+            Some(explain_lock_effect(past, applied, effect, applied.index))
+        }
+        Some(Note::Believes(held_locks))
+            if !matches!(
+                held_locks.change,
+                LockChange::Granted { .. } | LockChange::Released
+            ) =>
+        {
+            past.rule_explanation(&[
+                past.last_received(&|envelope, _| envelope.to == me),
+                past.last_sent(&|envelope, _| envelope.from == me),
+            ])
+        }
+        Some(Note::Served(served)) if matches!(**served, ServerReplyNote::Members { result, .. } if result != ReconfigureResult::Done) => {
+            past.rule_explanation(&[past.arrow()])
+        }
+        Some(Note::ChangeDelayed) => {
+            past.rule_explanation(&[past.last_sent(&|envelope, _| envelope.from == me)])
+        }
+        _ => explain_negative_reply(past),
+    }
+}
+
+pub(crate) fn explain_panel_item(
+    past: &PastSearch<'_, RaftLock>,
+    processes: &[ProcessView<'_, RaftLock>],
+    question: Question,
+) -> Option<Explanation> {
+    let (me, name) = (question.node, past.ctx.name(question.node));
+    if question.topic == Topic::Waiting {
+        // The views show the state after a step, even while the step's records are still being
+        // written.
+        let Some(EffectRecord {
+            id,
+            applied,
+            effect,
+        }) = latest_client_effect(past, me)
+            .filter(|latest| latest.effect.kind != LockEffectKind::Released)
+        else {
+            let request = past.last_received(&|envelope, body| {
+                envelope.from == me && matches!(body, Message::Ask { .. })
+            });
+            return Some(past.explanation(
+                format!("{name} waits because its request conflicts with another client's."),
+                &[request],
+            ));
+        };
+        return Some(explain_lock_effect(past, applied, effect, Index::MAX).at(Some(id)));
+    }
+    let server = as_server(&processes[usize::from(me)])?;
+    if question.topic == Topic::Held {
+        let index = server.log.config_index();
+        let carries_config = |body: &Message| matches!(body, Message::AppendEntries { prev_index, entries, .. } if (prev_index + 1..=prev_index + entries.len() as Index).contains(&index));
+        let sent_to = |peer| {
+            past.last_sent(&|envelope, body| {
+                (envelope.from, envelope.to) == (me, peer) && carries_config(body)
+            })
+        };
+        let mut arrows =
+            vec![past.last_received(&|envelope, body| envelope.to == me && carries_config(body))];
+        arrows.extend(past.ctx.setup.servers.all_except(me).map(sent_to));
+        let sentence = format!(
+            "The configuration is pending because {name} has not learned that entry {index} is \
+             committed."
+        );
+        return Some(
+            past.explanation(sentence, &arrows)
+                .at(past.arrival(arrows[0])),
+        );
+    }
+    let term = server.term;
+    if server.role == Role::Leader {
+        let won = past.last_note(
+            me,
+            &|note| matches!(note, Note::Stands(s) if s.term == term && s.leaderless_us.is_some()),
+        );
+        return Some(explain_election(
+            &past.until(won.unwrap_or(past.id)),
+            me,
+            term,
+        ));
+    }
+    Some(
+        explain_missing_votes(past, me, term, "has not won")
+            .at(past.last_note(me, &|note| matches!(note, Note::Stands(_)))),
+    )
+}
+
+/// The servers whose votes for or against a candidate have arrived, and their messages.
+fn received_votes(
+    past: &PastSearch<'_, RaftLock>,
+    me: NodeId,
+    election_term: Term,
+    in_favour: bool,
+) -> (Vec<NodeId>, Vec<Option<MessageId>>) {
+    let is_counted = |body: &Message| matches!(*body, Message::Vote { term, granted, pre: false } if (term, granted) == (election_term, in_favour));
+    let vote = |voter| {
+        (
+            voter,
+            past.last_received(&|envelope, body| {
+                (envelope.from, envelope.to) == (voter, me) && is_counted(body)
+            }),
+        )
+    };
+    past.ctx
+        .setup
+        .servers
+        .all_except(me)
+        .map(vote)
+        .filter(|(_, vote)| vote.is_some())
+        .unzip()
+}
+
+fn last_vote_request(
+    past: &PastSearch<'_, RaftLock>,
+    from: NodeId,
+    to: NodeId,
+) -> Option<MessageId> {
+    past.last_sent(&|envelope, body| {
+        (envelope.from, envelope.to) == (from, to)
+            && matches!(body, Message::RequestVote { pre: false, .. })
+    })
+}
+
+fn explain_election(past: &PastSearch<'_, RaftLock>, me: NodeId, term: Term) -> Explanation {
+    let (voters, mut arrows) = received_votes(past, me, term, true);
+    let reason = match voters.as_slice() {
+        [] => "it needs no vote from another server".into(),
+        _ => format!(
+            "{} voted for it, which with its own vote is a majority",
+            join_names(past.ctx, &voters, "and")
+        ),
+    };
+    if let [voter] = voters[..] {
+        arrows.push(last_vote_request(past, me, voter));
+    }
+    past.explanation(
+        format!(
+            "{} is elected in term {term} because {reason}.",
+            past.ctx.name(me)
+        ),
+        &arrows,
+    )
+}
+
+fn explain_missing_votes(
+    past: &PastSearch<'_, RaftLock>,
+    me: NodeId,
+    election_term: Term,
+    verb: &str,
+) -> Explanation {
+    let ctx = past.ctx;
+    let ((supporters, granted), (opponents, mut arrows)) = (
+        received_votes(past, me, election_term, true),
+        received_votes(past, me, election_term, false),
+    );
+    let others = if supporters.is_empty() {
+        String::new()
+    } else {
+        format!(" and that of {}", join_names(ctx, &supporters, "and"))
+    };
+    let rest = if opponents.is_empty() {
+        "no other reply has arrived".into()
+    } else {
+        format!("{} refused", join_names(ctx, &opponents, "and"))
+    };
+    arrows.extend(granted);
+    let is_vote_request = |body: &Message| matches!(*body, Message::RequestVote { term, pre: false, .. } if term == election_term);
+    let silent = ctx
+        .setup
+        .servers
+        .all_except(me)
+        .filter(|voter| !supporters.contains(voter) && !opponents.contains(voter));
+    arrows.extend(silent.map(|voter| {
+        past.last_sent(&|envelope, body| {
+            (envelope.from, envelope.to) == (me, voter) && is_vote_request(body)
+        })
+    }));
+    past.explanation(
+        format!(
+            "{} {verb} term {election_term} because it has only its own vote{others}: {rest}.",
+            ctx.name(me)
+        ),
+        &arrows,
+    )
+}
+
+fn explain_role_change(
+    past: &PastSearch<'_, RaftLock>,
+    me: NodeId,
+    status: &StatusNote,
+) -> Option<Explanation> {
+    let earlier = past.until(past.id - 1).last_note(me, &|note| {
+        matches!(note, Note::Stands(_) | Note::Booted(_))
+    });
+    let before = match earlier.and_then(|id| past.until(id).note()) {
+        Some(Note::Stands(before)) => (before.role, before.term),
+        _ => (Role::Follower, 0),
+    };
+    match before {
+        _ if before == (status.role, status.term) => None,
+        _ if status.role == Role::Leader => Some(explain_election(past, me, status.term)),
+        (Role::Candidate, term) => Some(explain_missing_votes(past, me, term, "does not win")),
+        (Role::Leader, term) => {
+            let reason = match past.arrow().map(|id| past.message(id).1) {
+                _ if status.term > term => {
+                    format!(
+                        "it learns of term {}, which is newer than its term {term}",
+                        status.term
+                    )
+                }
+                Some(Message::AppendReply { .. }) => "it is no longer a voter".into(),
+                Some(_) => "another server also claims to lead its term".into(),
+                None => "it has not heard from a majority in time".into(),
+            };
+            let sentence = format!("{} steps down because {reason}.", past.ctx.name(me));
+            Some(past.explanation(
+                sentence,
+                &[
+                    past.last_received(&|envelope, _| envelope.to == me),
+                    past.last_sent(&|envelope, _| envelope.from == me),
+                ],
+            ))
+        }
+        _ => None,
+    }
+}
+
+/// The message from which a server learned of a term.
+fn message_announcing_term(
+    past: &PastSearch<'_, RaftLock>,
+    me: NodeId,
+    term: Term,
+) -> Option<MessageId> {
+    let terms = past.notes().filter_map(|(id, node, note)| match note {
+        Note::Stands(status) if node == me => Some((id, status.term)),
+        _ => None,
+    });
+    past.until(
+        terms
+            .take_while(|(_, earlier_term)| *earlier_term >= term)
+            .last()?
+            .0,
+    )
+    .arrow()
+}
+
+/// The message that last extended a server's log.
+fn last_append_message(past: &PastSearch<'_, RaftLock>, me: NodeId) -> Option<MessageId> {
+    past.until(past.last_note(
+        me,
+        &|note| matches!(note, Note::Saved(saved) if !saved.entries.is_empty()),
+    )?)
+    .arrow()
+}
+
+fn explain_refused_vote(
+    past: &PastSearch<'_, RaftLock>,
+    me: NodeId,
+    voted: &VoteNote,
+) -> Option<Explanation> {
+    let cause = match voted.reason {
+        VoteReason::Granted => return None,
+        VoteReason::AlreadyVoted(other) if other == me => {
+            last_vote_request(past, me, voted.candidate)
+        }
+        VoteReason::AlreadyVoted(other) => past.last_sent(&|envelope, body| {
+            (envelope.from, envelope.to) == (me, other)
+                && matches!(body, Message::Vote { granted: true, .. })
+        }),
+        VoteReason::StaleTerm { current, .. } => message_announcing_term(past, me, current),
+        VoteReason::LogOutdated { .. } => last_append_message(past, me),
+        VoteReason::HasLeader(leader) => {
+            past.last_received(&|envelope, _| (envelope.from, envelope.to) == (leader, me))
+        }
+        VoteReason::NotVoter => None,
+    };
+    let mut explanation = past.rule_explanation(&[past.arrow(), cause])?.rejecting();
+    if matches!(
+        voted.reason,
+        VoteReason::StaleTerm { .. } | VoteReason::LogOutdated { .. }
+    ) {
+        let vote_kind = if voted.pre { "the PreVote" } else { "its vote" };
+        explanation.sentence = format!(
+            "{} refuses {vote_kind}: {}",
+            past.ctx.name(me),
+            explanation.sentence
+        );
+    } else if voted.reason == VoteReason::AlreadyVoted(me) {
+        explanation.sentence = format!(
+            "{} refuses its vote because it has already voted for itself in this term.",
+            past.ctx.name(me)
+        );
+    }
+    Some(explanation)
+}
+
+/// Explains a reply that does not give a client what it asked for.
+fn explain_negative_reply(past: &PastSearch<'_, RaftLock>) -> Option<Explanation> {
+    let arrow = past.arrow()?;
+    let (envelope, Message::Answer { answer, .. }) = past.message(arrow) else {
+        return None;
+    };
+    let (at_send, server, client) = (
+        past.until(envelope.send),
+        past.ctx.name(envelope.from),
+        past.ctx.name(envelope.to),
+    );
+    let reason = match answer {
+        ClientReply::NotLeader(_) | ClientReply::NotVoter(_) => {
+            format!("{server} is not the leader")
+        }
+        ClientReply::Outcome(Outcome::NotHeld) => format!("{client} does not hold that lock"),
+        ClientReply::Outcome(Outcome::Expired) => format!("{client}'s session has ended"),
+        ClientReply::Outcome(Outcome::Queued | Outcome::Aborted) | ClientReply::Gone(_) => {
+            let EffectRecord {
+                applied, effect, ..
+            } = latest_client_effect(&at_send, envelope.to)?;
+            return Some(
+                explain_lock_effect(&at_send, applied, effect, Index::MAX)
+                    .with_arrow(arrow)
+                    .at(Some(past.id)),
+            );
+        }
+        _ => return None,
+    };
+    let request =
+        at_send.last_received(&|other, _| (other.from, other.to) == (envelope.to, envelope.from));
+    Some(past.explanation(
+        format!("{client}'s request is rejected because {reason}."),
+        &[request, Some(arrow)],
+    ))
+}
+
+/// A change to the lock table, with its entry and the record that first applied it.
+#[derive(Clone, Copy)]
+struct EffectRecord<'a> {
+    id: RecordId,
+    applied: &'a AppliedEntry,
+    effect: &'a LockEffect,
+}
+
+/// The last such effect in log order, on whichever server has got furthest.
+fn latest_effect<'a>(
+    past: &PastSearch<'a, RaftLock>,
+    until: Index,
+    predicate: &dyn Fn(&LockEffect) -> bool,
+) -> Option<EffectRecord<'a>> {
+    let effects = past.notes().filter_map(|(id, _, note)| match note {
+        Note::Applied(applied) if applied.index <= until => Some(EffectRecord {
+            id,
+            applied,
+            effect: applied.effects.iter().rfind(|e| predicate(e))?,
+        }),
+        _ => None,
+    });
+    effects.max_by_key(|record| record.applied.index)
+}
+
+fn latest_client_effect<'a>(
+    past: &PastSearch<'a, RaftLock>,
+    client: NodeId,
+) -> Option<EffectRecord<'a>> {
+    latest_effect(past, Index::MAX, &|effect| effect.client == client)
+}
+
+/// A client's last request for a lock, or for any lock.
+fn last_acquire_request(
+    past: &PastSearch<'_, RaftLock>,
+    client: NodeId,
+    lock: Option<&str>,
+) -> Option<MessageId> {
+    let matches_lock = |name: &str| lock.is_none_or(|lock| lock == name);
+    past.last_received(&|envelope, body| {
+        envelope.from == client
+            && matches!(body, Message::Ask { ask: ClientRequest::Acquire(name, _), .. } if matches_lock(name))
+    })
+}
+
+/// Explains an effect of an entry by the lock table as of entry `until`.
+fn explain_lock_effect(
+    past: &PastSearch<'_, RaftLock>,
+    applied: &AppliedEntry,
+    effect: &LockEffect,
+    until: Index,
+) -> Explanation {
+    let (ctx, me) = (past.ctx, effect.client);
+    let (client_name, lock_name) = (ctx.name(me), quoted(&shorten(&effect.resource)));
+    let request = last_acquire_request(past, me, Some(&effect.resource));
+    let competitor = first_competitor(past, effect, until);
+    let competing_request = competitor.and_then(|competitor| {
+        last_acquire_request(past, competitor.client, Some(&competitor.resource))
+    });
+    match (effect.kind, applied.cycles.first()) {
+        (LockEffectKind::Expired, _) => {
+            let sentence = format!(
+                "{client_name} loses {lock_name} because its session has ended: its lease expired \
+                 or it opened a new session."
+            );
+            past.explanation(
+                sentence,
+                &[
+                    past.last_received(&|envelope, _| envelope.from == me),
+                    past.last_sent(&|envelope, _| envelope.from == me),
+                    request,
+                ],
+            )
+        }
+        (LockEffectKind::Aborted | LockEffectKind::Granted, Some(cycle)) => {
+            let arrows: Vec<_> = cycle
+                .iter()
+                .map(|&member| last_acquire_request(past, member, None))
+                .collect();
+            let victim = applied
+                .effects
+                .iter()
+                .find(|e| e.kind == LockEffectKind::Aborted)
+                .map_or(me, |e| e.client);
+            let youngest = if cycle[0] == victim {
+                " and its transaction is the youngest"
+            } else {
+                ""
+            };
+            let (victim, all) = (ctx.name(victim), join_names(ctx, cycle, "and"));
+            past.explanation(
+                format!("{victim} is aborted because {all} wait for each other{youngest}."),
+                &arrows,
+            )
+        }
+        (LockEffectKind::Aborted, None) => {
+            let reason = match ctx.setup.locks.policy {
+                DeadlockPolicy::WaitDie => "it would have to wait for an older transaction",
+                DeadlockPolicy::WoundWait => "it blocks an older transaction",
+                DeadlockPolicy::Timeout | DeadlockPolicy::Detect => {
+                    "it has waited too long for a lock"
+                }
+            };
+            past.explanation(
+                format!("{client_name} is aborted because {reason}."),
+                &[last_acquire_request(past, me, None), competing_request],
+            )
+        }
+        _ => {
+            let Some(competitor) = competitor.filter(|_| effect.kind == LockEffectKind::Queued)
+            else {
+                let sentence = format!(
+                    "{client_name} waits because its request conflicts with another client's."
+                );
+                return past.explanation(sentence, &[last_acquire_request(past, me, None)]);
+            };
+            let relation = if competitor.kind == LockEffectKind::Granted {
+                "holds it"
+            } else {
+                "is ahead in the queue and wants it"
+            };
+            let is_competing_grant = |body: &Message| matches!(body, Message::Answer { answer: ClientReply::Outcome(Outcome::Granted(token)), .. } if *token == competitor.token);
+            let sentence = format!(
+                "{client_name} waits for {lock_name} because {} {relation} in {} mode.",
+                ctx.name(competitor.client),
+                competitor.mode.name()
+            );
+            past.explanation(
+                sentence,
+                &[
+                    request,
+                    competing_request,
+                    past.last_sent(&|_, body| is_competing_grant(body)),
+                ],
+            )
+        }
+    }
+}
+
+/// The conflicting holder of the lock, or else the earliest conflicting waiter.
+fn first_competitor<'a>(
+    past: &PastSearch<'a, RaftLock>,
+    effect: &LockEffect,
+    until: Index,
+) -> Option<&'a LockEffect> {
+    let (ctx, me) = (past.ctx, effect.client);
+    let state = |other| {
+        latest_effect(past, until, &|e| {
+            e.client == other && e.resource == effect.resource
+        })
+    };
+    let clients = (ctx.setup.servers.count() as NodeId..ctx.processes() as NodeId)
+        .filter(|&other| other != me);
+    let competitors = clients
+        .filter_map(state)
+        .filter(|EffectRecord { effect: e, .. }| {
+            matches!(e.kind, LockEffectKind::Granted | LockEffectKind::Queued)
+                && !e.mode.is_compatible_with(effect.mode)
+        });
+    competitors
+        .min_by_key(|competitor| {
+            (
+                competitor.effect.kind != LockEffectKind::Granted,
+                competitor.applied.index,
+            )
+        })
+        .map(|competitor| competitor.effect)
+}

@@ -1,0 +1,529 @@
+//! Hints for the diagram: the paper's names for messages, and bands with each server's role and
+//! term.
+
+mod lock_tracks;
+
+use super::labels;
+use crate::protocol::locks::committed::CommittedLocks;
+use crate::protocol::note::LockChange;
+use crate::protocol::{
+    AppliedEntry, ClientReply, ClientRequest, Command, Ctx, Index, Job, Message, Mode, Note,
+    Outcome, RaftLock, Request, Role, Term, setup,
+};
+use lightcone_base::format::capitalised;
+use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::lock_band::lock_band;
+use lightcone_protocol::{DiagramHints, HintContext, TrackHint};
+use lightcone_spec::Values;
+use lightcone_trace::causality::step_input;
+use lightcone_trace::frame::Band;
+use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
+use lightcone_trace::{MessageId, NodeId, RecordKind};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+type Cx<'a> = HintContext<'a, RaftLock>;
+
+/// A server's campaign for one term.
+#[derive(Clone, Copy)]
+struct Campaign {
+    term: Term,
+    is_prevote: bool,
+    /// A bit for each server that was asked or is the candidate, and for each that said yes.
+    voters: u16,
+    votes: u16,
+}
+
+/// An `AppendEntries` with entries, which a leader repeats until it is answered.
+#[derive(Clone, Copy)]
+struct Append {
+    /// The term, the previous index and the number of entries.
+    content: (Term, Index, usize),
+    has_arrived: bool,
+}
+
+fn append_content(message: &Message) -> Option<(Term, Index, usize)> {
+    match message {
+        Message::AppendEntries {
+            term,
+            prev_index,
+            entries,
+            ..
+        } if !entries.is_empty() => Some((*term, *prev_index, entries.len())),
+        _ => None,
+    }
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Hints {
+    campaigns: BTreeMap<NodeId, Campaign>,
+    locks: CommittedLocks,
+    /// The locks whose committed state the current record changes.
+    changed_locks: Vec<Rc<str>>,
+    used_locks: BTreeSet<Rc<str>>,
+    /// The serial number and the track of each client's last request that reached a server.
+    subjects: BTreeMap<NodeId, (u32, Rc<str>)>,
+    /// The time of the last commit, and the first index that it committed.
+    batch: (u64, Index),
+    /// The request, by session and serial number, that each client is known to be queued for.
+    queued: BTreeMap<NodeId, (u32, u32)>,
+    /// The last entries that were sent on each link, by sender and receiver.
+    appends: BTreeMap<(NodeId, NodeId), Append>,
+    /// The locks that each client holds, and the one that it waits for. The flag is true for the
+    /// shared mode.
+    held: BTreeMap<NodeId, Vec<(Rc<str>, bool)>>,
+    awaited: BTreeMap<NodeId, (Rc<str>, bool)>,
+}
+
+fn append_hint(message: &Message) -> MessageHint {
+    let append = MessageHint::new(Hue::Green);
+    let Message::AppendEntries {
+        prev_index,
+        entries,
+        ..
+    } = message
+    else {
+        return append;
+    };
+    let first = prev_index + 1;
+    let indices = match entries.len() as Index {
+        0 => {
+            return append
+                .saying(&["Heartbeat"])
+                .faint()
+                .hidden_as("heartbeats");
+        }
+        1 if matches!(*entries[0].command, Command::Noop) => {
+            return append.saying(&["AppendEntries", "Append"]);
+        }
+        1 => format!("entry {first}"),
+        count => format!("entries {first}–{}", prev_index + count),
+    };
+    append.saying(&[&format!("AppendEntries: {indices}"), &indices, "Append"])
+}
+
+fn request_hint(request: &ClientRequest) -> MessageHint {
+    let plain = MessageHint::new(Hue::Black);
+    match request {
+        ClientRequest::Register => plain.saying(&["open session", "open"]),
+        ClientRequest::Acquire(lock, mode) => {
+            let short = format!("acquire {}", short_name(lock));
+            if mode.name() == "shared" {
+                plain.saying(&[&format!("{short} (shared)"), &short])
+            } else {
+                plain.saying(&[&short])
+            }
+        }
+        ClientRequest::Release(_) => plain,
+        ClientRequest::Locks => plain.saying(&["list locks"]),
+    }
+}
+
+fn answer_hint(ctx: &Ctx, answer: &ClientReply) -> MessageHint {
+    let result = MessageHint::new(Hue::Magenta);
+    match answer {
+        ClientReply::Outcome(Outcome::Granted(token)) => {
+            result.saying(&[&format!("granted, token {token}"), "granted"])
+        }
+        ClientReply::Outcome(Outcome::Aborted) | ClientReply::Gone(_) => {
+            MessageHint::new(Hue::Red).saying(&["aborted"])
+        }
+        ClientReply::Outcome(Outcome::Expired) => MessageHint::new(Hue::Red).saying(&["expired"]),
+        ClientReply::Outcome(Outcome::Registered) => {
+            MessageHint::new(Hue::Grey).saying(&["OK"]).faint()
+        }
+        ClientReply::Outcome(outcome) => {
+            result.saying(&[&labels::outcome_name(*outcome).replace('-', " ")])
+        }
+        ClientReply::Table(_) => result,
+        ClientReply::NotLeader(Some(leader)) => MessageHint::new(Hue::Grey)
+            .saying(&[&format!("ask {}", ctx.name(*leader))])
+            .faint(),
+        ClientReply::NotLeader(None) | ClientReply::NotVoter(_) => {
+            MessageHint::new(Hue::Grey).faint()
+        }
+        ClientReply::Alive => MessageHint::new(Hue::Grey).faint().hidden_as("keep-alives"),
+    }
+}
+
+fn message_hint(cx: &Cx<'_>, message: &Message) -> MessageHint {
+    match message {
+        Message::RequestVote { pre: true, .. } => {
+            MessageHint::new(Hue::Purple).saying(&["PreVote"])
+        }
+        Message::RequestVote { .. } => MessageHint::new(Hue::Amber).saying(&["RequestVote"]),
+        Message::Vote {
+            granted: true,
+            pre: true,
+            ..
+        } => MessageHint::new(Hue::Teal).saying(&["Would vote", "Yes"]),
+        Message::Vote { granted: true, .. } => MessageHint::new(Hue::Blue).saying(&["Vote"]),
+        Message::Vote { granted: false, .. } => {
+            MessageHint::new(Hue::Red).saying(&["Refused", "No"])
+        }
+        Message::AppendEntries { .. } => append_hint(message),
+        Message::AppendReply {
+            term,
+            result: Err(conflict),
+            ..
+        } if conflict.index == 0 => {
+            MessageHint::new(Hue::Red).saying(&[&format!("No: term is {term}"), "No"])
+        }
+        Message::AppendReply { result: Err(_), .. } => {
+            MessageHint::new(Hue::Red).saying(&["Rejected", "No"])
+        }
+        Message::AppendReply { .. } => {
+            let ok = MessageHint::new(Hue::Grey).saying(&["OK"]).faint();
+            match cx.trigger() {
+                Some((_, Message::AppendEntries { entries, .. })) if entries.is_empty() => {
+                    ok.hidden_as("heartbeats")
+                }
+                _ => ok,
+            }
+        }
+        Message::InstallSnapshot { .. } => {
+            MessageHint::new(Hue::Teal).saying(&["InstallSnapshot", "Snapshot"])
+        }
+        Message::TimeoutNow { .. } | Message::Removed(_) => MessageHint::new(Hue::Purple),
+        Message::Ask { ask, .. } => request_hint(ask),
+        Message::Answer { answer, .. } => answer_hint(cx.ctx, answer),
+        Message::KeepAlive { .. } => MessageHint::new(Hue::Grey).faint().hidden_as("keep-alives"),
+    }
+}
+
+fn follows_timeout(cx: &Cx<'_>) -> bool {
+    let trace = cx.history.trace;
+    step_input(trace, cx.id).is_some_and(|input| trace.record(input).kind == RecordKind::Timeout)
+}
+
+/// The lock of an `acquire` request, and whether the mode is shared.
+fn requested_lock(cx: &Cx<'_>) -> Option<(Rc<str>, bool)> {
+    let request = cx.request()?;
+    let args = Values::new(request.operation.args, &request.args);
+    match setup::parse_request(cx.ctx, request.node, request.operation.name, args) {
+        Ok(Request::Client(Job::Acquire(lock, mode), _)) => Some((lock, mode == Mode::Shared)),
+        _ => None,
+    }
+}
+
+fn server_band(band: Band) -> BandHint {
+    let (word, term) = (capitalised(band.word), band.number.unwrap_or(0));
+    let (hue, word, letter) = match band.word {
+        "leader" => (Hue::Green, word.as_str(), "L"),
+        "candidate" => (Hue::Amber, word.as_str(), "C"),
+        "precandidate" => (Hue::Purple, "Pre-candidate", "Pre"),
+        "follower" if term == 0 => return BandHint::new(Hue::Grey, &["Follower"]),
+        "follower" => {
+            return BandHint::new(Hue::Grey, &[&format!("Follower, term {term}"), "Follower"]);
+        }
+        "learner" => return BandHint::new(Hue::Blue, &["Learner"]),
+        _ => return BandHint::new(Hue::Grey, &[&word]),
+    };
+    BandHint::new(hue, &[&format!("{word}, term {term}"), word, letter])
+}
+
+impl Hints {
+    /// A client waits from its request until the final answer. Returns whether the record changes
+    /// what it waits for.
+    fn track_wait(&mut self, cx: &Cx<'_>) -> bool {
+        let before = self.awaited.remove(&cx.record.node);
+        let has_ended = matches!(cx.record.kind, RecordKind::Reply | RecordKind::Crash)
+            || matches!(cx.note(), Some(Note::Believes(locks))
+                if matches!(locks.change, LockChange::Granted { .. } | LockChange::Released));
+        let sent = cx.sent().find_map(|(_, message)| match message {
+            Message::Ask {
+                ask: ClientRequest::Acquire(lock, mode),
+                ..
+            } => Some((Rc::clone(lock), *mode == Mode::Shared)),
+            _ => None,
+        });
+        // A client without a session cannot send its request yet.
+        let awaited = sent
+            .or(before.clone().filter(|_| !has_ended))
+            .or_else(|| requested_lock(cx));
+        let has_changed = awaited != before;
+        self.awaited
+            .extend(awaited.map(|lock| (cx.record.node, lock)));
+        has_changed
+    }
+
+    fn track_locks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let (client, changes_wait) = (cx.record.node, self.track_wait(cx));
+        let held = self.held.entry(client).or_default();
+        match cx.note() {
+            Some(Note::Believes(locks)) => {
+                *held = locks
+                    .held
+                    .iter()
+                    .map(|(name, lock)| (Rc::clone(name), lock.mode == Mode::Shared))
+                    .collect()
+            }
+            _ if cx.record.kind == RecordKind::Crash => held.clear(),
+            _ if cx.changes_band || changes_wait => {}
+            _ => return,
+        }
+        // Re-entering a lock is no wait, but upgrading it is.
+        let awaited = self.awaited.get(&client).filter(|(lock, wants_shared)| {
+            !held
+                .iter()
+                .any(|(name, is_shared)| name == lock && (*wants_shared || !is_shared))
+        });
+        let awaited = awaited.map(|(name, is_shared)| (short_name(name), *is_shared));
+        let held: Vec<_> = held
+            .iter()
+            .map(|(name, is_shared)| (short_name(name), *is_shared))
+            .collect();
+        let band = lock_band(
+            &held,
+            awaited
+                .as_ref()
+                .map(|(name, is_shared)| (name.as_str(), *is_shared)),
+        );
+        hints.push(Hint::Band(client, self.false_belief_band(client).or(band)));
+    }
+
+    /// The band of a client that has not learnt yet that it has lost a lock.
+    fn false_belief_band(&self, client: NodeId) -> Option<BandHint> {
+        let lost = self
+            .held
+            .get(&client)?
+            .iter()
+            .filter(|(name, _)| !self.locks.holds(client, name));
+        let names: Vec<String> = lost.map(|(name, _)| short_name(name)).collect();
+        let locks = match names.len() {
+            0 => return None,
+            1 | 2 => names.join(" and "),
+            count => format!("{count} locks"),
+        };
+        Some(BandHint::new(
+            Hue::Red,
+            &[&format!("Believes it holds {locks}"), "Believes"],
+        ))
+    }
+
+    /// Returns whether the record commits the entry. The first server to apply one is the leader
+    /// that committed it.
+    fn track_commit(&mut self, cx: &Cx<'_>, applied: &AppliedEntry, hints: &mut Vec<Hint>) -> bool {
+        let index_before = self.locks.index();
+        if !self.locks.apply(&cx.ctx.setup.locks, applied) {
+            return false;
+        }
+        self.changed_locks.extend(
+            applied
+                .effects
+                .iter()
+                .map(|effect| Rc::clone(&effect.resource)),
+        );
+        let mut clients: Vec<NodeId> = applied.effects.iter().map(|effect| effect.client).collect();
+        // A broken protocol has replaced committed entries, so any lock may have changed.
+        if applied.index <= index_before {
+            self.changed_locks.extend(self.used_locks.iter().cloned());
+            clients = self.held.keys().copied().collect();
+        }
+        self.changed_locks.dedup();
+        self.used_locks.extend(self.changed_locks.iter().cloned());
+        clients.dedup();
+        hints.extend(
+            clients.into_iter().filter_map(|client| {
+                Some(Hint::Band(client, Some(self.false_belief_band(client)?)))
+            }),
+        );
+        true
+    }
+
+    fn track_campaign(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let node = cx.record.node;
+        for (id, message) in cx.sent() {
+            if let &Message::RequestVote { term, pre, .. } = message {
+                let fresh = Campaign {
+                    term,
+                    is_prevote: pre,
+                    voters: 1 << node,
+                    votes: 1 << node,
+                };
+                let campaign = self.campaigns.entry(node).or_insert(fresh);
+                if (campaign.term, campaign.is_prevote) != (term, pre) {
+                    *campaign = fresh;
+                }
+                campaign.voters |= 1 << cx.history.trace.message(id).to;
+            }
+        }
+        if let Some(&Message::Vote { term, granted, pre }) = cx.received() {
+            let open = self
+                .campaigns
+                .get_mut(&node)
+                .filter(|campaign| campaign.is_prevote == pre);
+            match open {
+                Some(campaign) if granted && campaign.term == term => {
+                    campaign.votes |= 1 << cx.history.trace.message(cx.record.message).from;
+                }
+                Some(_) => {}
+                None => hints.push(Hint::Fade(cx.record.message)),
+            }
+        }
+        if let Some(Note::Stands(status)) = cx.note()
+            && matches!(status.role, Role::Leader | Role::Follower)
+            && let Some(campaign) = self.campaigns.remove(&node)
+            && status.role == Role::Leader
+        {
+            let (votes, voters) = (campaign.votes.count_ones(), campaign.voters.count_ones());
+            hints.push(Hint::Callout(format!("{votes} of {voters} votes")));
+        }
+    }
+
+    /// Whether a message only repeats that a client is waiting for a lock.
+    fn is_poll(&self, cx: &Cx<'_>, id: MessageId, message: &Message) -> bool {
+        let route = cx.history.trace.message(id);
+        let (client, request) = match *message {
+            Message::Ask {
+                session, serial, ..
+            } => (route.from, (session, serial)),
+            Message::Answer {
+                session,
+                serial,
+                answer: ClientReply::Outcome(Outcome::Queued),
+                ..
+            } => (route.to, (session, serial)),
+            _ => return false,
+        };
+        self.queued.get(&client) == Some(&request)
+    }
+
+    /// Hides the repetitions of an append, unless they arrive.
+    fn track_retries(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let link = |id: MessageId| {
+            (
+                cx.history.trace.message(id).from,
+                cx.history.trace.message(id).to,
+            )
+        };
+        for (id, message) in cx.sent() {
+            let Some(content) = append_content(message) else {
+                continue;
+            };
+            if self
+                .appends
+                .get(&link(id))
+                .is_some_and(|last| last.content == content && !last.has_arrived)
+            {
+                hints.push(Hint::Message(id, append_hint(message).hidden_as("retries")));
+            } else {
+                self.appends.insert(
+                    link(id),
+                    Append {
+                        content,
+                        has_arrived: false,
+                    },
+                );
+            }
+        }
+        if let Some(content) = cx.received().and_then(append_content) {
+            hints.push(Hint::Reveal(cx.record.message));
+            if let Some(last) = self.appends.get_mut(&link(cx.record.message)) {
+                last.has_arrived |= last.content == content;
+            }
+        }
+    }
+
+    fn describe_note(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        match cx.note() {
+            Some(Note::Applied(applied)) if cx.record.kind == RecordKind::Deliver => {
+                hints.push(Hint::Bookkeeping(cx.id, "applied entries"));
+                let is_news = self.track_commit(cx, applied, hints);
+                // What is applied at time 0 was committed before the run.
+                if is_news && cx.record.at_us > 0 {
+                    if self.batch.0 != cx.record.at_us {
+                        self.batch = (cx.record.at_us, applied.index);
+                    }
+                    hints.push(Hint::Callout(match *applied.entry.command {
+                        Command::Expire { .. } => {
+                            labels::command_text(cx.ctx, &applied.entry.command)
+                        }
+                        Command::Configure(config) => capitalised(&config.describe(cx.ctx)),
+                        _ if !applied.cycles.is_empty() => "Deadlock".into(),
+                        _ if self.batch.1 < applied.index => {
+                            format!("Entries {}–{} committed", self.batch.1, applied.index)
+                        }
+                        _ => format!("Entry {} committed", applied.index),
+                    }));
+                }
+            }
+            Some(Note::Stands(status)) if status.role == Role::Candidate && follows_timeout(cx) => {
+                // Repeated elections are short, and their bands have no room for the term.
+                let is_repeated = status.term > 2;
+                hints.push(Hint::Callout(if is_repeated {
+                    format!("Timeout: term {}", status.term)
+                } else {
+                    "Timeout".into()
+                }));
+            }
+            Some(Note::Believes(locks))
+                if matches!(locks.change, LockChange::LeaseExpired { .. }) =>
+            {
+                hints.push(Hint::Callout("Lease expires".into()));
+            }
+            _ => {}
+        }
+    }
+}
+
+impl DiagramHints<RaftLock> for Hints {
+    fn for_run(&self, _ctx: &Ctx) -> RunHints {
+        RunHints {
+            faint_meaning: "",
+            ..RunHints::default()
+        }
+    }
+
+    fn overview_group(&self, ctx: &Ctx) -> Option<LaneGroup> {
+        let members = (0..ctx.setup.servers.count() as NodeId).collect();
+        Some(LaneGroup {
+            name: "Lock manager",
+            plural: "servers",
+            members,
+        })
+    }
+
+    fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
+        self.add_lock_tracks(cx, hints);
+    }
+
+    fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        self.changed_locks.clear();
+        for (id, message) in cx.sent() {
+            let hint = message_hint(cx, message);
+            let is_poll = self.is_poll(cx, id, message);
+            hints.push(Hint::Message(
+                id,
+                if is_poll {
+                    hint.faint().hidden_as("repeated requests")
+                } else {
+                    hint
+                },
+            ));
+            // A rejection makes no sense without the heartbeat that it rejects.
+            if let (Message::AppendReply { result: Err(_), .. }, Some((heartbeat, _))) =
+                (message, cx.trigger())
+            {
+                hints.push(Hint::Reveal(heartbeat));
+            }
+        }
+        if let Some(&Message::Answer {
+            session,
+            serial,
+            answer: ClientReply::Outcome(Outcome::Queued),
+            ..
+        }) = cx.received()
+        {
+            self.queued.insert(cx.record.node, (session, serial));
+        }
+        if !cx.ctx.setup.servers.has(cx.record.node) {
+            self.track_locks(cx, hints);
+        } else if cx.changes_band {
+            hints.push(Hint::Band(cx.record.node, cx.band.map(server_band)));
+        }
+        self.track_campaign(cx, hints);
+        self.track_retries(cx, hints);
+        self.describe_note(cx, hints);
+    }
+}

@@ -1,0 +1,328 @@
+//! Panels for the lock table and the wait-for graph.
+
+use super::hold_count_suffix;
+use crate::protocol::locks::deadlock::{self, WaitEdge};
+use crate::protocol::locks::{Deadlock, Holder, LockEffect, LockEffectKind, Resource};
+use crate::protocol::{AppliedEntry, Ctx, Index, Note, RaftLock, most_applied_server};
+use lightcone_lab_common::display::{mark_if, table_panel};
+use lightcone_lab_common::labels::shorten;
+use lightcone_protocol::{ProcessView, TracePrefix};
+use lightcone_trace::NodeId;
+use lightcone_trace::explanation::Topic;
+use lightcone_trace::frame::{Cell, GraphEdge, GraphNode, Highlight, Panel};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// Maximum number of rows in the lock table panel.
+const LOCKS_MAX: usize = 60;
+/// An empty view looks this far back for its last state, which bounds the cost of a frame.
+const SEARCHED_RECORDS_MAX: usize = 5_000;
+
+pub(crate) fn lock_table_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
+    let rows = most_applied_server(servers)
+        .into_iter()
+        .flat_map(|server| server.machine.resources.iter())
+        .take(LOCKS_MAX);
+    let row = |(name, lock): (&Rc<str>, &Resource)| {
+        let holders: Vec<String> = lock.holders.iter().map(|h| holder_text(ctx, h)).collect();
+        let queue: Vec<String> = lock
+            .queue
+            .iter()
+            .map(|w| {
+                format!(
+                    "{} {}{}",
+                    ctx.name(w.client),
+                    w.mode.name(),
+                    if w.upgrade { " upgrade" } else { "" }
+                )
+            })
+            .collect();
+        let queue_cell = Cell::marked(
+            queue.join(" → "),
+            mark_if(!queue.is_empty(), Highlight::Held),
+        );
+        let why = lock
+            .queue
+            .front()
+            .map(|first| Topic::Waiting.about(first.client, 0));
+        (
+            shorten(name),
+            vec![
+                Cell::marked(holders.join(", "), Highlight::Own),
+                queue_cell.with_question(why),
+            ],
+        )
+    };
+    let rows: Vec<_> = rows.map(row).collect();
+    if rows.is_empty() {
+        return table_panel("Locks", "Nobody holds a lock.", &[], rows);
+    }
+    table_panel(
+        "Locks",
+        "The lock table on the most up-to-date server. Holders are shown with their fencing \
+               token and any repeat acquisitions. Waiting clients are listed in queue order.",
+        &["Held by", "Waiting"],
+        rows,
+    )
+}
+
+fn holder_text(ctx: &Ctx, holder: &Holder) -> String {
+    format!(
+        "{} {} ({}){}",
+        ctx.name(holder.client),
+        holder.mode.name(),
+        holder.token,
+        hold_count_suffix(holder.count)
+    )
+}
+
+/// The current wait-for graph or, if the last applied entry closed a cycle, the graph just before
+/// it was broken.
+pub(crate) fn wait_for_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
+    let Some(server) = most_applied_server(servers) else {
+        return graph_panel(ctx, &WaitGraphData::default());
+    };
+    let locks = &server.machine;
+    let data = match locks
+        .last_deadlock
+        .as_ref()
+        .filter(|cycle| cycle.index == server.applied)
+    {
+        Some(cycle) => WaitGraphData::from_deadlock(ctx, cycle),
+        None => {
+            let graph = deadlock::wait_for_graph(locks, false);
+            let cycle = graph
+                .keys()
+                .next()
+                .and_then(|first| deadlock::find_cycle(&graph, *first));
+            let description = match cycle {
+                Some(_) => "Deadlock: no client in this cycle will ever get its lock.",
+                None if graph.is_empty() => "No client is waiting.",
+                None => {
+                    "Arrows point from each waiting client to the holders and earlier waiters that \
+                     block it."
+                }
+            };
+            let members = cycle.unwrap_or_default();
+            WaitGraphData {
+                description: description.into(),
+                edges: deadlock::wait_edges(locks),
+                cycle: members,
+                victim: None,
+                ages: locks.ages(),
+                is_past: false,
+            }
+        }
+    };
+    graph_panel(ctx, &data)
+}
+
+/// The entries that leaders have recently committed in their own terms, newest first, with the time
+/// in milliseconds.
+fn recent_commits<'a>(
+    prefix: &TracePrefix<'a, RaftLock>,
+) -> impl Iterator<Item = (u64, &'a AppliedEntry)> {
+    prefix
+        .records()
+        .rev()
+        .take(SEARCHED_RECORDS_MAX)
+        .filter_map(|(_, record, note)| match note? {
+            Note::Applied(applied) => applied
+                .metrics?
+                .commit_latency_us
+                .map(|_| (record.at_us / 1000, &**applied)),
+            _ => None,
+        })
+}
+
+fn ends_grant(effect: &LockEffect) -> bool {
+    effect.token > 0 && effect.kind != LockEffectKind::Granted
+}
+
+/// The locks that were held last, if none is held now.
+pub(super) fn last_holder_panel(
+    prefix: &TracePrefix<'_, RaftLock>,
+    servers: &[ProcessView<'_, RaftLock>],
+) -> Option<Panel> {
+    let server = most_applied_server(servers)
+        .filter(|server| server.machine.resources.is_empty() && server.machine.last_token > 0)?;
+    let (at_ms, applied) = recent_commits(prefix)
+        .find(|(_, applied)| applied.index <= server.applied && !applied.effects.is_empty())?;
+    let row = |effect: &LockEffect| {
+        let holder = format!(
+            "{} {} ({})",
+            prefix.ctx.name(effect.client),
+            effect.mode.name(),
+            effect.token
+        );
+        (shorten(&effect.resource), vec![Cell::plain(holder)])
+    };
+    applied.effects.iter().all(ends_grant).then(|| {
+        table_panel(
+            "Locks",
+            &format!("Nobody holds a lock. This was the last holder, until {at_ms} ms."),
+            &["Was held by"],
+            applied.effects.iter().take(LOCKS_MAX).map(row),
+        )
+    })
+}
+
+/// The last deadlock or else the last wait for a lock, if nobody waits now.
+pub(super) fn last_wait_panel(
+    prefix: &TracePrefix<'_, RaftLock>,
+    servers: &[ProcessView<'_, RaftLock>],
+) -> Option<Panel> {
+    let locks = &most_applied_server(servers)?.machine;
+    if locks.sessions.len() < 2 || locks.resources.values().any(|lock| !lock.queue.is_empty()) {
+        return None;
+    }
+    let Some(deadlock) = &locks.last_deadlock else {
+        let data = recent_commits(prefix)
+            .find_map(|(at_ms, applied)| WaitGraphData::from_handover(at_ms, applied))?;
+        return Some(graph_panel(prefix.ctx, &data));
+    };
+    let commit = recent_commits(prefix).find(|(_, applied)| applied.index == deadlock.index);
+    let time = commit
+        .map(|(at_ms, _)| format!(", at {at_ms} ms"))
+        .unwrap_or_default();
+    let mut data = WaitGraphData::from_deadlock(prefix.ctx, deadlock);
+    data.description = format!("The last deadlock{time}. {}", data.description);
+    data.is_past = deadlock.index < most_applied_server(servers)?.applied;
+    Some(graph_panel(prefix.ctx, &data))
+}
+
+/// What the graph is drawn from.
+#[derive(Default)]
+struct WaitGraphData {
+    description: String,
+    edges: Vec<WaitEdge>,
+    cycle: Vec<NodeId>,
+    victim: Option<NodeId>,
+    ages: BTreeMap<NodeId, Index>,
+    /// Whether the waits have ended, so that there is nothing to ask about them.
+    is_past: bool,
+}
+
+impl WaitGraphData {
+    fn from_deadlock(ctx: &Ctx, last_deadlock: &Deadlock) -> WaitGraphData {
+        let Deadlock {
+            index,
+            victim,
+            members,
+            edges: waits,
+            ages,
+        } = last_deadlock.clone();
+        let reason = if members.contains(&victim) {
+            "as it is the youngest in the cycle: its transaction started last"
+        } else {
+            "although it is not in the cycle"
+        };
+        let description = format!(
+            "Entry {index} closed a cycle: {} was aborted, {reason}.",
+            ctx.name(victim)
+        );
+        WaitGraphData {
+            description,
+            edges: waits,
+            cycle: members,
+            victim: Some(victim),
+            ages,
+            is_past: false,
+        }
+    }
+
+    /// The waits that an entry ends by passing on a lock.
+    fn from_handover(at_ms: u64, applied: &AppliedEntry) -> Option<WaitGraphData> {
+        let edge = |grant: &LockEffect| {
+            let previous = applied
+                .effects
+                .iter()
+                .find(|effect| ends_grant(effect) && effect.resource == grant.resource)?;
+            Some(WaitEdge {
+                waiter: grant.client,
+                blocker: previous.client,
+                lock: Rc::clone(&grant.resource),
+            })
+        };
+        let grants = applied
+            .effects
+            .iter()
+            .filter(|effect| effect.kind == LockEffectKind::Granted);
+        let edges: Vec<WaitEdge> = grants.filter_map(edge).collect();
+        edges.first()?;
+        let description = format!(
+            "The last wait that ended with a grant, at {at_ms} ms. No client is waiting now."
+        );
+        Some(WaitGraphData {
+            description,
+            edges,
+            is_past: true,
+            ..WaitGraphData::default()
+        })
+    }
+
+    fn is_in_cycle(&self, edge: &WaitEdge) -> bool {
+        let next = |i: usize| self.cycle[(i + 1) % self.cycle.len()];
+        self.cycle
+            .iter()
+            .enumerate()
+            .any(|(i, member)| *member == edge.waiter && next(i) == edge.blocker)
+    }
+}
+
+fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
+    // Draw no nodes if no client is waiting.
+    let mut clients: BTreeSet<NodeId> = data
+        .ages
+        .keys()
+        .copied()
+        .filter(|_| !data.edges.is_empty())
+        .collect();
+    if data.is_past {
+        clients.extend(
+            data.edges
+                .iter()
+                .flat_map(|wait| [wait.waiter, wait.blocker]),
+        );
+    }
+    let node = |client: &NodeId| {
+        let start = data
+            .ages
+            .get(client)
+            .map(|age| format!("since entry {age}"))
+            .unwrap_or_default();
+        let (mark, description) = match data.victim {
+            Some(victim) if victim == *client => (Highlight::Bad, format!("{start}, victim")),
+            _ if data.cycle.contains(client) => (Highlight::Held, start),
+            _ => (Highlight::Plain, start),
+        };
+        let tone = Some((client % 7) as u8);
+        let is_waiting = !data.is_past && data.edges.iter().any(|wait| wait.waiter == *client);
+        let why = is_waiting.then_some(Topic::Waiting.about(*client, 0));
+        GraphNode {
+            label: ctx.name(*client).into(),
+            says: description,
+            tone,
+            mark,
+            at: None,
+            why,
+        }
+    };
+    let position = |client: NodeId| clients.iter().position(|c| *c == client);
+    let edge = |wait: &WaitEdge| {
+        let (from, to) = (position(wait.waiter)?, position(wait.blocker)?);
+        let mark = mark_if(data.is_in_cycle(wait), Highlight::Bad);
+        Some(GraphEdge {
+            from: from as u16,
+            to: to as u16,
+            label: shorten(&wait.lock),
+            mark,
+        })
+    };
+    Panel::Graph {
+        title: "Who waits for whom".into(),
+        says: data.description.clone(),
+        nodes: clients.iter().map(node).collect(),
+        edges: data.edges.iter().filter_map(edge).collect(),
+    }
+}

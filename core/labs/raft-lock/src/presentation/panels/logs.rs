@@ -1,0 +1,232 @@
+//! The panel that shows all servers' logs, entry by entry.
+
+use super::band;
+use crate::presentation::labels::command_text;
+use crate::protocol::{Command, Ctx, Index, Log, RaftLock, Role, Server, Term, as_server};
+use lightcone_protocol::ProcessView;
+use lightcone_trace::NodeId;
+use lightcone_trace::explanation::Topic;
+use lightcone_trace::frame::{Band, CellStyle, MatrixCell, MatrixRow, Panel, Pin, PinStyle};
+use lightcone_trace::hints::Hue;
+
+/// Only this many of the latest entries are shown.
+const COLUMNS_MAX: Index = 16;
+/// A minimum width keeps the layout stable while the first entries arrive.
+const COLUMNS_MIN: Index = 8;
+/// Number of palette colours that terms cycle through.
+const TONES: Term = 7;
+const PURPLE_TONE: u8 = 3;
+
+/// The range of visible log indices.
+#[derive(Clone, Copy)]
+struct IndexRange {
+    first: Index,
+    last: Index,
+}
+
+impl IndexRange {
+    fn from_logs(logs: &[&Log]) -> IndexRange {
+        let last = logs
+            .iter()
+            .map(|log| log.last_index())
+            .max()
+            .unwrap_or(0)
+            .max(COLUMNS_MIN);
+        IndexRange {
+            first: last.saturating_sub(COLUMNS_MAX - 1).max(1),
+            last,
+        }
+    }
+
+    /// The column boundary to the left of an index, clamped to the visible range.
+    fn column_before(self, index: Index) -> u16 {
+        (index.clamp(self.first, self.last + 1) - self.first) as u16
+    }
+}
+
+/// The colour of a term's entries in all views.
+pub(super) fn term_hue(term: Term) -> Hue {
+    Hue::of_entry(term_tone(term))
+}
+
+fn term_tone(term: Term) -> u8 {
+    ((term + TONES - 1) % TONES) as u8
+}
+
+/// The released panel in the diagram's words. Its drawing has a legend for the pins.
+pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
+    let mut panel = panel(ctx, servers);
+    if let Panel::Matrix { says, rows, .. } = &mut panel {
+        *says =
+            "Each box is an entry and shows its term. A solid box is known to be committed.".into();
+        for (node, (row, server)) in (0..).zip(rows.iter_mut().zip(servers)) {
+            if let Some(Band {
+                word,
+                number: Some(term),
+                ..
+            }) = band(ctx, node, server)
+            {
+                let is_pre_candidate =
+                    as_server(server).is_some_and(|server| server.role == Role::PreCandidate);
+                let (word, tone) = if is_pre_candidate {
+                    ("pre-candidate", Some(PURPLE_TONE))
+                } else {
+                    (word, row.tone)
+                };
+                (row.says, row.tone) = (format!("{word}, term {term}"), tone);
+            }
+        }
+    }
+    panel
+}
+
+pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
+    let logs: Vec<&Log> = servers
+        .iter()
+        .map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log))
+        .collect();
+    let range = IndexRange::from_logs(&logs);
+    let leader = servers
+        .iter()
+        .filter_map(as_server)
+        .filter(|s| s.leader_state.is_some())
+        .max_by_key(|s| s.term);
+    let row = |(i, process): (usize, &ProcessView<'_, RaftLock>)| {
+        let server = as_server(process);
+        let role_band = server.and_then(|_| band(ctx, i as NodeId, process));
+        MatrixRow {
+            head: ctx.names[i].clone(),
+            says: role_band
+                .map_or_else(|| "down".into(), |band| band.text_with_counter_name("term")),
+            tone: role_band.map(|band| band.tone),
+            why: server
+                .filter(|s| matches!(s.role, Role::Leader | Role::Candidate))
+                .map(|_| Topic::Elected.about(i as NodeId, 0)),
+            cells: row_cells(ctx, server, logs[i], leader, range),
+            pins: row_pins(
+                i,
+                server,
+                leader.filter(|leader| leader.config(ctx).is_member(i as NodeId)),
+                range,
+            ),
+        }
+    };
+    Panel::Matrix {
+        title: "Logs".into(),
+        says: "Each box shows an entry's term. Filled: known to be committed; outlined: not yet; \
+               struck out: conflicts with the leader. Line: commitIndex; wedges: matchIndex, \
+               nextIndex."
+            .into(),
+        columns: (range.first..=range.last)
+            .map(|index| index.to_string())
+            .collect(),
+        rows: servers.iter().enumerate().map(row).collect(),
+    }
+}
+
+fn row_cells(
+    ctx: &Ctx,
+    server: Option<&Server>,
+    log: &Log,
+    leader: Option<&Server>,
+    range: IndexRange,
+) -> Vec<MatrixCell> {
+    let mut cells = Vec::new();
+    let base = log.base().min(range.last);
+    if base >= range.first {
+        cells.push(MatrixCell {
+            text: format!("to {}", log.base()),
+            span: (base + 1 - range.first) as u16,
+            look: CellStyle::Hatched,
+            word: format!("in the snapshot up to {}", log.base()),
+            ..MatrixCell::default()
+        });
+    }
+    cells.extend(
+        (range.first.max(base + 1)..=range.last)
+            .map(|index| entry_cell(ctx, server, log, leader, index)),
+    );
+    cells
+}
+
+fn entry_cell(
+    ctx: &Ctx,
+    server: Option<&Server>,
+    log: &Log,
+    leader: Option<&Server>,
+    index: Index,
+) -> MatrixCell {
+    let overwritten_term = server
+        .and_then(|s| s.overwritten.iter().rev().find(|(i, _)| *i == index))
+        .map(|(_, term)| *term);
+    let Some(entry) = log.entry(index) else {
+        let overwritten = overwritten_term.map(|term| term.to_string());
+        return MatrixCell {
+            span: 1,
+            was: overwritten,
+            ..MatrixCell::default()
+        };
+    };
+    let (commit, applied) = server.map_or((0, 0), |s| (s.commit, s.applied));
+    let leader_entry_term = leader
+        .filter(|l| server.is_none_or(|s| l.term >= s.term))
+        .and_then(|l| l.log.term_at(index));
+    let (style, status) = match leader_entry_term {
+        _ if index <= applied => (CellStyle::Solid, "applied"),
+        _ if index <= commit => (CellStyle::Solid, "committed"),
+        Some(term) if term != entry.term => (CellStyle::Struck, "conflicts with the leader"),
+        _ => (CellStyle::Open, "not known to be committed"),
+    };
+    MatrixCell {
+        text: entry.term.to_string()
+            + if matches!(*entry.command, Command::Configure(_)) {
+                "c"
+            } else {
+                ""
+            },
+        span: 1,
+        tone: Some(term_tone(entry.term)),
+        look: style,
+        why: None,
+        word: format!("{status}: {}", command_text(ctx, &entry.command)),
+        was: overwritten_term
+            .filter(|term| *term != entry.term)
+            .map(|term| term.to_string()),
+    }
+}
+
+fn row_pins(
+    i: usize,
+    server: Option<&Server>,
+    leader: Option<&Server>,
+    range: IndexRange,
+) -> Vec<Pin> {
+    let mut pins = Vec::new();
+    if let Some(server) = server {
+        let description = format!("commitIndex {}", server.commit);
+        pins.push(Pin {
+            before: range.column_before(server.commit + 1),
+            says: description,
+            look: PinStyle::Line,
+        });
+    }
+    let is_leader = server.is_some_and(|s| s.role == Role::Leader);
+    if let Some(leader_state) = leader
+        .and_then(|l| l.leader_state.as_ref())
+        .filter(|_| !is_leader)
+    {
+        let (next, matched) = (leader_state.next_index[i], leader_state.match_index[i]);
+        let description = format!("matchIndex {matched}");
+        pins.push(Pin {
+            before: range.column_before(matched + 1),
+            says: description,
+            look: PinStyle::Filled,
+        });
+        pins.push(Pin {
+            before: range.column_before(next),
+            says: format!("nextIndex {next}"),
+            look: PinStyle::Open,
+        });
+    }
+    pins
+}

@@ -1,0 +1,145 @@
+//! The panel that shows each server's role, vote and log in one row.
+
+use super::{band, logs};
+use crate::protocol::{Ctx, Index, Log, RaftLock, Role, Term, as_server};
+use lightcone_base::format::capitalised;
+use lightcone_lab_common::chips::{ROWS_MAX, dash};
+use lightcone_lab_common::labels::join_names;
+use lightcone_protocol::{ProcessView, TracePrefix};
+use lightcone_trace::NodeId;
+use lightcone_trace::explanation::Topic;
+use lightcone_trace::frame::{Chip, ChipRow, ChipStyle, Panel};
+use lightcone_trace::hints::Hue;
+
+/// The length of the longest log in Figure 7. In longer logs, the entries of a term share a chip.
+const SEPARATE_ENTRIES_MAX: Index = 12;
+
+pub(super) fn panel(
+    prefix: &TracePrefix<'_, RaftLock>,
+    servers: &[ProcessView<'_, RaftLock>],
+) -> Panel {
+    let ctx = prefix.ctx;
+    let is_long = |process: &ProcessView<'_, RaftLock>| {
+        let log = as_server(process).map_or(&process.durable.log, |server| &server.log);
+        log.last_index() - log.base() > SEPARATE_ENTRIES_MAX
+    };
+    let groups_entries = servers.iter().any(is_long);
+    let row = |(me, process): (NodeId, &ProcessView<'_, RaftLock>)| {
+        let (server, disk) = (as_server(process), process.durable);
+        let (term, vote, log) = server.map_or((disk.term, disk.voted_for, &disk.log), |s| {
+            (s.term, s.voted_for, &s.log)
+        });
+        ChipRow::new(vec![
+            vec![Chip::bold(ctx.name(me))],
+            vec![role_chip(ctx, me, process)],
+            vec![Chip::text(term.to_string())],
+            vote.map_or_else(dash, |candidate| vec![Chip::text(ctx.name(candidate))]),
+            log_cell(
+                log,
+                server.map(|server| server.commit),
+                groups_entries,
+                prefix.row_limit(ROWS_MAX),
+            ),
+        ])
+    };
+    let columns = [
+        "Server",
+        "Role",
+        "Term",
+        "Voted for",
+        "Log (term of each entry)",
+    ];
+    Panel::chips(
+        "Votes and logs",
+        "Filled: known to be committed.",
+        &columns,
+        (0..).zip(servers).map(row).collect(),
+        describe_uncommitted_entry(ctx, servers).unwrap_or_default(),
+    )
+}
+
+/// Who has the newest entry that ends a log and that no server knows to be committed.
+fn describe_uncommitted_entry(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<String> {
+    let logs: Vec<(&Log, Index)> = servers
+        .iter()
+        .map(|p| as_server(p).map_or((&p.durable.log, 0), |s| (&s.log, s.commit)))
+        .collect();
+    let ends = logs.iter().filter(|(log, _)| log.last_index() > log.base());
+    let ends = ends.filter_map(|(log, _)| Some((log.term_at(log.last_index())?, log.last_index())));
+    let is_committed = |&(term, index): &(Term, Index)| {
+        logs.iter().any(|(log, commit)| {
+            *commit >= index
+                && log
+                    .term_at(index)
+                    .is_none_or(|stored_term| stored_term == term)
+        })
+    };
+    let (term, index) = ends.filter(|end| !is_committed(end)).max()?;
+    let holders = (0..)
+        .zip(&logs)
+        .filter(|(_, (log, _))| log.term_at(index) == Some(term))
+        .map(|(node, _)| node);
+    let holders = join_names(ctx, &holders.collect::<Vec<NodeId>>(), "and");
+    Some(format!(
+        "Entry {index} of term {term} is on {holders}. A commit needs answers from a majority."
+    ))
+}
+
+fn role_chip(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -> Chip {
+    let Some((server, band)) = as_server(process).zip(band(ctx, me, process)) else {
+        return Chip::new("Crashed", ChipStyle::Text, Hue::Red);
+    };
+    match server.role {
+        Role::Leader => Chip::new("Leader", ChipStyle::Bold, Hue::Green)
+            .with_question(Topic::Elected.about(me, 0)),
+        Role::Candidate => Chip::new("Candidate", ChipStyle::Bold, Hue::Amber)
+            .with_question(Topic::Elected.about(me, 0)),
+        Role::PreCandidate => Chip::new("Pre-candidate", ChipStyle::Bold, Hue::Purple),
+        Role::Follower => Chip::text(capitalised(band.word)),
+    }
+}
+
+/// `commit` is `None` for a crashed server, because the commit index is not on its disk.
+fn log_cell(log: &Log, commit: Option<Index>, groups_entries: bool, chips_max: usize) -> Vec<Chip> {
+    if log.last_index() == 0 {
+        return vec![Chip::muted("Empty")];
+    }
+    let mut groups: Vec<((Term, bool), usize)> = Vec::new();
+    for (index, entry) in log.iter_from(log.base() + 1) {
+        let kind = (entry.term, Some(index) <= commit);
+        match groups.last_mut() {
+            Some((last, count)) if groups_entries && *last == kind => *count += 1,
+            _ => groups.push((kind, 1)),
+        }
+    }
+    let mut chips = Vec::new();
+    chips.extend((log.base() > 0).then(|| {
+        Chip::new(
+            format!("Snapshot to {}", log.base()),
+            ChipStyle::Soft,
+            Hue::Grey,
+        )
+    }));
+    let omitted = groups.len().saturating_sub(chips_max);
+    chips.extend((omitted > 0).then(|| Chip::muted("…")));
+    for &((term, is_committed), count) in &groups[omitted..] {
+        let text = if count == 1 {
+            term.to_string()
+        } else {
+            format!("{term} ×{count}")
+        };
+        let style = if is_committed {
+            ChipStyle::Filled
+        } else {
+            ChipStyle::Dashed
+        };
+        chips.push(Chip::new(text, style, logs::term_hue(term)));
+    }
+    chips.push(Chip::muted(match commit {
+        None => "on disk".into(),
+        Some(0) => "stored".into(),
+        Some(commit) if commit >= log.last_index() => "committed".into(),
+        Some(commit) => format!("committed to entry {commit}"),
+    }));
+    chips
+}

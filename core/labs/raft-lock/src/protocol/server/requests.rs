@@ -1,0 +1,405 @@
+//! Client requests (§8, thesis 6.3). The leader answers them; other servers redirect the client.
+
+use super::Server;
+use super::read_index::{self, PendingReply};
+use super::replication::{SessionSerial, SessionTime, append, propose};
+use crate::protocol::locks::{ApplyResult, CommandReply, DeadlockPolicy, LockEffectKind};
+use crate::protocol::log::config::config_json;
+use crate::protocol::{
+    ClientReply, ClientRequest, Command, CommandId, Ctx, Effects, Message, Note, Outcome, RaftLock,
+    ServerReplyNote, SessionStatus,
+};
+use lightcone_lab_common::step::StepContext;
+use lightcone_trace::{NodeId, RecordId};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// The replies that result from the entries applied in one step.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ReplyBatch {
+    /// For each client: the reply to its last command.
+    outcomes: BTreeMap<NodeId, CommandReply>,
+    /// For each client: the tokens of its revoked grants.
+    revoked_tokens: BTreeMap<NodeId, Vec<u32>>,
+}
+
+pub(crate) fn on_client_request(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    call: CommandId,
+    request: &ClientRequest,
+    sent_us: u64,
+    out: &mut Effects,
+) {
+    let CommandId {
+        client,
+        session,
+        serial,
+    } = call;
+    let Some(leader_state) = &mut server.leader_state else {
+        return send_reply(cx, server, call, redirect_reply(cx, server), out);
+    };
+    if leader_state.transfer.is_some() {
+        // The leader accepts no requests during a transfer (thesis 3.10). The client will retry.
+        return send_reply(cx, server, call, ClientReply::NotLeader(None), out);
+    }
+    record_client_contact(server, client, session, cx.now_us);
+    let command = match request {
+        ClientRequest::Locks => return read_index::on_read(cx, server, call, sent_us, out),
+        ClientRequest::Register => Command::Register { client, session },
+        ClientRequest::Acquire(resource, mode) => Command::Acquire {
+            call,
+            resource: Rc::clone(resource),
+            mode: *mode,
+        },
+        ClientRequest::Release(resource) => Command::Release {
+            call,
+            resource: Rc::clone(resource),
+        },
+    };
+    if !cx.ctx.setup.locks.no_dedupe {
+        match command_status(server, &call) {
+            // Expiry is final, so this reply does not need confirmed leadership.
+            Some(Outcome::Expired) => {
+                return send_reply(
+                    cx,
+                    server,
+                    call,
+                    ClientReply::Outcome(Outcome::Expired),
+                    out,
+                );
+            }
+            Some(_) => {
+                return read_index::await_confirmation(
+                    cx,
+                    server,
+                    call,
+                    sent_us,
+                    PendingReply::CommandStatus,
+                );
+            }
+            None => {}
+        }
+        let Some(leader_state) = &mut server.leader_state else {
+            return;
+        };
+        let last = leader_state.last_proposed.entry(client).or_default();
+        if *last >= (SessionSerial { session, serial }) {
+            // The command is already in the log and will be answered when it is applied.
+            return read_index::await_confirmation(
+                cx,
+                server,
+                call,
+                sent_us,
+                PendingReply::NoReply,
+            );
+        }
+        *last = SessionSerial { session, serial };
+    }
+    read_index::await_confirmation(cx, server, call, sent_us, PendingReply::NoReply);
+    propose(cx, server, command, out);
+}
+
+fn redirect_reply(cx: StepContext<'_, RaftLock>, server: &Server) -> ClientReply {
+    match server.leader.filter(|leader| *leader != cx.me) {
+        // This server may never hear from a leader, so the client should not wait for an election.
+        None if !server.may_campaign(cx.ctx, cx.me) => {
+            ClientReply::NotVoter(cx.ctx.setup.servers.next(cx.me))
+        }
+        leader => ClientReply::NotLeader(leader),
+    }
+}
+
+/// Whether a session has expired or been replaced by a newer one.
+pub(crate) fn has_session_ended(server: &Server, client: NodeId, session: u32) -> bool {
+    let record = server.machine.sessions.get(&client);
+    record.is_some_and(|s| s.number > session || s.number == session && s.ended)
+}
+
+/// The current outcome of a command that was already applied, used to answer duplicates.
+pub(crate) fn command_status(server: &Server, call: &CommandId) -> Option<Outcome> {
+    if has_session_ended(server, call.client, call.session) {
+        return Some(Outcome::Expired);
+    }
+    let record = server.machine.sessions.get(&call.client)?;
+    if record.number < call.session {
+        return None;
+    }
+    match call.serial {
+        0 => Some(Outcome::Registered),
+        serial if serial == record.serial => Some(record.outcome),
+        _ => None,
+    }
+}
+
+/// Records when the leader last heard from a client's session.
+pub(crate) fn record_client_contact(server: &mut Server, client: NodeId, session: u32, at_us: u64) {
+    let Some(leader_state) = &mut server.leader_state else {
+        return;
+    };
+    let contact = leader_state
+        .last_client_contact
+        .entry(client)
+        .or_insert(SessionTime { session, at_us });
+    if contact.session <= session {
+        *contact = SessionTime {
+            session,
+            at_us: at_us.max(contact.at_us),
+        };
+    }
+}
+
+pub(crate) fn on_keep_alive(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    from: NodeId,
+    session: u32,
+    sent_us: u64,
+    out: &mut Effects,
+) {
+    let call = CommandId {
+        client: from,
+        session,
+        serial: 0,
+    };
+    if server.leader_state.is_none() {
+        return send_reply(cx, server, call, redirect_reply(cx, server), out);
+    }
+    record_client_contact(server, from, session, cx.now_us);
+    read_index::await_confirmation(cx, server, call, sent_us, PendingReply::KeepAliveAck);
+}
+
+/// The session's latest lease renewal and held locks. Attached to every reply, so that a lost reply
+/// is harmless.
+fn session_status(
+    cx: StepContext<'_, RaftLock>,
+    server: &Server,
+    client: NodeId,
+    session: u32,
+) -> Option<SessionStatus> {
+    let leader_state = server.leader_state.as_ref()?;
+    let renewed_us = leader_state
+        .lease_renewals
+        .get(&client)
+        .filter(|renewal| renewal.session == session)
+        .map(|renewal| renewal.at_us);
+    let held_locks = (!cx.ctx.setup.broken.told_once)
+        .then(|| server.machine.held_tokens(client, session).into());
+    Some(SessionStatus {
+        index: server.applied,
+        renewed_us,
+        held_locks,
+    })
+}
+
+pub(crate) fn send_reply(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    call: CommandId,
+    answer: ClientReply,
+    out: &mut Effects,
+) {
+    let CommandId {
+        client,
+        session,
+        serial,
+    } = call;
+    let status = session_status(cx, server, client, session);
+    server.send(
+        cx,
+        client,
+        Message::Answer {
+            session,
+            serial,
+            told: status,
+            answer,
+        },
+        out,
+    );
+}
+
+/// Collects the replies for an applied entry: to its own client, and to clients that gained or lost
+/// a lock.
+pub(crate) fn collect_replies(server: &mut Server, result: &ApplyResult) {
+    let replies = &mut server.replies;
+    replies
+        .outcomes
+        .extend(result.reply.map(|reply| (reply.client, reply)));
+    let own = result.reply.map(|reply| (reply.client, reply.serial));
+    for effect in &result.effects {
+        let outcome = match effect.kind {
+            LockEffectKind::Granted => Outcome::Granted(effect.token),
+            LockEffectKind::Aborted if effect.token > 0 => {
+                replies
+                    .revoked_tokens
+                    .entry(effect.client)
+                    .or_default()
+                    .push(effect.token);
+                continue;
+            }
+            LockEffectKind::Aborted => Outcome::Aborted,
+            LockEffectKind::Queued | LockEffectKind::Released | LockEffectKind::Expired => continue,
+        };
+        if own != Some((effect.client, effect.serial)) {
+            replies.outcomes.insert(
+                effect.client,
+                CommandReply {
+                    client: effect.client,
+                    serial: effect.serial,
+                    outcome,
+                },
+            );
+        }
+    }
+}
+
+/// Sends the collected replies and returns their recipients.
+pub(crate) fn send_replies(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    out: &mut Effects,
+) -> Vec<NodeId> {
+    let replies = std::mem::take(&mut server.replies);
+    let recipients = replies
+        .revoked_tokens
+        .keys()
+        .chain(replies.outcomes.keys())
+        .copied()
+        .collect();
+    let session =
+        |server: &Server, client| server.machine.sessions.get(&client).map_or(0, |s| s.number);
+    // A client that gets an outcome learns of revoked grants from that reply, so it needs no
+    // `Gone`.
+    for (client, tokens) in replies
+        .revoked_tokens
+        .into_iter()
+        .filter(|(client, _)| !replies.outcomes.contains_key(client))
+    {
+        let session = session(server, client);
+        send_reply(
+            cx,
+            server,
+            CommandId {
+                client,
+                session,
+                serial: 0,
+            },
+            ClientReply::Gone(tokens.into()),
+            out,
+        );
+    }
+    for CommandReply {
+        client,
+        serial,
+        outcome,
+    } in replies.outcomes.into_values()
+    {
+        let session = session(server, client);
+        send_reply(
+            cx,
+            server,
+            CommandId {
+                client,
+                session,
+                serial,
+            },
+            ClientReply::Outcome(outcome),
+            out,
+        );
+    }
+    recipients
+}
+
+/// Appends entries that expire sessions and, under the timeout policy, abort long waits. Called at
+/// each heartbeat; the caller replicates the entries.
+pub(crate) fn check_client_timeouts(cx: StepContext<'_, RaftLock>, server: &mut Server) {
+    let setup = &cx.ctx.setup;
+    let Some(leader_state) = &mut server.leader_state else {
+        return;
+    };
+    let mut commands = Vec::new();
+    for (&client, record) in &server.machine.sessions {
+        if record.ended || record.claims.is_empty() {
+            continue;
+        }
+        let contact = leader_state
+            .last_client_contact
+            .get(&client)
+            .filter(|contact| contact.session == record.number);
+        // A new leader gives every client a full lease, because the previous leader may have just
+        // renewed it.
+        let heard_us = contact.map_or(leader_state.elected_at_us, |contact| contact.at_us);
+        let expired = cx.now_us > heard_us + setup.lease_us;
+        if expired
+            && leader_state
+                .expiring_sessions
+                .insert((client, record.number))
+        {
+            commands.push(Command::Expire {
+                client,
+                session: record.number,
+            });
+        }
+    }
+    if setup.locks.policy == DeadlockPolicy::Timeout {
+        let before = std::mem::take(&mut leader_state.queued_since_us);
+        for waiter in server
+            .machine
+            .resources
+            .values()
+            .flat_map(|lock| &lock.queue)
+        {
+            let key = (waiter.client, waiter.serial);
+            let mut since_us = before.get(&key).copied().unwrap_or(cx.now_us);
+            if since_us != u64::MAX && cx.now_us > since_us + setup.lock_wait_timeout_us {
+                since_us = u64::MAX;
+                let session = server
+                    .machine
+                    .sessions
+                    .get(&waiter.client)
+                    .map_or(0, |s| s.number);
+                let call = CommandId {
+                    client: waiter.client,
+                    session,
+                    serial: waiter.serial,
+                };
+                commands.push(Command::Withdraw { call });
+            }
+            leader_state.queued_since_us.insert(key, since_us);
+        }
+    }
+    for command in commands {
+        append(cx, server, command);
+    }
+}
+
+pub(crate) fn on_metrics(ctx: &Ctx, server: &Server, request: RecordId, out: &mut Effects) {
+    let metrics = &server.metrics;
+    let mut values = vec![
+        ("role", lightcone_base::json::quote(server.role.name())),
+        ("term", server.term.to_string()),
+        ("commit", server.commit.to_string()),
+        ("applied", server.applied.to_string()),
+        ("log", server.log.last_index().to_string()),
+        ("elections_won", metrics.elections.to_string()),
+        ("requests_to_servers", metrics.requests_sent.to_string()),
+        ("rounds", metrics.commits.to_string()),
+        (
+            "round_us",
+            metrics
+                .commit_latency_us
+                .checked_div(metrics.commits)
+                .unwrap_or(0)
+                .to_string(),
+        ),
+        ("deadlocks", server.machine.deadlocks.to_string()),
+        ("locks", server.machine.resources.len().to_string()),
+    ];
+    if ctx.setup.explicit_voters || server.log.config_index() > 0 {
+        values.push(("configuration", config_json(ctx, server.config(ctx))));
+    }
+    out.reply(
+        request,
+        Note::Served(Box::new(ServerReplyNote::Metrics(values))),
+    );
+}

@@ -1,0 +1,314 @@
+//! Episodes: each multicast with its acknowledgements or its number, who holds it back, and its
+//! place in the order.
+
+use crate::protocol::sequencer::SEQUENCER;
+use crate::protocol::{BlockedHead, Message, Multicast, Note, Order, TotalOrder, account};
+use lightcone_lab_common::delivery_log::LoggedItem;
+use lightcone_lab_common::episodes::{
+    Blocker, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary, group_nodes,
+    name_in_sentence, sentences, short_list,
+};
+use lightcone_lab_common::labels::shorten_message;
+use lightcone_protocol::CheckContext;
+use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Narrator, Wording};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
+use std::collections::BTreeMap;
+
+type Cx<'a> = CheckContext<'a, TotalOrder>;
+
+#[derive(Clone)]
+pub(crate) struct Episodes {
+    tracker: ItemTracker,
+    /// The processes that the head of each queue waits for.
+    awaited: Vec<Option<NodeSet>>,
+    /// The sequencer's numbers that each process knows and has not delivered.
+    numbers: BTreeMap<(NodeId, ItemIndex), u32>,
+}
+
+fn control_noun(cx: &Cx<'_>) -> &'static str {
+    if cx.ctx.setup.sequencer {
+        "sequence number"
+    } else {
+        "acknowledgement"
+    }
+}
+
+impl Episodes {
+    pub(crate) fn new(processes: usize) -> Episodes {
+        Episodes {
+            tracker: ItemTracker::new(processes, processes),
+            awaited: vec![None; processes],
+            numbers: BTreeMap::new(),
+        }
+    }
+
+    fn writer<'a>(&'a self, cx: &'a Cx<'_>) -> ItemWriter<'a> {
+        let words = Vocabulary::totally_ordered_by(control_noun(cx));
+        ItemWriter::new(
+            &self.tracker,
+            cx.history.trace,
+            &cx.ctx.names,
+            words,
+            |record| {
+                Some(name_in_sentence(
+                    &match (cx.history.note(record)?, cx.history.message(record)) {
+                        (Note::Multicast { message, .. }, _) => message.name(&cx.ctx.names),
+                        (_, Some(Message::Plain { payload, .. })) => {
+                            shorten_message(&payload.display_text())
+                        }
+                        _ => return None,
+                    },
+                ))
+            },
+        )
+    }
+
+    fn multicast<'a>(&self, cx: &Cx<'a>, item: ItemIndex) -> Option<&'a Multicast> {
+        match cx
+            .history
+            .note(cx.history.trace.record(self.tracker.item(item).record))?
+        {
+            Note::Multicast { message, .. } => Some(message),
+            _ => None,
+        }
+    }
+
+    fn observe_event(
+        &mut self,
+        cx: &Cx<'_>,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) -> Option<()> {
+        let (node, setup) = (record.node, &cx.ctx.setup);
+        let (item, blocker) = match cx.history.note(record)? {
+            Note::Multicast { message, .. } => {
+                let item = self.tracker.create_for_group(message.id(), id, record, log);
+                // Its timestamp exceeds all that its sender has heard.
+                let others = self.tracker.group().without(NodeSet::of(node));
+                self.awaited[usize::from(node)].get_or_insert(others);
+                let needs_acks = !setup.no_acks && !setup.deliver_on_receive && !others.is_empty();
+                (
+                    item,
+                    if setup.sequencer {
+                        self.missing_number(cx, node, item)
+                    } else {
+                        needs_acks.then_some(Blocker::Processes(others))
+                    },
+                )
+            }
+            Note::Plain { .. } => (
+                self.tracker.create(
+                    None,
+                    ItemTracker::receivers(cx.history.trace, record),
+                    id,
+                    record,
+                    log,
+                ),
+                None,
+            ),
+            Note::Receive { head, .. } => {
+                self.awaited[usize::from(node)] = head
+                    .as_ref()
+                    .map(|head| head.awaited.iter().copied().collect());
+                let item = self.tracker.item_of(record.message)?;
+                (item, self.blocker_in_queue(cx, item, head.as_ref()?))
+            }
+            note @ (Note::Queued { .. } | Note::Ordered { .. }) => {
+                let item = self.tracker.item_of(record.message)?;
+                if let Note::Ordered { order, .. } = note {
+                    self.numbers.insert((node, item), order.number);
+                }
+                (item, self.missing_number(cx, node, item))
+            }
+            Note::Deliver { message, .. } => {
+                let item = self.tracker.find(message.id())?;
+                self.numbers.remove(&(node, item));
+                self.tracker.deliver(item, id, record, log);
+                return None;
+            }
+            Note::Ack { .. } | Note::Numbered { .. } | Note::Local { .. } => {
+                if let Message::Ack { origin, seq, .. }
+                | Message::Order {
+                    order: Order { origin, seq, .. },
+                    ..
+                } = *cx.history.message(record)?
+                {
+                    self.tracker
+                        .send_control(self.tracker.find((origin, seq))?, id, record, log);
+                }
+                return None;
+            }
+        };
+        self.tracker.hold(item, blocker?, id, node);
+        Some(())
+    }
+
+    /// What stops a multicast in Lamport's algorithm. `None` if it sorts before the first one that
+    /// is blocked.
+    fn blocker_in_queue(
+        &self,
+        cx: &Cx<'_>,
+        item: ItemIndex,
+        head: &BlockedHead,
+    ) -> Option<Blocker> {
+        let multicast = self.multicast(cx, item)?;
+        let key = |multicast: &Multicast| {
+            (
+                multicast.timestamp,
+                (!cx.ctx.setup.no_tiebreak).then_some(multicast.origin),
+            )
+        };
+        if multicast.id() == head.message.id() {
+            Some(Blocker::Processes(head.awaited.iter().copied().collect()))
+        } else if key(multicast) >= key(&head.message) {
+            self.tracker.find(head.message.id()).map(Blocker::Behind)
+        } else {
+            None
+        }
+    }
+
+    /// What stops a multicast that the sequencer orders.
+    fn missing_number(&self, cx: &Cx<'_>, node: NodeId, item: ItemIndex) -> Option<Blocker> {
+        let next = self.tracker.deliveries(node).len() as u32 + 1;
+        match self.numbers.get(&(node, item)) {
+            _ if node == SEQUENCER || cx.ctx.setup.deliver_on_receive => None,
+            None => Some(Blocker::OwnNumber(SEQUENCER)),
+            Some(&number) => {
+                (number != next && !cx.ctx.setup.skip_gaps).then_some(Blocker::Number(next))
+            }
+        }
+    }
+
+    /// The balances, if the account is in use and everything is delivered.
+    fn describe_balances(&self, cx: &Cx<'_>) -> Option<String> {
+        let deliveries = self.tracker.deliveries(SEQUENCER);
+        deliveries
+            .iter()
+            .find_map(|(item, _)| self.multicast(cx, *item)?.change)?;
+        if self
+            .tracker
+            .items()
+            .iter()
+            .any(|item| item.delivered != item.recipients)
+        {
+            return None;
+        }
+        let groups = group_nodes(self.tracker.group(), &|node| match cx.history.note(
+            cx.history
+                .trace
+                .record(self.tracker.deliveries(node).last()?.1),
+        )? {
+            Note::Deliver { balance, .. } => Some(account::format_cents(*balance)),
+            _ => None,
+        });
+        let place = |nodes: NodeSet| {
+            if groups.len() == 1 {
+                "everywhere".into()
+            } else {
+                format!("at {}", self.writer(cx).names(nodes))
+            }
+        };
+        Some(format!(
+            "The balance is {}.",
+            short_list(
+                &mut groups
+                    .iter()
+                    .map(|(nodes, balance)| format!("{balance} {}", place(*nodes)))
+            )
+        ))
+    }
+}
+
+/// What a fault means for the algorithm.
+fn describe_dependence(cx: &Cx<'_>, fault: &Record) -> Option<&'static str> {
+    let setup = &cx.ctx.setup;
+    match fault.kind {
+        _ if setup.no_acks || setup.deliver_on_receive || setup.processes == 1 => None,
+        RecordKind::Crash | RecordKind::Pause => Some(match (setup.sequencer, fault.node) {
+            (false, _) => {
+                "New multicasts still need its acknowledgement, or a later message from it."
+            }
+            (true, SEQUENCER) => "No other process can number multicasts.",
+            (true, _) => "It is not the sequencer, so the order does not depend on it.",
+        }),
+        _ => None,
+    }
+}
+
+impl Narrator<TotalOrder> for Episodes {
+    fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+        self.tracker.observe(cx, id, record, log);
+        if record.kind == RecordKind::Request {
+            self.tracker.begin_request(
+                ItemTracker::kind_of(cx.history.request(record)),
+                id,
+                record,
+                log,
+            );
+        } else if record.kind != RecordKind::Link {
+            self.observe_event(cx, id, record, log);
+        }
+    }
+
+    fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
+        self.writer(cx)
+            .describe(log, episode, &|record| match cx.history.note(record) {
+                Some(Note::Local { after, .. }) => format!(", and its clock is now {after}"),
+                Some(Note::Plain { .. }) => ", outside the total order".into(),
+                Some(Note::Multicast { after, .. }) if !cx.ctx.setup.sequencer => {
+                    format!(" with timestamp {after}")
+                }
+                _ => String::new(),
+            })
+    }
+
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
+        Some(self.writer(cx).describe_repetition(log, episodes, &[]))
+    }
+
+    fn describe_effect(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
+        let effect = self.writer(cx).describe_effect(
+            log,
+            action,
+            has_sequel,
+            ItemWriter::link_effects(!cx.ctx.setup.raw_links),
+        );
+        effect.or_else(|| {
+            describe_dependence(cx, cx.history.trace.record(log.episode(action).first))
+                .map(String::from)
+        })
+    }
+
+    fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
+        let name = self.writer(cx).item(self.tracker.item_of(message)?);
+        Some(match cx.history.messages.at(message as usize) {
+            Message::Ack { .. } | Message::Order { .. } => {
+                format!("the {} of {name}", control_noun(cx))
+            }
+            Message::Multicast(_) | Message::Plain { .. } => name,
+        })
+    }
+
+    fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {
+        let order = self.writer(cx).outcome(&|node| {
+            if cx.ctx.setup.sequencer {
+                self.missing_number(cx, node, *self.tracker.held(node).first()?)
+            } else {
+                self.awaited[usize::from(node)].map(Blocker::Processes)
+            }
+        });
+        sentences(&[order, self.describe_balances(cx).unwrap_or_default()])
+    }
+}

@@ -1,0 +1,112 @@
+//! The replicated account, which shows why order matters.
+//!
+//! Adding 100.00 and adding one per cent do not commute. Replicas that apply the same changes in
+//! different orders end with different balances.
+
+use borsh::BorshSerialize;
+use lightcone_base::json::{JsonValue, Payload};
+
+/// The initial balance in cents: 1000.00.
+pub(crate) const INITIAL_BALANCE: i64 = 100_000;
+
+/// Balances saturate at plus or minus this many cents: the largest integer that all JSON parsers
+/// read exactly.
+pub(crate) const BALANCE_MAX: i64 = (1 << 53) - 1;
+
+/// Maximum amount that one message may add or subtract, in cents. Far more than any example needs.
+pub(crate) const ADD_MAX: i64 = 1_000_000_000_000;
+
+/// Maximum percentage that one message may add. The minimum is -100.
+pub(crate) const PERCENT_MAX: i64 = 10_000;
+
+/// What a message does to the account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
+pub enum BalanceChange {
+    /// Adds an amount in cents.
+    Add(i64),
+    /// Adds a percentage of the balance, rounded down to whole cents.
+    Percent(i64),
+}
+
+/// The balance after a change.
+pub(crate) fn apply_change(balance: i64, change: Option<BalanceChange>) -> i64 {
+    let (old, max) = (i128::from(balance), i128::from(BALANCE_MAX));
+    let new = match change {
+        None => old,
+        Some(BalanceChange::Add(cents)) => old + i128::from(cents),
+        Some(BalanceChange::Percent(percent)) => old + (old * i128::from(percent)).div_euclid(100),
+    };
+    new.clamp(-max, max) as i64
+}
+
+/// Parses a payload such as `{"add":100}` or `{"mul_percent":1}`. Other payloads do not affect the
+/// account.
+pub(crate) fn parse_change(payload: &Payload) -> Result<Option<BalanceChange>, String> {
+    let Ok(mut object) = JsonValue::parse(payload.json()).and_then(|doc| doc.object()) else {
+        return Ok(None);
+    };
+    let keys = object.keys();
+    let [key] = keys.as_slice() else {
+        return Ok(None);
+    };
+    let (min, max, unit) = match key.as_str() {
+        "add" => (-ADD_MAX, ADD_MAX, "cents"),
+        "mul_percent" => (-100, PERCENT_MAX, "per cent"),
+        _ => return Ok(None),
+    };
+    let Some(value) = object.take(key).and_then(|doc| doc.payload().ok()) else {
+        return Ok(None);
+    };
+    let is_number = value
+        .json()
+        .starts_with(|c: char| c == '-' || c.is_ascii_digit());
+    if !is_number {
+        return Ok(None);
+    }
+    match parse_integer(value.json()).filter(|n| (min..=max).contains(n)) {
+        Some(n) if key == "add" => Ok(Some(BalanceChange::Add(n))),
+        Some(n) => Ok(Some(BalanceChange::Percent(n))),
+        None => Err(format!(
+            "{key} takes whole {unit} from {min} to {max}, found {}",
+            value.json()
+        )),
+    }
+}
+
+/// A random payload, usually an account change whose order matters.
+pub(crate) fn random_payload(bits: u64) -> Payload {
+    let (kind, magnitude) = (bits % 8, (bits >> 8) % 9 + 1);
+    let json = match kind {
+        0..=3 => format!("{{\"add\":{}}}", magnitude * 1000),
+        4..=6 => format!("{{\"mul_percent\":{magnitude}}}"),
+        _ => format!("\"note {magnitude}\""),
+    };
+    Payload::from_json(&json).expect("a generated payload is valid JSON")
+}
+
+/// Parses a signed integer from JSON text.
+fn parse_integer(text: &str) -> Option<i64> {
+    let (sign, digits) = match text.strip_prefix('-') {
+        Some(digits) => (-1, digits),
+        None => (1, text),
+    };
+    let magnitude = JsonValue::parse(digits)
+        .and_then(|doc| doc.int(0, ADD_MAX as u64))
+        .ok()?;
+    Some(sign * magnitude as i64)
+}
+
+/// Formats cents as `1010.00`.
+pub(crate) fn format_cents(cents: i64) -> String {
+    let (sign, magnitude) = (if cents < 0 { "-" } else { "" }, cents.unsigned_abs());
+    format!("{sign}{}.{:02}", magnitude / 100, magnitude % 100)
+}
+
+/// Formats a change as `+1.00` or `+1 %`.
+pub(crate) fn format_change(change: BalanceChange) -> String {
+    let plus = |n: i64| if n < 0 { "" } else { "+" };
+    match change {
+        BalanceChange::Add(cents) => format!("{}{}", plus(cents), format_cents(cents)),
+        BalanceChange::Percent(percent) => format!("{}{percent} %", plus(percent)),
+    }
+}

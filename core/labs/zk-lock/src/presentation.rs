@@ -1,0 +1,206 @@
+//! How a run is shown and explained.
+
+mod episodes;
+mod explain;
+mod hints;
+pub(crate) mod labels;
+mod meter;
+pub(crate) mod panels;
+mod queues;
+mod reasons;
+
+use crate::checks;
+use crate::protocol::note::SessionEvent;
+use crate::protocol::setup::DEFAULT_LOCK_PATH;
+use crate::protocol::{Ctx, Message, Note, Timer, ZkLock};
+use crate::spec::{script, situations};
+use lightcone_base::json::JsonObject;
+use lightcone_lab_common::labels::Quoting;
+use lightcone_protocol::episodes::Narrator;
+use lightcone_protocol::{
+    BandFn, DiagramHints, DynamicRole, Meter, PastSearch, Presentation, ProcessView, RuleCheck,
+    ScriptProfile, Situation, TimingAdvice, TracePrefix,
+};
+use lightcone_spec::{LinkSettings, Sample, Value};
+use lightcone_trace::explanation::{Explanation, Question};
+use lightcone_trace::frame::{Badge, Field, Panel};
+use lightcone_trace::{NodeId, RecordKind};
+
+/// Paths for random tree operations.
+const RANDOM_NODE_PATHS: [&str; 3] = ["/node", "/node/a", "/node/b"];
+
+impl Presentation for ZkLock {
+    const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
+
+    /// Generates an argument for a random request.
+    fn random_argument(
+        _ctx: &Ctx,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
+        match param {
+            "path" if matches!(operation, "increment" | "append" | "read" | "write") => {
+                Some(Value::Text(String::new()))
+            }
+            "path" if matches!(operation, "lock" | "cancel" | "unlock") => {
+                Some(Value::Text(DEFAULT_LOCK_PATH.into()))
+            }
+            "path" => Some(Value::Text(RANDOM_NODE_PATHS[(bits % 3) as usize].into())),
+            // One request in three is shared, so that queues contain both modes.
+            "mode" => Some(Value::Text(
+                if bits.is_multiple_of(3) {
+                    "shared"
+                } else {
+                    "exclusive"
+                }
+                .into(),
+            )),
+            "timeout_ms" => Some(Value::Int(if bits.is_multiple_of(4) {
+                200_000 + bits % 800_000
+            } else {
+                0
+            })),
+            "blocking" => Some(Value::Bool(!bits.is_multiple_of(5))),
+            "times" => Some(Value::Int(1 + bits % 3)),
+            "version" => Some(Value::Text("any".into())),
+            _ => None,
+        }
+    }
+
+    fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
+        labels::describe_message(ctx, message, data)
+    }
+
+    fn quoted_label(_ctx: &Ctx, message: &Message) -> Option<String> {
+        labels::quoted_label(message)
+    }
+
+    fn message_kind(message: &Message) -> &'static str {
+        labels::message_kind(message)
+    }
+
+    fn message_name(message: &Message) -> &'static str {
+        script::message_name(message)
+    }
+
+    fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
+        script::message_payloads(message)
+    }
+
+    fn processes_in_role(
+        _ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        role: DynamicRole,
+    ) -> Vec<NodeId> {
+        (0..)
+            .zip(processes)
+            .filter(|(_, process)| script::has_role(process, role))
+            .map(|(node, _)| node)
+            .collect()
+    }
+
+    fn describe_note(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
+        labels::notes::describe_note(ctx, note, data, Quoting::Off)
+    }
+
+    fn quoted_note_label(ctx: &Ctx, _kind: RecordKind, note: &Note) -> Option<String> {
+        labels::notes::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
+    }
+
+    fn rule_for_event(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
+        reasons::rule_for_event(ctx, node, note)
+    }
+
+    fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
+        explain::explain_event(past)
+    }
+
+    fn explain_panel_item(
+        past: &PastSearch<'_, Self>,
+        processes: &[ProcessView<'_, Self>],
+        question: Question,
+    ) -> Option<Explanation> {
+        explain::explain_panel_item(past, processes, question)
+    }
+
+    fn fields(ctx: &Ctx, _me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
+        panels::fields(ctx, process)
+    }
+
+    const BAND: Option<BandFn<Self>> = Some(|_, _, processes| panels::band(processes));
+
+    fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
+        panels::badges(ctx, processes)
+    }
+
+    fn is_timeout(timer: Timer) -> bool {
+        !matches!(timer, Timer::Tick | Timer::Ping | Timer::Work)
+    }
+
+    fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
+        Some(Box::new(hints::Hints::default()))
+    }
+
+    fn narrator(ctx: &Ctx) -> Option<Box<dyn Narrator<Self>>> {
+        Some(Box::new(episodes::Episodes::new(ctx)))
+    }
+
+    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
+        crate::compat::panels(ctx, processes)
+    }
+
+    fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
+        panels::views(prefix, processes)
+    }
+
+    fn situations(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Situation> {
+        situations::situations(ctx, processes)
+    }
+
+    fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
+        Some(situations::timing_advice(&ctx.setup, link))
+    }
+
+    fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
+        checks::rule_checks(ctx)
+    }
+
+    /// The milestone's name, if this event is one that users may want to jump to.
+    fn milestone(note: &Note) -> Option<&'static str> {
+        match note {
+            Note::Accessed(access) if !access.accepted => Some("rejected"),
+            Note::Session {
+                event: SessionEvent::Expired,
+                ..
+            } => Some("expired"),
+            _ => None,
+        }
+    }
+
+    fn samples(note: &Note) -> Vec<Sample> {
+        panels::charts::samples(note)
+    }
+
+    fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
+        Some(Box::new(meter::ClientViewMetrics::default()))
+    }
+
+    lightcone_protocol::former_hooks!(
+        rule_for_event,
+        explain_event,
+        explain_panel_item,
+        timing_advice,
+        checks
+    );
+}

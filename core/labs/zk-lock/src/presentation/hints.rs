@@ -1,0 +1,444 @@
+//! Hints for the diagram: the servers as one lane with a track for each lock, and the recipe's
+//! words for messages.
+
+use super::labels;
+use super::queues::{QueueNode, Queues};
+use crate::protocol::file::{AccessResult, FileOp};
+use crate::protocol::note::{LockNote, LockStatus, SessionEvent};
+use crate::protocol::setup::LockMode;
+use crate::protocol::tree::{self, Op};
+use crate::protocol::{Ctx, Entry, Message, Note, OpResult, Push, ToClient, ToServer, Zab, ZkLock};
+use lightcone_base::format::capitalised;
+use lightcone_base::json::JsonObject;
+use lightcone_lab_common::labels::{Quoting, short_name};
+use lightcone_lab_common::lock_band::lock_band;
+use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
+use lightcone_trace::frame::Band;
+use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
+use lightcone_trace::{NodeId, RecordKind};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+type Cx<'a> = HintContext<'a, ZkLock>;
+
+const UPKEEP: &str = "session upkeep";
+
+#[derive(Clone, Default)]
+pub(crate) struct Hints {
+    queues: Queues,
+    /// The nodes that the current record creates or deletes.
+    changed: Vec<QueueNode>,
+    /// The client whose node each waiting client watches.
+    watched: BTreeMap<NodeId, NodeId>,
+    /// The clients that have had a session. Their first connection is bookkeeping; a later one is
+    /// part of the story.
+    connected: BTreeSet<NodeId>,
+    /// The clients whose session has expired, and that have no new one. Every server notes an
+    /// expiry.
+    expired: BTreeSet<NodeId>,
+    /// The servers that serve clients. The others have no established epoch.
+    serving: BTreeSet<NodeId>,
+    /// The latest note on each lock node that a client holds or waits with.
+    claims: BTreeMap<NodeId, Vec<LockNote>>,
+}
+
+fn is_lock_node(path: &str) -> bool {
+    tree::parse_queue_position(tree::node_name(path)).is_some()
+}
+
+/// The lock whose node a message is about.
+fn lock_of(message: &Message) -> Option<&str> {
+    let path = match message {
+        Message::ToServer {
+            says:
+                ToServer::Request {
+                    op: Op::Create { path, .. } | Op::Delete { path, .. } | Op::Exists { path, .. },
+                    ..
+                },
+            ..
+        } => path,
+        Message::ToClient {
+            says: ToClient::Push { what, .. },
+            ..
+        } => match what {
+            Push::Event { watch, .. } => &watch.path,
+            Push::Answer {
+                result: OpResult::Created(path, _),
+                ..
+            } => path,
+            Push::Answer { .. } => return None,
+        },
+        _ => return None,
+    };
+    let is_unnumbered = path.ends_with(tree::WRITE_MARKER) || path.ends_with(tree::READ_MARKER);
+    tree::parent(path).filter(|_| is_unnumbered || is_lock_node(path))
+}
+
+fn mistaken_band() -> BandHint {
+    BandHint::new(
+        Hue::Red,
+        &[
+            "Believes it holds the lock",
+            "Believes it holds",
+            "Believes",
+        ],
+    )
+}
+
+fn request_hint(op: &Op) -> MessageHint {
+    let (change, watch) = (MessageHint::new(Hue::Blue), MessageHint::new(Hue::Magenta));
+    match op {
+        Op::Create { kind, .. } if kind.sequential => change.saying(&["create"]),
+        Op::Delete { path, .. } if is_lock_node(path) => change.saying(&["delete"]),
+        Op::Exists { path, watch: true } | Op::GetAndWatch { path } if is_lock_node(path) => {
+            watch.saying(&["watch"])
+        }
+        Op::List { watch: true, .. } => watch.saying(&["watch all", "watch"]),
+        Op::List { .. } => MessageHint::new(Hue::Grey)
+            .saying(&["getChildren"])
+            .faint()
+            .hidden_as("queue listings"),
+        Op::Exists { path, .. } if is_lock_node(path) => {
+            MessageHint::new(Hue::Black).saying(&["exists?"])
+        }
+        Op::Exists { watch: true, .. } | Op::GetAndWatch { .. } => watch,
+        Op::Create { .. } | Op::Delete { .. } | Op::Set { .. } => change,
+        Op::Exists { .. } | Op::Get { .. } | Op::Sync | Op::Close => MessageHint::new(Hue::Black),
+    }
+}
+
+fn answer_hint(result: &OpResult) -> MessageHint {
+    let minor = MessageHint::new(Hue::Grey).faint();
+    match result {
+        OpResult::Created(path, _) => match tree::parse_queue_position(tree::node_name(path)) {
+            Some(position) => MessageHint::new(Hue::Blue)
+                .saying(&[&format!("#{}", position.seq)])
+                .faint(),
+            None => minor.hidden_as("other replies"),
+        },
+        OpResult::Children(_) => minor.hidden_as("queue listings"),
+        OpResult::Done | OpResult::Stat(Some(_)) => minor.hidden_as("other replies"),
+        OpResult::Stat(None) | OpResult::Data(..) => minor,
+        OpResult::Failed(_) => MessageHint::new(Hue::Red).faint(),
+    }
+}
+
+fn server_hint(zab: &Zab) -> MessageHint {
+    match zab {
+        Zab::Ping { .. } | Zab::Pong { .. } => {
+            MessageHint::new(Hue::Grey).faint().hidden_as(UPKEEP)
+        }
+        Zab::Proposal { .. } => MessageHint::new(Hue::Purple).saying(&["PROPOSAL"]),
+        Zab::Ack { .. } => MessageHint::new(Hue::Purple).saying(&["ACK"]).faint(),
+        Zab::Commit { .. } => MessageHint::new(Hue::Teal).saying(&["COMMIT"]),
+        Zab::Forward { .. } => MessageHint::new(Hue::Blue).saying(&["forward"]).faint(),
+        Zab::Sync(_) => MessageHint::new(Hue::Teal),
+        Zab::Validate { .. } | Zab::Answered { .. } => {
+            MessageHint::new(Hue::Grey).faint().hidden_as(UPKEEP)
+        }
+        _ => MessageHint::new(Hue::Teal).faint(),
+    }
+}
+
+impl Hints {
+    fn message(&self, cx: &Cx<'_>, to: NodeId, message: &Message) -> MessageHint {
+        let minor = MessageHint::new(Hue::Grey).faint();
+        let session = |client: NodeId, hint: MessageHint| {
+            if self.connected.contains(&client) {
+                hint
+            } else {
+                hint.hidden_as(UPKEEP)
+            }
+        };
+        match message {
+            Message::Notification { vote, .. } => MessageHint::new(Hue::Amber)
+                .saying(&[&format!("vote {}", cx.ctx.name(vote.leader)), "vote"]),
+            Message::Zab(zab) => server_hint(zab),
+            Message::ToServer {
+                says: ToServer::Request { op, .. },
+                ..
+            } => request_hint(op),
+            Message::ToServer {
+                says: ToServer::Connect { .. },
+                ..
+            } => session(
+                cx.record.node,
+                MessageHint::new(Hue::Black).saying(&["connect"]),
+            ),
+            Message::ToServer {
+                says: ToServer::Ping { .. },
+                ..
+            } => minor.hidden_as(UPKEEP),
+            Message::ToClient { says: body, .. } => match body {
+                ToClient::Pong { .. } => minor.hidden_as(UPKEEP),
+                ToClient::Push {
+                    what: Push::Answer { result, .. },
+                    ..
+                } => answer_hint(result),
+                ToClient::Push { .. } => {
+                    MessageHint::new(Hue::Magenta).saying(&["watch fires", "fires"])
+                }
+                ToClient::Expired => MessageHint::new(Hue::Red)
+                    .saying(&["expired"])
+                    .faint()
+                    .hidden_as(UPKEEP),
+                _ => session(to, minor),
+            },
+            Message::Access(request) => {
+                let text =
+                    labels::describe_file_op(&request.op, &mut JsonObject::new(), Quoting::Off);
+                MessageHint::new(Hue::Green).saying(&[&text])
+            }
+            Message::Accessed {
+                verdict: AccessResult::Rejected { .. },
+                ..
+            } => MessageHint::new(Hue::Red).saying(&["rejected: old token", "rejected"]),
+            Message::Accessed {
+                verdict: AccessResult::Accepted { counter, .. },
+                ..
+            } => match cx.trigger() {
+                Some((_, Message::Access(request))) if matches!(request.op, FileOp::Read) => {
+                    MessageHint::new(Hue::Green)
+                        .saying(&[&counter.to_string()])
+                        .faint()
+                }
+                _ => minor.hidden_as("other replies"),
+            },
+        }
+    }
+
+    fn client_band(&self, cx: &Cx<'_>, band: Band) -> BandHint {
+        let claims = self
+            .claims
+            .get(&cx.record.node)
+            .map_or(&[][..], Vec::as_slice);
+        let has_several_locks = self
+            .queues
+            .nodes
+            .iter()
+            .any(|node| node.lock != self.queues.nodes[0].lock)
+            || claims.iter().any(|claim| claim.path != claims[0].path);
+        let describe = |claim: &LockNote| {
+            let name = if has_several_locks {
+                short_name(tree::node_name(&claim.path))
+            } else {
+                "the lock".into()
+            };
+            (name, claim.mode == LockMode::Shared)
+        };
+        // The band changes with the input, just before the note on the grant.
+        let is_held = |claim: &&LockNote| {
+            band.word == "holds" && (claim.status == LockStatus::Granted || claims.len() == 1)
+        };
+        let mut held: Vec<(String, bool)> = claims.iter().filter(is_held).map(describe).collect();
+        // During a downgrade, the exclusive mode is the one that counts.
+        held.sort();
+        held.dedup_by(|shared, exclusive| shared.0 == exclusive.0 && shared.1 != exclusive.1);
+        let awaited = claims
+            .iter()
+            .find(|claim| !is_held(claim))
+            .zip(self.watched.get(&cx.record.node));
+        let awaited =
+            awaited.map(|(claim, ahead)| (cx.ctx.name(*ahead), claim.mode == LockMode::Shared));
+        lock_band(&held, awaited).unwrap_or_else(|| BandHint::new(Hue::Amber, &["Waits"]))
+    }
+
+    fn track_lock(&mut self, cx: &Cx<'_>, lock: &LockNote, hints: &mut Vec<Hint>) {
+        let claims = self.claims.entry(cx.record.node).or_default();
+        claims.retain(|claim| claim.node != lock.node);
+        claims.extend(
+            matches!(lock.status, LockStatus::Waiting | LockStatus::Granted).then(|| lock.clone()),
+        );
+        if claims
+            .iter()
+            .all(|claim| claim.status != LockStatus::Waiting)
+        {
+            self.watched.remove(&cx.record.node);
+        }
+        if lock.status == LockStatus::Lost {
+            hints.push(Hint::Callout("Lock lost".into()));
+        }
+        hints.push(Hint::Band(
+            cx.record.node,
+            cx.band.and_then(|band| self.band(cx, band)),
+        ));
+    }
+
+    fn band(&self, cx: &Cx<'_>, band: Band) -> Option<BandHint> {
+        let word = capitalised(band.word);
+        Some(match band.word {
+            "holds" if self.is_mistaken(cx.record.node) => mistaken_band(),
+            "holds" | "waits for" => self.client_band(cx, band),
+            "away" if self.connected.contains(&cx.record.node) => {
+                BandHint::new(Hue::Grey, &["Disconnected"])
+            }
+            "away" | "releases" | "gives up" => return None,
+            "counter" => {
+                let counter = band.number?;
+                let hue = if u64::from(counter) == cx.ctx.setup.initial_counter {
+                    Hue::Grey
+                } else {
+                    Hue::Blue
+                };
+                BandHint::new(
+                    hue,
+                    &[&format!("Counter = {counter}"), &counter.to_string()],
+                )
+            }
+            "looking" => BandHint::new(Hue::Amber, &[&word]),
+            _ if !self.serving.contains(&cx.record.node) => BandHint::new(Hue::Amber, &["Syncing"]),
+            role => {
+                let hue = if role == "leading" {
+                    Hue::Green
+                } else {
+                    Hue::Grey
+                };
+                BandHint::new(hue, &[&format!("{word}, epoch {}", band.number?), &word])
+            }
+        })
+    }
+
+    /// Whether a client believes that it holds a lock although its node is gone.
+    fn is_mistaken(&self, client: NodeId) -> bool {
+        let mut claims = self.claims.get(&client).into_iter().flatten();
+        claims.any(|claim| {
+            claim.status == LockStatus::Granted && self.queues.find(&claim.node).is_none()
+        })
+    }
+
+    fn apply(&mut self, entry: &Entry, hints: &mut Vec<Hint>) {
+        self.changed = self.queues.apply(entry).unwrap_or_default();
+        let mistaken = self
+            .changed
+            .iter()
+            .filter(|node| self.is_mistaken(node.client));
+        hints.extend(mistaken.map(|node| Hint::Band(node.client, Some(mistaken_band()))));
+    }
+
+    /// Names the client that a waiting client watches.
+    fn track_watch(&mut self, cx: &Cx<'_>, message: &Message, hints: &mut Vec<Hint>) {
+        if let Message::ToServer {
+            says: ToServer::Request { op, .. },
+            ..
+        } = message
+            && let Op::Exists { path, watch: true } | Op::GetAndWatch { path } = op
+            && let Some(ahead) = self.queues.find(path)
+            && let Some(band) = cx
+                .band
+                .filter(|band| matches!(band.word, "holds" | "waits for"))
+        {
+            self.watched.insert(cx.record.node, ahead.client);
+            hints.push(Hint::Band(cx.record.node, self.band(cx, band)));
+        }
+    }
+}
+
+impl DiagramHints<ZkLock> for Hints {
+    fn for_run(&self, ctx: &Ctx) -> RunHints {
+        let members = (0..ctx.setup.servers.count() as NodeId).collect();
+        let groups = vec![LaneGroup {
+            name: "ZooKeeper",
+            plural: "servers",
+            members,
+        }];
+        RunHints {
+            groups,
+            faint_meaning: "",
+            ..RunHints::default()
+        }
+    }
+
+    fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let node = cx.record.node;
+        for (id, message) in cx.sent() {
+            hints.push(Hint::Message(
+                id,
+                self.message(cx, cx.history.trace.message(id).to, message),
+            ));
+            self.track_watch(cx, message, hints);
+        }
+        if let Some(Message::ToClient {
+            says: ToClient::Connected { .. },
+            ..
+        }) = cx.received()
+        {
+            self.connected.insert(node);
+            self.expired.remove(&node);
+        }
+        // A client that is down or cut off never learns that its session has expired.
+        if let Some(Message::ToClient {
+            says: ToClient::Expired,
+            ..
+        }) = cx.received()
+        {
+            hints.push(Hint::Reveal(cx.record.message));
+        }
+        match cx.note() {
+            Some(Note::Applied(entry)) if cx.record.kind == RecordKind::Deliver => {
+                hints.push(Hint::Bookkeeping(cx.id, ""));
+                self.apply(entry, hints);
+            }
+            Some(Note::Session {
+                client,
+                event: SessionEvent::Expired,
+                ..
+            }) if self.expired.insert(*client) => {
+                hints.push(Hint::Callout(format!(
+                    "{}’s session expires",
+                    cx.ctx.name(*client)
+                )));
+            }
+            Some(Note::Lock(lock)) => self.track_lock(cx, lock, hints),
+            Some(Note::Stands(status)) => {
+                let has_changed = if status.serving {
+                    self.serving.insert(node)
+                } else {
+                    self.serving.remove(&node)
+                };
+                hints.extend(
+                    has_changed
+                        .then(|| Hint::Band(node, cx.band.and_then(|band| self.band(cx, band)))),
+                );
+            }
+            _ if cx.record.kind == RecordKind::Crash => {
+                self.serving.remove(&node);
+                self.claims.remove(&node);
+                self.watched.remove(&node);
+            }
+            _ => {}
+        }
+        if cx.changes_band {
+            hints.push(Hint::Band(
+                node,
+                cx.band.and_then(|band| self.band(cx, band)),
+            ));
+        }
+    }
+
+    fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
+        for QueueNode { lock, .. } in self.changed.drain(..) {
+            let names: Vec<&str> = self
+                .queues
+                .of_lock(&lock)
+                .map(|node| cx.ctx.name(node.client))
+                .collect();
+            let list = names.join(", ");
+            let band = (!names.is_empty())
+                .then(|| BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list]));
+            hints.push(TrackHint::Declare(
+                TrackOwner::Group,
+                Rc::clone(&lock),
+                None,
+            ));
+            hints.push(TrackHint::Band(TrackOwner::Group, lock, band));
+        }
+        if cx.ctx.setup.servers.has(cx.record.node) {
+            hints.extend(
+                cx.history
+                    .message(cx.record)
+                    .and_then(lock_of)
+                    .map(|lock| TrackHint::Subject(lock.into())),
+            );
+        }
+    }
+}

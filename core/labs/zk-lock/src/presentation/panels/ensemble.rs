@@ -1,0 +1,172 @@
+//! Panels for the servers' logs and epochs.
+
+use super::{band, current_leader};
+use crate::presentation::labels::change_text;
+use crate::protocol::{Ctx, Disk, TxnLog, ZkLock, Zxid, as_server};
+use lightcone_lab_common::display::{list_names, mark_if, names_or_dash, table_panel};
+use lightcone_protocol::ProcessView;
+use lightcone_trace::explanation::Topic;
+use lightcone_trace::frame::{
+    Cell, CellStyle, Highlight, MatrixCell, MatrixRow, Panel, Pin, PinStyle,
+};
+
+/// Only this many of the latest transactions are shown.
+const COLUMNS_MAX: u32 = 12;
+/// A minimum width keeps the layout stable while the first transactions arrive.
+const COLUMNS_MIN: u32 = 6;
+/// Number of palette colours that epochs cycle through.
+const TONES: u32 = 7;
+
+/// The logs, transaction by transaction.
+pub(crate) fn logs_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
+    let servers = &processes[..ctx.setup.servers.count()];
+    let logs: Vec<&TxnLog> = servers
+        .iter()
+        .map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log))
+        .collect();
+    let last = logs
+        .iter()
+        .map(|log| log.last_index())
+        .max()
+        .unwrap_or(0)
+        .max(COLUMNS_MIN);
+    let first = last.saturating_sub(COLUMNS_MAX - 1).max(1);
+    let leader = current_leader(ctx, processes).map(|(_, server)| &server.log);
+    let row = |(i, processes): (usize, &ProcessView<'_, ZkLock>)| {
+        let server = as_server(processes);
+        let role_band = server.and_then(|_| band(processes));
+        let applied = server.map_or(0, |server| server.applied.index);
+        let committed = server.map_or(Zxid::default(), |server| server.committed);
+        let log = logs[i];
+        let mut cells = Vec::new();
+        let base = (log.last_index() - log.iter().count() as u32).min(last);
+        if base >= first {
+            let word = format!("in the snapshot up to {}", log.base());
+            let (text, span) = (format!("to {}", log.base()), (base + 1 - first) as u16);
+            cells.push(MatrixCell {
+                text,
+                span,
+                tone: None,
+                look: CellStyle::Hatched,
+                word,
+                was: None,
+                why: None,
+            });
+        }
+        cells.extend(
+            (first.max(base + 1)..=last)
+                .map(|index| entry_cell(ctx, log, leader, index, applied, committed)),
+        );
+        let count = log.iter().filter(|entry| entry.zxid <= committed).count() as u32 + base;
+        let before = (count.clamp(first - 1, last) + 1 - first) as u16;
+        let pins = server.map(|s| Pin {
+            before,
+            says: format!("committed {}", s.committed),
+            look: PinStyle::Line,
+        });
+        MatrixRow {
+            head: ctx.names[i].clone(),
+            says: role_band.map_or_else(
+                || "down".into(),
+                |band| band.text_with_counter_name("epoch"),
+            ),
+            tone: role_band.map(|band| band.tone),
+            cells,
+            why: server
+                .filter(|s| s.leader(i as u16) == Some(i as u16))
+                .map(|_| Topic::Elected.about(i as u16, 0)),
+            pins: pins.into_iter().collect(),
+        }
+    };
+    Panel::Matrix {
+        title: "Transaction logs".into(),
+        says: "Each box shows a zxid (epoch:counter). Filled: committed; outlined: on disk but \
+               not known to be committed; struck out: conflicts with the leader. Line: commit \
+               point."
+            .into(),
+        columns: (first..=last).map(|index| index.to_string()).collect(),
+        rows: servers.iter().enumerate().map(row).collect(),
+    }
+}
+
+fn entry_cell(
+    ctx: &Ctx,
+    log: &TxnLog,
+    leader: Option<&TxnLog>,
+    index: u32,
+    applied: u32,
+    committed: Zxid,
+) -> MatrixCell {
+    let Some(entry) = log.entry(index) else {
+        return MatrixCell {
+            span: 1,
+            ..MatrixCell::default()
+        };
+    };
+    let conflicting = leader
+        .and_then(|leader| leader.entry(index))
+        .filter(|conflicting| conflicting.zxid != entry.zxid);
+    let (style, status) = match conflicting {
+        _ if index <= applied => (CellStyle::Solid, "applied"),
+        _ if entry.zxid <= committed => (CellStyle::Solid, "committed"),
+        Some(_) => (CellStyle::Struck, "conflicts with the leader"),
+        None => (CellStyle::Open, "not known to be committed"),
+    };
+    MatrixCell {
+        text: entry.zxid.to_string(),
+        span: 1,
+        tone: Some(((entry.zxid.epoch + TONES - 1) % TONES) as u8),
+        look: style,
+        word: format!("{status}: {}", change_text(ctx, &entry.txn.change)),
+        was: None,
+        why: None,
+    }
+}
+
+/// Epochs, votes and connections.
+pub(crate) fn epochs_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
+    let row = |(i, processes): (usize, &ProcessView<'_, ZkLock>)| {
+        let Disk {
+            accepted_epoch,
+            current_epoch,
+            ..
+        } = processes.durable;
+        let server = as_server(processes);
+        let vote = server.map_or_else(
+            || "–".into(),
+            |s| {
+                format!(
+                    "{} ({}, {})",
+                    ctx.name(s.vote.leader),
+                    s.vote.epoch,
+                    s.vote.zxid
+                )
+            },
+        );
+        let clients = server.map(|s| list_names(ctx, s.connections.keys()));
+        let differs = accepted_epoch != current_epoch;
+        let cells = vec![
+            Cell::marked(
+                accepted_epoch.to_string(),
+                mark_if(differs, Highlight::Ahead),
+            ),
+            Cell::plain(current_epoch.to_string()),
+            Cell::plain(server.map_or_else(|| "–".into(), |s| s.round.to_string())),
+            Cell::plain(vote),
+            Cell::plain(names_or_dash(ctx, server.and_then(|s| s.leader(i as u16)))),
+            Cell::plain(clients.unwrap_or_default()),
+        ];
+        (ctx.names[i].clone(), cells)
+    };
+    table_panel(
+        "Epochs",
+        "On disk: the latest epoch each server has accepted, and the latest it has \
+               synchronised with. In memory: its election round, vote (epoch, zxid), leader and \
+               clients.",
+        &["accepted", "current", "round", "vote", "leader", "clients"],
+        processes[..ctx.setup.servers.count()]
+            .iter()
+            .enumerate()
+            .map(row),
+    )
+}

@@ -1,0 +1,284 @@
+//! A client's connection and session: connecting, failover and expiry.
+
+use super::{
+    Client, ConnectionState, JobResult, RequestSource, recipe, reply_to_user, send_request,
+};
+use crate::protocol::note::{ConnectionNote, ConnectionStatus};
+use crate::protocol::tree::{Op, SessionId};
+use crate::protocol::{Ctx, Effects, Job, Message, Note, Timer, ToServer, Write};
+use lightcone_trace::RecordId;
+
+/// Number of refusals after which a client without a session tries the next server.
+const REFUSALS_MAX: u32 = 4;
+
+/// Starts a new connection with a unique number.
+pub(super) fn connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    client.conn = client.next_serial();
+    client.state = ConnectionState::Connecting;
+    (client.pushes_handled, client.connect_started_us) = (0, out.now_us());
+    client.early_pushes.clear();
+    send_connect(ctx, client, out);
+}
+
+fn send_connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    let watches = client.watches.iter().cloned().collect();
+    let body = ToServer::Connect {
+        session: client.session,
+        zxid: client.last_zxid,
+        watches,
+    };
+    let message = Message::ToServer {
+        conn: client.conn,
+        says: body,
+    };
+    out.send_with_write(client.picker.server, message, Write::Serial(client.serial));
+    out.arm(
+        Timer::Retry,
+        ctx.setup.retry_us,
+        ctx.setup.retry_us + ctx.setup.retry_us / 2,
+    );
+}
+
+/// Resends the pending request or connection attempt. Tries the next server if connecting takes too
+/// long.
+pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    match client.state {
+        ConnectionState::Closed => {}
+        ConnectionState::Disconnected => connect(ctx, client, out),
+        ConnectionState::Connecting
+            if out.now_us()
+                < client.connect_started_us
+                    + client.setup.connect_timeout_us(ctx.setup.servers) =>
+        {
+            send_connect(ctx, client, out);
+        }
+        ConnectionState::Connecting => {
+            client.picker.try_next_server(ctx.setup.servers);
+            connect(ctx, client, out);
+        }
+        ConnectionState::Connected => send_request(ctx, client, out),
+    }
+}
+
+/// Handles an accepted connection. The client does not adopt the server's zxid yet, because the
+/// watch events it missed are still to come and could be lost again.
+pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, out: &mut Effects) {
+    if client.state == ConnectionState::Connected {
+        // A delayed duplicate of `Connect` can reach a restarted server, which then opens a second
+        // session. Pings on this connection would keep that session alive instead of the client's.
+        if session != client.session {
+            disconnect(ctx, client, "the server takes it for another session", out);
+        }
+        return;
+    }
+    client.state = ConnectionState::Connected;
+    client.session = session;
+    out.disarm(Timer::Retry);
+    record_connection_status(
+        client,
+        ConnectionStatus::Connected,
+        "a server has taken it in",
+        out,
+    );
+    out.arm(
+        Timer::Ping,
+        client.setup.ping_interval_us(),
+        client.setup.ping_interval_us(),
+    );
+    reset_silence_timer(client, out);
+    let since_us = client.connect_started_us;
+    on_pong(ctx, client, since_us, out);
+}
+
+/// Tries the next server after a delay. A client with no session at risk first retries the same
+/// server a few times.
+pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    if client.state == ConnectionState::Connecting {
+        client.state = ConnectionState::Disconnected;
+        client.refusals += 1;
+        if client.session != 0 || client.refusals >= REFUSALS_MAX {
+            client.refusals = 0;
+            client.picker.try_next_server(ctx.setup.servers);
+        }
+        out.arm(
+            Timer::Retry,
+            ctx.setup.retry_us,
+            ctx.setup.retry_us + ctx.setup.retry_us / 2,
+        );
+    }
+}
+
+/// Restarts the silence timer after a message from the server.
+pub(super) fn reset_silence_timer(client: &mut Client, out: &mut Effects) {
+    client.heard_us = out.now_us();
+    if client.state == ConnectionState::Connected {
+        out.arm(
+            Timer::Silence,
+            client.setup.read_timeout_us(),
+            client.setup.read_timeout_us(),
+        );
+    }
+}
+
+pub(super) fn on_ping_timer(client: &mut Client, out: &mut Effects) {
+    if client.state == ConnectionState::Connected {
+        let body = ToServer::Ping {
+            seen: client.pushes_handled,
+            at_us: out.now_us(),
+        };
+        out.send(
+            client.picker.server,
+            Message::ToServer {
+                conn: client.conn,
+                says: body,
+            },
+        );
+        out.arm(
+            Timer::Ping,
+            client.setup.ping_interval_us(),
+            client.setup.ping_interval_us(),
+        );
+    }
+}
+
+/// Drops the connection after the server has been silent for too long.
+pub(super) fn on_silence(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    if client.state == ConnectionState::Connected {
+        disconnect(ctx, client, "nothing is heard of the server", out);
+    }
+}
+
+/// Extends the local session deadline, because the message sent at `sent_us` has reached a server.
+pub(super) fn on_pong(ctx: &Ctx, client: &mut Client, sent_us: u64, out: &mut Effects) {
+    client.renewed_us = client.renewed_us.max(sent_us);
+    if ctx.setup.local_expiry && client.session != 0 {
+        let remaining_us = (client.renewed_us + client.setup.session_us)
+            .saturating_sub(out.now_us())
+            .max(1);
+        out.arm(Timer::Session, remaining_us, remaining_us);
+    }
+}
+
+/// Ends the session when it times out on the client's clock.
+pub(super) fn on_session_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    if client.session != 0 {
+        on_session_end(ctx, client, "its own clock says so", out);
+    }
+}
+
+/// Drops the connection and tries the next server immediately. The outcome of a pending write is
+/// unknown.
+pub(super) fn disconnect(ctx: &Ctx, client: &mut Client, reason: &'static str, out: &mut Effects) {
+    if client.state == ConnectionState::Connected {
+        record_connection_status(client, ConnectionStatus::Suspended, reason, out);
+    }
+    abandon_request(ctx, client, false, out);
+    out.disarm(Timer::Ping);
+    out.disarm(Timer::Silence);
+    client.picker.try_next_server(ctx.setup.servers);
+    connect(ctx, client, out);
+}
+
+/// Requeues or fails the pending request, whose reply will never arrive. `session_ended` is true if
+/// the session has ended.
+fn abandon_request(ctx: &Ctx, client: &mut Client, session_ended: bool, out: &mut Effects) {
+    let Some(pending) = client.pending.take() else {
+        return;
+    };
+    match pending.source {
+        RequestSource::Lock(id) => recipe::on_connection_loss(ctx, client, id, &pending.op),
+        // Reads, syncs and closes are safe to repeat.
+        RequestSource::TreeOp(request)
+            if (pending.op.is_read() || matches!(pending.op, Op::Sync | Op::Close))
+                && !session_ended =>
+        {
+            client.tree_ops.push_front((request, pending.op));
+        }
+        RequestSource::TreeOp(request) if session_ended => {
+            reply_at_session_end(request, pending.op, out)
+        }
+        RequestSource::TreeOp(request) => reply_to_user(
+            request,
+            Job::Tree(pending.op),
+            JobResult::failure("ConnectionLoss"),
+            None,
+            out,
+        ),
+    }
+}
+
+/// The end of the session completes a request to close it, and fails any other.
+fn reply_at_session_end(request: RecordId, op: Op, out: &mut Effects) {
+    let result = if op == Op::Close {
+        JobResult::success("ok")
+    } else {
+        JobResult::failure("SessionExpired")
+    };
+    reply_to_user(request, Job::Tree(op), result, None, out);
+}
+
+/// Handles the end of the session and the loss of its ephemeral nodes.
+pub(super) fn on_session_end(
+    ctx: &Ctx,
+    client: &mut Client,
+    reason: &'static str,
+    out: &mut Effects,
+) {
+    if client.session == 0 {
+        return;
+    }
+    let is_closing = client.is_closing();
+    if is_closing {
+        record_connection_status(
+            client,
+            ConnectionStatus::Closed,
+            "the client has closed its session",
+            out,
+        );
+    } else {
+        record_connection_status(client, ConnectionStatus::Lost, reason, out);
+    }
+    let close_was_sent = client
+        .pending
+        .as_ref()
+        .is_some_and(|pending| pending.op == Op::Close);
+    abandon_request(ctx, client, true, out);
+    // Requests queued before the close belong to this session, and repeating the close needs no new
+    // one.
+    let mut before_close = is_closing && !close_was_sent;
+    while let Some((request, op)) = client
+        .tree_ops
+        .pop_front_if(|(_, op)| before_close || *op == Op::Close)
+    {
+        before_close &= op != Op::Close;
+        reply_at_session_end(request, op, out);
+    }
+    client.watches.clear();
+    recipe::on_session_end(ctx, client, is_closing, out);
+    client.session = 0;
+    out.disarm(Timer::Ping);
+    out.disarm(Timer::Silence);
+    out.disarm(Timer::Session);
+    if is_closing && !client.needs_session() {
+        client.state = ConnectionState::Closed;
+        client.conn = client.next_serial();
+        out.disarm(Timer::Retry);
+    } else {
+        connect(ctx, client, out);
+    }
+}
+
+fn record_connection_status(
+    client: &Client,
+    status: ConnectionStatus,
+    reason: &'static str,
+    out: &mut Effects,
+) {
+    let connection = ConnectionNote {
+        status,
+        server: client.picker.server,
+        session: client.session,
+        reason,
+    };
+    out.state(Note::Connection(Box::new(connection)));
+}

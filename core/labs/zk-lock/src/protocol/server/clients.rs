@@ -1,0 +1,662 @@
+//! The server side of client connections: reads, watches, pushes and forwarding to the leader.
+//!
+//! Like TCP, a connection delivers in order and without duplicates. Requests and pushes are
+//! numbered, a repeated request gets its reply again, and each ping acknowledges the pushes
+//! received.
+
+use super::{Role, Server, send_zab, sessions};
+use crate::protocol::note::RejectReason;
+use crate::protocol::tree::{Op, SessionId, TreeChange, Watch, WatchEvent, WatchKind};
+use crate::protocol::{
+    Effects, Entry, Message, Note, OpError, OpResult, Origin, Push, ServerState, SessionVerdict,
+    ToClient, ToServer, Zab, ZkLock, Zxid,
+};
+use lightcone_lab_common::step::StepContext;
+use lightcone_trace::NodeId;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::rc::Rc;
+
+/// A client's connection.
+#[derive(Clone, Debug)]
+pub(crate) struct Connection {
+    /// The connection number, chosen by the client.
+    pub(crate) number: u32,
+    pub(crate) session: SessionId,
+    /// True once the leader has validated the session.
+    pub(crate) open: bool,
+    /// Number of the last request. `pending` holds its operation while it waits for the leader.
+    cxid: u32,
+    pending: Option<Op>,
+    /// True if a request was sent to the leader since the last tick.
+    recently_forwarded: bool,
+    /// Number of pushes sent.
+    push_count: u32,
+    unacked: VecDeque<UnackedPush>,
+    pub(crate) heard_us: u64,
+    pub(crate) watches: BTreeSet<Watch>,
+    /// The latest transaction that the client had seen when it connected.
+    client_zxid: Zxid,
+}
+
+/// A push that the client has not acknowledged.
+#[derive(Clone, Debug)]
+struct UnackedPush {
+    seq: u32,
+    zxid: Zxid,
+    push: Push,
+    pushed_us: u64,
+}
+
+pub(super) fn on_client_message(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    from: NodeId,
+    number: u32,
+    body: &ToServer,
+    out: &mut Effects,
+) {
+    if let ToServer::Connect {
+        session,
+        zxid,
+        watches,
+    } = body
+    {
+        return on_connect(
+            cx,
+            server,
+            from,
+            ConnectRequest {
+                number,
+                session: *session,
+                client_zxid: *zxid,
+                watches,
+            },
+            out,
+        );
+    }
+    let Some(conn) = server
+        .connections
+        .get_mut(&from)
+        .filter(|conn| conn.number == number && conn.open)
+    else {
+        if server
+            .connections
+            .get(&from)
+            .is_none_or(|conn| conn.number <= number && conn.open)
+        {
+            out.annotate_input(Some(Note::TurnedAway(RejectReason::NoConnection)), None);
+            out.send(
+                from,
+                Message::ToClient {
+                    conn: number,
+                    says: ToClient::Closed,
+                },
+            );
+        }
+        return;
+    };
+    conn.heard_us = cx.now_us;
+    match body {
+        ToServer::Ping { seen, at_us } => {
+            conn.acknowledge_pushes(*seen);
+            // Skip pushes younger than one tick, which are probably still in transit.
+            resend_pushes(
+                from,
+                conn,
+                cx.now_us.saturating_sub(cx.ctx.setup.tick_us),
+                out,
+            );
+            out.send(
+                from,
+                Message::ToClient {
+                    conn: number,
+                    says: ToClient::Pong { at_us: *at_us },
+                },
+            );
+        }
+        ToServer::Request { cxid, seen, op } => {
+            conn.acknowledge_pushes(*seen);
+            if *cxid > conn.cxid {
+                conn.cxid = *cxid;
+                on_request(cx, server, from, op, out);
+            } else if conn.pending.is_none() {
+                resend_pushes(from, conn, cx.now_us, out);
+            }
+        }
+        ToServer::Connect { .. } => {
+            unreachable!("Connect is handled before the connection is looked up")
+        }
+    }
+}
+
+/// A client's request to open or resume a session.
+#[derive(Clone, Copy, Debug)]
+struct ConnectRequest<'a> {
+    /// The client's number for the connection.
+    number: u32,
+    session: SessionId,
+    /// The last transaction that the client has seen.
+    client_zxid: Zxid,
+    watches: &'a Rc<[Watch]>,
+}
+
+fn on_connect(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    from: NodeId,
+    request: ConnectRequest<'_>,
+    out: &mut Effects,
+) {
+    let ConnectRequest {
+        number,
+        session,
+        client_zxid,
+        watches,
+    } = request;
+    let applied = server.applied.zxid;
+    if let Some(conn) = server
+        .connections
+        .get(&from)
+        .filter(|conn| conn.number >= number)
+    {
+        if conn.number == number && conn.open {
+            let body = ToClient::Connected {
+                session: conn.session,
+                zxid: applied,
+            };
+            out.send(
+                from,
+                Message::ToClient {
+                    conn: number,
+                    says: body,
+                },
+            );
+        }
+        return;
+    }
+    let behind = server.is_serving() && client_zxid > applied;
+    if behind || !server.is_serving() {
+        let reason = if behind {
+            RejectReason::Behind {
+                seen: client_zxid,
+                applied,
+            }
+        } else {
+            RejectReason::NoLeader
+        };
+        out.annotate_input(Some(Note::TurnedAway(reason)), None);
+        let body = ToClient::Refused {
+            behind: behind.then_some(applied),
+        };
+        return out.send(
+            from,
+            Message::ToClient {
+                conn: number,
+                says: body,
+            },
+        );
+    }
+    let conn = Connection {
+        number,
+        session,
+        open: false,
+        cxid: 0,
+        pending: None,
+        recently_forwarded: true,
+        push_count: 0,
+        unacked: VecDeque::new(),
+        heard_us: cx.now_us,
+        watches: if cx.ctx.setup.broken.watches_forgotten {
+            BTreeSet::new()
+        } else {
+            watches.iter().cloned().collect()
+        },
+        client_zxid,
+    };
+    server.connections.insert(from, conn);
+    forward_to_leader(cx, server, from, out);
+}
+
+/// Sends a connection's pending write or session validation to the leader.
+fn forward_to_leader(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    client: NodeId,
+    out: &mut Effects,
+) {
+    let Some(conn) = server.connections.get_mut(&client) else {
+        return;
+    };
+    conn.recently_forwarded = true;
+    let origin = Origin {
+        client,
+        session: conn.session,
+        conn: conn.number,
+        cxid: conn.cxid,
+    };
+    let pending = conn.pending.clone();
+    match &server.role {
+        Role::Looking(_) => {}
+        Role::Following(following) => {
+            let epoch = following
+                .epoch
+                .expect("a follower that serves clients knows its leader's epoch");
+            let zab = match pending {
+                Some(op) => Zab::Forward { epoch, origin, op },
+                None => Zab::Validate { epoch, origin },
+            };
+            send_zab(following.leader, zab, out);
+        }
+        Role::Leading(_) => {
+            let verdict = match &pending {
+                Some(op) => sessions::propose_write(cx, server, cx.me, origin, op, out),
+                None => sessions::validate(cx, server, cx.me, origin, out),
+            };
+            if let Some(verdict) = verdict {
+                on_session_verdict(server, origin, verdict, out);
+            }
+        }
+    }
+}
+
+/// Handles the leader's verdict on a connection's session.
+pub(super) fn on_session_verdict(
+    server: &mut Server,
+    origin: Origin,
+    verdict: SessionVerdict,
+    out: &mut Effects,
+) {
+    let Origin {
+        client,
+        conn: number,
+        ..
+    } = origin;
+    let Some(conn) = server
+        .connections
+        .get(&client)
+        .filter(|conn| conn.number == number)
+    else {
+        return;
+    };
+    let session = conn.session;
+    match verdict {
+        SessionVerdict::Valid if conn.open => {}
+        SessionVerdict::Valid if server.tree.sessions.contains_key(&session) => {
+            open_connection(server, client, session, out)
+        }
+        // This server has not applied the session's creation yet. It asks the leader again on a
+        // later tick.
+        SessionVerdict::Valid if session > server.tree.sessions_opened => {}
+        // The request to close was forwarded twice, and the first copy has already ended the
+        // session.
+        SessionVerdict::Expired if conn.pending == Some(Op::Close) => {
+            close_connection(server, client, ToClient::SessionClosed, out)
+        }
+        SessionVerdict::Valid | SessionVerdict::Expired => {
+            close_connection(server, client, ToClient::Expired, out)
+        }
+        SessionVerdict::Moved => close_connection(server, client, ToClient::Closed, out),
+    }
+}
+
+/// Opens a connection and restores the client's watches, firing those whose change it missed.
+fn open_connection(server: &mut Server, client: NodeId, session: SessionId, out: &mut Effects) {
+    let zxid = server.applied.zxid;
+    let Some(conn) = server.connections.get_mut(&client) else {
+        return;
+    };
+    (conn.open, conn.session) = (true, session);
+    out.send(
+        client,
+        Message::ToClient {
+            conn: conn.number,
+            says: ToClient::Connected { session, zxid },
+        },
+    );
+    let client_zxid = conn.client_zxid;
+    let missed = |watch: &Watch| {
+        server
+            .tree
+            .missed_event(watch, client_zxid)
+            .map(|happened| (watch.clone(), happened))
+    };
+    let missed: Vec<(Watch, WatchEvent)> = conn.watches.iter().filter_map(missed).collect();
+    let missed = conn.trigger_watches(&missed);
+    if let Some((watch, _)) = missed.first() {
+        out.state(Note::Notified {
+            path: Rc::clone(&watch.path),
+            count: missed.len() as u32,
+        });
+    }
+    for (watch, happened) in missed {
+        send_push(
+            client,
+            conn,
+            zxid,
+            Push::Event {
+                watch,
+                happened,
+                since_us: None,
+            },
+            out,
+        );
+    }
+    conn.watches = std::mem::take(&mut conn.watches)
+        .into_iter()
+        .map(Watch::normalised)
+        .collect();
+}
+
+fn close_connection(server: &mut Server, client: NodeId, body: ToClient, out: &mut Effects) {
+    if let Some(conn) = server.connections.remove(&client) {
+        out.send(
+            client,
+            Message::ToClient {
+                conn: conn.number,
+                says: body,
+            },
+        );
+    }
+}
+
+/// Closes all client connections, for example after losing the leader.
+pub(super) fn close_all(server: &mut Server, out: &mut Effects) {
+    for (client, conn) in std::mem::take(&mut server.connections) {
+        out.send(
+            client,
+            Message::ToClient {
+                conn: conn.number,
+                says: ToClient::Closed,
+            },
+        );
+    }
+}
+
+fn on_request(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    client: NodeId,
+    op: &Op,
+    out: &mut Effects,
+) {
+    if !op.is_read() {
+        let Some(conn) = server.connections.get_mut(&client) else {
+            return;
+        };
+        conn.pending = Some(op.clone());
+        return forward_to_leader(cx, server, client, out);
+    }
+    let result = execute_read(server, op);
+    let zxid = server.applied.zxid;
+    let Some(conn) = server.connections.get_mut(&client) else {
+        return;
+    };
+    match op {
+        Op::List { path, watch: true } if !matches!(result, OpResult::Failed(_)) => {
+            conn.watches.insert(Watch {
+                path: Rc::clone(path),
+                kind: WatchKind::Children,
+            });
+        }
+        // Unlike `exists`, a `get` of a missing node leaves no watch.
+        Op::GetAndWatch { .. } if matches!(result, OpResult::Failed(_)) => {}
+        Op::Exists { path, watch: true } | Op::GetAndWatch { path } => {
+            conn.watches.insert(Watch {
+                path: Rc::clone(path),
+                kind: WatchKind::Node,
+            });
+        }
+        _ => {}
+    }
+    let cxid = conn.cxid;
+    send_push(client, conn, zxid, Push::Answer { cxid, result }, out);
+}
+
+/// Answers a read from the local tree.
+fn execute_read(server: &Server, op: &Op) -> OpResult {
+    let tree = &server.tree;
+    match op {
+        Op::List { path, .. } => tree
+            .children(path)
+            .map_or(OpResult::Failed(OpError::NoNode), |names| {
+                OpResult::Children(names.into_iter().map(Rc::from).collect())
+            }),
+        Op::Exists { path, .. } => OpResult::Stat(tree.nodes.get(path).map(|node| node.czxid)),
+        Op::Get { path } | Op::GetAndWatch { path } => tree
+            .nodes
+            .get(path)
+            .map_or(OpResult::Failed(OpError::NoNode), |node| {
+                OpResult::Data(Rc::clone(&node.data), node.version)
+            }),
+        _ => unreachable!("writes go to the leader and are never answered locally"),
+    }
+}
+
+/// Sends a push and keeps it until the client acknowledges it.
+fn send_push(
+    client: NodeId,
+    conn: &mut Connection,
+    zxid: Zxid,
+    notification: Push,
+    out: &mut Effects,
+) {
+    conn.push_count += 1;
+    let seq = conn.push_count;
+    conn.unacked.push_back(UnackedPush {
+        seq,
+        zxid,
+        push: notification.clone(),
+        pushed_us: out.now_us(),
+    });
+    out.send(
+        client,
+        Message::ToClient {
+            conn: conn.number,
+            says: ToClient::Push {
+                seq,
+                zxid,
+                what: notification,
+            },
+        },
+    );
+}
+
+fn resend_pushes(client: NodeId, conn: &Connection, until_us: u64, out: &mut Effects) {
+    for UnackedPush {
+        seq,
+        zxid,
+        push: notification,
+        ..
+    } in conn
+        .unacked
+        .iter()
+        .filter(|unacked| unacked.pushed_us <= until_us)
+    {
+        let body = ToClient::Push {
+            seq: *seq,
+            zxid: *zxid,
+            what: notification.clone(),
+        };
+        out.send(
+            client,
+            Message::ToClient {
+                conn: conn.number,
+                says: body,
+            },
+        );
+    }
+}
+
+impl Connection {
+    /// Removes the watches that `changes` trigger and returns the events to send. A deletion
+    /// triggers both the watch on a node and the watch on its children, but is one event.
+    fn trigger_watches(&mut self, changes: &[(Watch, WatchEvent)]) -> Vec<(Watch, WatchEvent)> {
+        let mut events: Vec<_> = changes
+            .iter()
+            .filter(|(watch, _)| self.watches.remove(watch))
+            .cloned()
+            .collect();
+        events.dedup_by_key(|(watch, happened)| (Rc::clone(&watch.path), *happened));
+        events
+    }
+
+    fn acknowledge_pushes(&mut self, acked_seq: u32) {
+        while self
+            .unacked
+            .front()
+            .is_some_and(|unacked| unacked.seq <= acked_seq)
+        {
+            self.unacked.pop_front();
+        }
+    }
+}
+
+/// Fires the triggered watches, once each. Must run before any reply that reflects the change.
+pub(super) fn fire_watches(
+    server: &mut Server,
+    happened: &[(Watch, WatchEvent)],
+    since_us: u64,
+    out: &mut Effects,
+) {
+    let zxid = server.applied.zxid;
+    let open = server.connections.iter_mut().filter(|(_, conn)| conn.open);
+    let triggered: Vec<_> = open
+        .map(|(client, conn)| (conn.trigger_watches(happened), *client, conn))
+        .collect();
+    let count: usize = triggered.iter().map(|(events, ..)| events.len()).sum();
+    if let (1.., Some((watch, _))) = (count, happened.first()) {
+        out.state(Note::Notified {
+            path: Rc::clone(&watch.path),
+            count: count as u32,
+        });
+    }
+    for (events, client, conn) in triggered {
+        for (watch, happened) in events {
+            send_push(
+                client,
+                conn,
+                zxid,
+                Push::Event {
+                    watch,
+                    happened,
+                    since_us: Some(since_us),
+                },
+                out,
+            );
+        }
+    }
+}
+
+/// Replies to the client that requested an applied transaction, if it is connected to this server.
+pub(super) fn reply_to_applied(server: &mut Server, entry: &Entry, out: &mut Effects) {
+    let zxid = entry.zxid;
+    if let TreeChange::Close {
+        session, expired, ..
+    } = &entry.txn.change
+    {
+        sessions::remove_ended(server, *session);
+        let connection = server
+            .connections
+            .iter()
+            .find(|(_, conn)| conn.open && conn.session == *session);
+        if let Some(client) = connection.map(|(client, _)| *client) {
+            close_connection(
+                server,
+                client,
+                if *expired {
+                    ToClient::Expired
+                } else {
+                    ToClient::SessionClosed
+                },
+                out,
+            );
+        }
+        return;
+    }
+    let Some(origin) = entry.txn.origin else {
+        return;
+    };
+    let Some(conn) = server
+        .connections
+        .get_mut(&origin.client)
+        .filter(|conn| conn.number == origin.conn)
+    else {
+        return;
+    };
+    if let TreeChange::Open { session, .. } = &entry.txn.change {
+        return open_connection(server, origin.client, *session, out);
+    }
+    if conn.pending.is_none() || conn.cxid != origin.cxid {
+        return;
+    }
+    conn.pending = None;
+    let result = match &entry.txn.change {
+        TreeChange::Create { path, .. } => OpResult::Created(Rc::clone(path), zxid),
+        TreeChange::Failed(fault) => OpResult::Failed(*fault),
+        _ => OpResult::Done,
+    };
+    send_push(
+        origin.client,
+        conn,
+        zxid,
+        Push::Answer {
+            cxid: origin.cxid,
+            result,
+        },
+        out,
+    );
+}
+
+/// Closes connections that take too long to open, and resends requests that the leader has not
+/// answered for a tick.
+pub(super) fn on_tick(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
+    if !server.is_serving() {
+        return;
+    }
+    let timeout_us = cx.ctx.setup.sync_timeout_us().1;
+    let is_late = |conn: &Connection| !conn.open && conn.heard_us + timeout_us < cx.now_us;
+    let late: Vec<NodeId> = server
+        .connections
+        .iter()
+        .filter(|(_, c)| is_late(c))
+        .map(|(client, _)| *client)
+        .collect();
+    late.into_iter()
+        .for_each(|client| close_connection(server, client, ToClient::Closed, out));
+    if server.state() == ServerState::Leading {
+        return;
+    }
+    let awaits_leader = |conn: &Connection| !conn.open || conn.pending.is_some();
+    let recently_forwarded: BTreeMap<NodeId, bool> = server
+        .connections
+        .iter()
+        .filter(|(_, conn)| awaits_leader(conn))
+        .map(|(client, conn)| (*client, conn.recently_forwarded))
+        .collect();
+    for (client, recently_forwarded) in recently_forwarded {
+        if !recently_forwarded {
+            forward_to_leader(cx, server, client, out);
+        } else if let Some(conn) = server.connections.get_mut(&client) {
+            conn.recently_forwarded = false;
+        }
+    }
+}
+
+/// The sessions connected to this server, each with the time of its last message.
+pub(super) fn session_activity(server: &Server) -> impl Iterator<Item = (SessionId, u64)> {
+    server
+        .connections
+        .values()
+        .filter(|conn| conn.open)
+        .map(|conn| (conn.session, conn.heard_us))
+}
+
+/// Like `heard`, but with elapsed times, for reporting to the leader.
+pub(super) fn session_idle_times(
+    cx: StepContext<'_, ZkLock>,
+    server: &Server,
+) -> Rc<[(SessionId, u64)]> {
+    session_activity(server)
+        .map(|(session, heard_us)| (session, cx.now_us - heard_us))
+        .collect()
+}

@@ -1,0 +1,201 @@
+//! The lab's part in the script language.
+
+use crate::protocol::file::FileOp;
+use crate::protocol::tree::{self, Op, TreeChange};
+use crate::protocol::{
+    Message, OpResult, Push, ServerState, ToClient, ToServer, Zab, ZkLock, as_client, as_server,
+};
+use lightcone_protocol::{DynamicRole, ProcessView, ScriptProfile};
+
+pub(crate) const PROFILE: ScriptProfile = {
+    let mut profile = ScriptProfile::DEFAULT;
+    profile.size_settings = &["servers", "clients"];
+    profile.delay_us = 5_000;
+    profile.message_names = &[
+        "Vote",
+        "Connect",
+        "Ping",
+        "Pong",
+        "Connected",
+        "Refused",
+        "Expired",
+        "Disconnected",
+        "SessionClosed",
+        "Reply",
+        "WatchEvent",
+        "Read",
+        "Write",
+        "Append",
+        "FOLLOWERINFO",
+        "LEADERINFO",
+        "ACKEPOCH",
+        "NEWLEADER",
+        "UPTODATE",
+        "REQUEST",
+        "PROPOSAL",
+        "ACK",
+        "COMMIT",
+        "Validate",
+        "ValidateReply",
+        "Create",
+        "Delete",
+        "Exists",
+        "GetData",
+        "SetData",
+        "GetChildren",
+        "Sync",
+        "Close",
+    ];
+    profile.examples = &[
+        include_str!("../../scripts/queue.lightcone"),
+        include_str!("../../scripts/holder-crash.lightcone"),
+        include_str!("../../scripts/counter.lightcone"),
+    ];
+    profile
+};
+
+pub(crate) fn message_name(message: &Message) -> &'static str {
+    match message {
+        Message::Notification { .. } => "Vote",
+        Message::Zab(zab) => zab_name(zab),
+        Message::ToServer { says, .. } => match says {
+            ToServer::Connect { .. } => "Connect",
+            ToServer::Request { op, .. } => operation_name(op),
+            ToServer::Ping { .. } => "Ping",
+        },
+        Message::ToClient { says, .. } => match says {
+            ToClient::Pong { .. } => "Pong",
+            ToClient::Connected { .. } => "Connected",
+            ToClient::Refused { .. } => "Refused",
+            ToClient::Expired => "Expired",
+            ToClient::Closed => "Disconnected",
+            ToClient::SessionClosed => "SessionClosed",
+            ToClient::Push {
+                what: Push::Answer { .. },
+                ..
+            } => "Reply",
+            ToClient::Push {
+                what: Push::Event { .. },
+                ..
+            } => "WatchEvent",
+        },
+        Message::Access(request) => match request.op {
+            FileOp::Read => "Read",
+            FileOp::SetCounter(_) | FileOp::Replace(_) => "Write",
+            FileOp::Append(_) => "Append",
+        },
+        Message::Accessed { .. } => "Reply",
+    }
+}
+
+/// The diagram writes the messages of Zab itself in capitals too.
+fn zab_name(message: &Zab) -> &'static str {
+    match message {
+        Zab::FollowerInfo { .. } => "FOLLOWERINFO",
+        Zab::LeaderInfo { .. } => "LEADERINFO",
+        Zab::AckEpoch { .. } => "ACKEPOCH",
+        Zab::Sync(_) => "NEWLEADER",
+        Zab::UpToDate { .. } => "UPTODATE",
+        Zab::Forward { .. } => "REQUEST",
+        Zab::Proposal { .. } => "PROPOSAL",
+        Zab::Ack { .. } | Zab::AckLeader { .. } => "ACK",
+        Zab::Commit { .. } => "COMMIT",
+        Zab::Ping { .. } => "Ping",
+        Zab::Pong { .. } => "Pong",
+        Zab::Validate { .. } => "Validate",
+        Zab::Answered { .. } => "ValidateReply",
+    }
+}
+
+fn operation_name(op: &Op) -> &'static str {
+    match op {
+        Op::Create { .. } => "Create",
+        Op::Delete { .. } => "Delete",
+        Op::Exists { .. } => "Exists",
+        Op::Get { .. } | Op::GetAndWatch { .. } => "GetData",
+        Op::Set { .. } => "SetData",
+        Op::List { .. } => "GetChildren",
+        Op::Sync => "Sync",
+        Op::Close => "Close",
+    }
+}
+
+pub(crate) fn message_payloads(message: &Message) -> Vec<String> {
+    match message {
+        Message::ToServer {
+            says: ToServer::Request { op, .. },
+            ..
+        }
+        | Message::Zab(Zab::Forward { op, .. }) => operation_payloads(op),
+        Message::Zab(Zab::Proposal { entries, .. }) => entries
+            .iter()
+            .flat_map(|entry| change_payloads(&entry.txn.change))
+            .collect(),
+        Message::ToClient {
+            says: ToClient::Push { what, .. },
+            ..
+        } => match what {
+            Push::Event { watch, .. } => znode_payloads(&watch.path, ""),
+            Push::Answer {
+                result: OpResult::Created(path, _),
+                ..
+            } => znode_payloads(path, ""),
+            Push::Answer {
+                result: OpResult::Data(data, _),
+                ..
+            } if !data.is_empty() => vec![data.to_string()],
+            Push::Answer { .. } => Vec::new(),
+        },
+        Message::Access(request) => match &request.op {
+            FileOp::Append(text) | FileOp::Replace(text) => vec![text.to_string()],
+            FileOp::SetCounter(value) => vec![value.to_string()],
+            FileOp::Read => Vec::new(),
+        },
+        _ => Vec::new(),
+    }
+}
+
+fn operation_payloads(op: &Op) -> Vec<String> {
+    match op {
+        Op::Create { path, data, .. } | Op::Set { path, data, .. } => znode_payloads(path, data),
+        Op::Delete { path, .. }
+        | Op::List { path, .. }
+        | Op::Exists { path, .. }
+        | Op::Get { path }
+        | Op::GetAndWatch { path } => znode_payloads(path, ""),
+        Op::Sync | Op::Close => Vec::new(),
+    }
+}
+
+fn change_payloads(change: &TreeChange) -> Vec<String> {
+    match change {
+        TreeChange::Create { path, data, .. } | TreeChange::Set { path, data } => {
+            znode_payloads(path, data)
+        }
+        TreeChange::Delete { path } => znode_payloads(path, ""),
+        _ => Vec::new(),
+    }
+}
+
+/// Includes the parent, because a user names a lock but not the nodes in its queue.
+fn znode_payloads(path: &str, data: &str) -> Vec<String> {
+    let parent = tree::parent(path)
+        .filter(|parent| *parent != tree::ROOT)
+        .unwrap_or_default();
+    [path, parent, data]
+        .into_iter()
+        .filter(|text| !text.is_empty())
+        .map(String::from)
+        .collect()
+}
+
+pub(crate) fn has_role(process: &ProcessView<'_, ZkLock>, role: DynamicRole) -> bool {
+    match role {
+        DynamicRole::Leader => {
+            as_server(process).is_some_and(|server| server.state() == ServerState::Leading)
+        }
+        DynamicRole::Holder => as_client(process)
+            .is_some_and(|client| client.locks.values().any(|lock| lock.is_held())),
+        _ => false,
+    }
+}
