@@ -2,6 +2,9 @@
 //!
 //! Answers and search states contain their program, so a hash would do for them. But a guide only
 //! names its program, and may depend on any of its variables and events.
+//!
+//! Before you edit a released program, append a line such as `==== edition paxos@3` and then the
+//! program's exact text to `editions.archive`, and raise its number in [`REPLACED_COUNTS`].
 
 use crate::{LAB, python};
 use lightcone_base::json::quote;
@@ -10,31 +13,65 @@ use lightcone_scenario::Scenario;
 use lightcone_spec::ExampleProgram;
 use lightcone_split::split_point;
 use std::fmt;
+use std::sync::OnceLock;
 
-macro_rules! editions {
-    ($($id:literal $number:literal,)+) => {
-        /// The editions that have been replaced.
-        static EARLIER: &[Edition] = &[$(Edition { id: $id, number: $number }),+];
-        static EARLIER_SOURCES: &[&str] =
-            &[$(include_str!(concat!("../../../../programs/editions/", $id, "-", $number, ".py"))),+];
-    };
-}
-
-editions! {
-    "abd" 1, "abd" 2, "bully" 1, "bully" 2, "byzantine-generals" 1, "byzantine-generals" 2, "central-lock" 1,
-    "central-lock" 2, "chain-replication" 1, "chain-replication" 2, "chandy-lamport" 1, "chandy-lamport" 2,
-    "chang-roberts" 1, "chang-roberts" 2, "chord" 1, "clock-sync" 1, "commit-wait" 1, "crdt" 1, "crdt" 2,
-    "dijkstra-scholten" 1, "dijkstra-scholten" 2, "failure-detector" 1, "first" 1, "flood-set" 1, "gossip" 1,
-    "gossip" 2, "isis" 1, "isis" 2, "lamport-clocks" 1, "lamport-clocks" 2, "maekawa" 1, "maekawa" 2, "paxos" 1,
-    "paxos" 2, "pbft" 1, "primary-backup" 1, "quorums" 1, "reliable-broadcast" 1, "reliable-broadcast" 2,
-    "ricart-agrawala" 1, "ricart-agrawala" 2, "rpc" 1, "sequencer" 1, "sequencer" 2, "three-phase-commit" 1,
-    "three-phase-commit" 2, "token-ring" 1, "token-ring" 2, "two-generals" 1, "two-phase-commit" 1,
-    "two-phase-commit" 2,
-}
+/// How many editions of each program have been replaced. The archive could tell, but the page
+/// downloads it only when it needs a text.
+static REPLACED_COUNTS: &[(&str, usize)] = &[
+    ("abd", 2),
+    ("bully", 2),
+    ("byzantine-generals", 2),
+    ("central-lock", 2),
+    ("chain-replication", 2),
+    ("chandy-lamport", 2),
+    ("chang-roberts", 2),
+    ("chord", 1),
+    ("clock-sync", 1),
+    ("commit-wait", 1),
+    ("crdt", 2),
+    ("dijkstra-scholten", 2),
+    ("failure-detector", 1),
+    ("first", 1),
+    ("flood-set", 1),
+    ("gossip", 2),
+    ("isis", 2),
+    ("lamport-clocks", 2),
+    ("maekawa", 2),
+    ("paxos", 2),
+    ("pbft", 1),
+    ("primary-backup", 1),
+    ("quorums", 1),
+    ("reliable-broadcast", 2),
+    ("ricart-agrawala", 2),
+    ("rpc", 1),
+    ("sequencer", 2),
+    ("three-phase-commit", 2),
+    ("token-ring", 2),
+    ("two-generals", 1),
+    ("two-phase-commit", 2),
+];
 
 #[split_point("tools")]
-fn earlier_source(index: usize) -> &'static str {
-    EARLIER_SOURCES[index]
+fn archived_source(edition: Edition) -> &'static str {
+    static SOURCES: OnceLock<Vec<(&str, &str)>> = OnceLock::new();
+    let sources = SOURCES.get_or_init(|| {
+        let entries = include_str!("../editions.archive").split("==== edition ");
+        entries
+            .skip(1)
+            .filter_map(|entry| entry.split_once('\n'))
+            .collect()
+    });
+    let wanted = format!("{}@{}", edition.id, edition.number);
+    let (_, source) = sources
+        .iter()
+        .find(|(name, _)| *name == wanted)
+        .expect("a replaced edition is in the archive");
+    source
+}
+
+fn replaced_count(id: &str) -> usize {
+    let row = REPLACED_COUNTS.iter().find(|(program, _)| *program == id);
+    row.map_or(0, |(_, count)| *count)
 }
 
 /// One text of a gallery program. It is displayed as its lab's id, such as `program/paxos@1`.
@@ -48,24 +85,22 @@ pub struct Edition {
 
 impl Edition {
     pub(crate) fn all() -> impl Iterator<Item = Edition> {
-        let latest = python().examples.iter().map(|example| {
-            let earlier_count = EARLIER
-                .iter()
-                .filter(|edition| edition.id == example.id)
-                .count();
-            Edition {
-                id: example.id,
-                number: earlier_count + 1,
-            }
+        let latest = python().examples.iter().map(|example| Edition {
+            id: example.id,
+            number: replaced_count(example.id) + 1,
         });
-        latest.chain(EARLIER.iter().copied())
+        let replaced = REPLACED_COUNTS
+            .iter()
+            .flat_map(|&(id, count)| (1..=count).map(move |number| Edition { id, number }));
+        latest.chain(replaced)
     }
 
     pub(crate) fn source(self) -> &'static str {
-        EARLIER
-            .iter()
-            .position(|edition| *edition == self)
-            .map_or_else(|| self.example().source, earlier_source)
+        if self.number > replaced_count(self.id) {
+            self.example().source
+        } else {
+            archived_source(self)
+        }
     }
 
     /// The gallery's current version of this program.
