@@ -13,7 +13,7 @@ pub const STUB_FILE_NAME: &str = "lightcone.pyi";
 pub struct HelpEntry {
     pub name: &'static str,
     pub says: &'static str,
-    /// Its indentation says where it belongs: see [`insert`](crate::source_edit::insert).
+    /// Its indentation says where it belongs: see [`crate::source_edit::insert_example`].
     pub example: &'static str,
 }
 

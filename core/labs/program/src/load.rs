@@ -100,7 +100,7 @@ fn load(
 }
 
 /// Returns the module's description as JSON.
-fn run_module(source: &ProgramSource) -> Result<String, Failure> {
+pub(crate) fn run_module(source: &ProgramSource) -> Result<String, Failure> {
     // The page waits for a slow module by showing it in the editor, which is no place for a
     // tests file. The gallery's modules always finish, however busy the machine is.
     let is_from_gallery = Edition::all().any(|edition| edition.source() == source.text);

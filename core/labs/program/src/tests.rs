@@ -18,8 +18,7 @@ mod settings;
 mod stories;
 mod views;
 
-use crate::interpreter::{Interpreter, install, install_yield_check};
-use crate::load::PYTHON;
+use crate::{Interpreter, PYTHON, install, install_yield_check};
 use lightcone_engine::Run;
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;

@@ -89,8 +89,8 @@ impl Presentation for VectorClocks {
                  timestamp, so it does not learn what happened before the send."
             ),
             RecordKind::Receive if no_tick_on_receive => format!(
-                "Broken on purpose: {name} takes the maximum in each component but does not increment \
-                 its own component."
+                "Broken on purpose: {name} takes the maximum in each component but does not \
+                 increment its own component."
             ),
             RecordKind::Receive => format!(
                 "{name} takes the component-wise maximum of its clock and the message's timestamp, \
@@ -98,8 +98,8 @@ impl Presentation for VectorClocks {
             ),
             RecordKind::Send => {
                 format!(
-                    "Sending is an event: {name} increments its own component and attaches its clock \
-                     to the message."
+                    "Sending is an event: {name} increments its own component and attaches its \
+                     clock to the message."
                 )
             }
             RecordKind::Local => {
@@ -110,7 +110,7 @@ impl Presentation for VectorClocks {
         Some((text, "Fidge 1988; Mattern 1989, §5"))
     }
 
-    /// The question's item is the component.
+    /// Why a component of a clock is out of date. The question's item is the component.
     fn explain_panel_item(
         past: &PastSearch<'_, Self>,
         processes: &[ProcessView<'_, Self>],
@@ -214,8 +214,9 @@ impl Presentation for VectorClocks {
 /// Nobody refers to later events of a process by name, and a million names would take 100 MB.
 const NAMED_EVENTS_MAX: u32 = 999;
 
+/// Large clocks, and a name for every event.
 #[derive(Clone)]
-pub(crate) struct Hints;
+struct Hints;
 
 impl DiagramHints<VectorClocks> for Hints {
     fn for_run(&self, _ctx: &Context<VectorClocks>) -> RunHints {

@@ -1,4 +1,4 @@
-//! Predefined workloads, from heavy bus traffic to almost none.
+//! Predefined workloads, from heavy bus traffic to almost none, and the keys of random requests.
 
 use crate::protocol::Ctx;
 use crate::protocol::setup::SHARED_BASE;

@@ -1,4 +1,4 @@
-//! Combines a program with a tests file, and lists the tests of either.
+//! Combines a program with a tests file.
 //!
 //! The two files never share a module. What decides a verdict is taken from the tests, because a
 //! program can forge its own description.

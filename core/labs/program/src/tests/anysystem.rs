@@ -1,7 +1,6 @@
 //! Programs that were written for anysystem.
 
 use super::*;
-use crate::{LAB, grading};
 use serde_json::json;
 
 const DOUBLER: &str = "from anysystem import Context, Message, Process
@@ -54,7 +53,7 @@ fn a_local_message_is_a_request_and_its_answer_a_reply() {
             "acts": [{"at_ms": 0, "act": {"request": {"node": "c", "op": op, "args": args}}}],
         });
         let run = lightcone_engine::run(
-            Scenario::parse(&file.to_string(), &[&LAB])
+            Scenario::parse(&file.to_string(), &[&crate::LAB])
                 .expect("the program and its scenario are valid"),
         );
         assert_eq!(violation_reports(&run), [""; 0]);
@@ -72,7 +71,7 @@ fn run_json(source: &str, acts: serde_json::Value) -> Run {
     load(source).expect("the program is valid");
     let file = json!({"format": "lightcone/1", "lab": "program", "setup": {"program": source}, "acts": acts});
     lightcone_engine::run(
-        Scenario::parse(&file.to_string(), &[&LAB]).expect("the scenario is valid"),
+        Scenario::parse(&file.to_string(), &[&crate::LAB]).expect("the scenario is valid"),
     )
 }
 
@@ -169,7 +168,7 @@ class Idle(Process): pass",
     ];
     assert_eq!(labels(&run, RecordKind::Local), expected);
     let saved =
-        Scenario::parse(&run.scenario().to_json(), &[&LAB]).expect("a saved scenario opens");
+        Scenario::parse(&run.scenario().to_json(), &[&crate::LAB]).expect("a saved scenario opens");
     assert_eq!(lightcone_engine::run(saved).hash(), run.hash());
     let typed = run
         .scenario()
@@ -189,7 +188,7 @@ fn tests_may_send_what_the_program_does_not_mention() {
 def always_named(processes): return all((r.operation, r.args) == ('ASK', {'n': 1}) for r in requests())";
     let lab = (PYTHON.load_with_tests)(&source, None, Some(tests)).expect("the tests are valid");
     let run = lightcone_engine::run(parse(
-        grading::test_cases(lab)[0]
+        crate::test_cases(lab)[0]
             .scenario
             .as_ref()
             .expect("the test can run"),
@@ -392,7 +391,7 @@ fn scenarios_may_name_the_processes_that_an_earlier_release_guessed() {
             assert_eq!(run.names(), ["node", "replica"]);
             assert_eq!(record_ids(&run, RecordKind::Crash).len(), 1);
             assert_eq!(
-                Scenario::parse(&run.scenario().to_json(), &[&LAB]).as_ref(),
+                Scenario::parse(&run.scenario().to_json(), &[&crate::LAB]).as_ref(),
                 Ok(run.scenario())
             );
         }

@@ -1,7 +1,7 @@
 //! Released texts of the gallery's programs stay available.
 
 use super::*;
-use crate::editions::Edition;
+use crate::Edition;
 use lightcone_test_support::sampled_cases;
 use std::collections::BTreeSet;
 

@@ -1,8 +1,6 @@
 //! Every mistake gives one sentence at its line.
 
 use super::*;
-use crate::checks;
-use crate::examples::ALL;
 use lightcone_base::random::Rng;
 use lightcone_test_support::scaled_cases;
 
@@ -17,7 +15,7 @@ fn first_error(source: &str) -> Option<ProgramError> {
     run.seek_time(run.scenario().until_us, 500);
     run.violations()
         .iter()
-        .find_map(|violation| checks::parse_error_report(&violation.explain))
+        .find_map(|violation| crate::parse_error_report(&violation.explain))
 }
 
 /// A program whose line 3 is `statement`.
@@ -324,7 +322,7 @@ fn messages_that_multiply_are_stopped() {
 
 fn damaged_program(rng: &mut Rng) -> String {
     let mut pick = |count: usize| rng.range(0, count as u64 - 1) as usize;
-    let source = ALL[pick(ALL.len())].source;
+    let source = crate::examples::ALL[pick(crate::examples::ALL.len())].source;
     let roll = pick(100);
     let mut parts: Vec<&str> = source
         .split_inclusive(if roll < 40 { ' ' } else { '\n' })

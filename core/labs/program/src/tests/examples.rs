@@ -14,7 +14,7 @@ fn each_step_of_the_guide_fails_before_and_passes_after() {
                 && before
                     .violations()
                     .iter()
-                    .all(|violation| violation.rule != crate::spec::NO_ERRORS),
+                    .all(|violation| violation.rule != crate::NO_ERRORS),
             "{step}: {:?}",
             violation_reports(&before)
         );

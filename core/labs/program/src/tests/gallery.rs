@@ -3,8 +3,7 @@
 
 use super::*;
 use crate::examples::{ALL, summary};
-use crate::grading::test_cases;
-use crate::spec::NO_ERRORS;
+use crate::{NO_ERRORS, test_cases};
 use lightcone_engine::event_ref::find_step_event;
 use lightcone_engine::explore::{BATCH_SIZE, RunResult, Search, run_and_settle};
 use lightcone_engine::shrink::shrink;
@@ -490,7 +489,7 @@ macro_rules! algorithms {
                 #[test]
                 #[ignore = "slow"]
                 fn $name() {
-                    tests::check_searches(&stringify!($name).replace('_', "-"));
+                    super::check_searches(&stringify!($name).replace('_', "-"));
                 }
             )+
         }

@@ -1,8 +1,6 @@
 //! An interrupted run is a prefix of the full one, and continues to the same end.
 
 use super::*;
-use crate::examples::{self, STARTER_PROGRAM};
-use crate::interpreter::ProgramSource;
 use lightcone_protocol::InterruptionKind;
 use lightcone_python_rpc::{Request, Response, StopReason, encode};
 use std::cell::Cell;
@@ -38,7 +36,7 @@ pub(super) fn should_yield() -> bool {
 
 /// Each test needs its own program, since cached answers are never stopped.
 fn unique_scenario(name: &str) -> Scenario {
-    first_scenario(&format!("{}\n# {name}", examples::ALL[0].source))
+    first_scenario(&format!("{}\n# {name}", crate::examples::ALL[0].source))
 }
 
 /// Seeks until the run is complete, and returns it with the number of interruptions.
@@ -112,8 +110,11 @@ fn a_gallery_program_loads_on_a_busy_machine() {
     STOPPING.set(Some((StopReason::Pending, 1)));
     let loads = |text: &str| {
         let role = lightcone_python_rpc::Role::Standalone { processes: None };
-        ProgramSource::new(text, role).load().is_ok()
+        crate::load::run_module(&crate::interpreter::ProgramSource::new(text, role)).is_ok()
     };
-    assert!(loads(STARTER_PROGRAM));
-    assert!(!loads(&format!("{}# edited", STARTER_PROGRAM)));
+    assert!(loads(crate::examples::STARTER_PROGRAM));
+    assert!(!loads(&format!(
+        "{}# edited",
+        crate::examples::STARTER_PROGRAM
+    )));
 }

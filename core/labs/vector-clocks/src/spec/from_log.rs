@@ -2,7 +2,7 @@
 //! inject faults.
 
 use lightcone_base::json::{JsonObject, millis_text, quote};
-use lightcone_execution::{ClockKind, Execution};
+use lightcone_execution::{ClockKind, EventPlacement, Execution};
 use lightcone_lab_common::peers::PROCESSES_MAX;
 
 /// Maximum number of events converted to actions. Keeps the run and its file readable.
@@ -58,14 +58,17 @@ pub(crate) fn scenario_json(execution: &Execution) -> Result<String, String> {
             .raw("delay_ms", &millis_text(STEP_US))
             .end(),
     );
-    o.list("acts", actions_json(execution, order))
+    o.list("acts", actions_json(execution, &placed, order))
         .raw("until_ms", &millis_text((u64::from(end) + 1) * STEP_US));
     Ok(o.end())
 }
 
 /// The requests and message delays that replay the events in `order`.
-fn actions_json(execution: &Execution, order: Vec<usize>) -> Vec<String> {
-    let placed = execution.placements();
+fn actions_json(
+    execution: &Execution,
+    placed: &[EventPlacement],
+    order: Vec<usize>,
+) -> Vec<String> {
     let mut receivers: Vec<Vec<usize>> = vec![Vec::new(); placed.len()];
     for (n, place) in placed.iter().enumerate() {
         place
