@@ -406,11 +406,7 @@ fn expire_requests(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
         .min()
         .unwrap_or(0)
         .max(out.now_us());
-    let (expired, waiting) = std::mem::take(&mut node.waiting)
-        .into_iter()
-        .partition(|w| w.deadline_us <= first_us);
-    node.waiting = waiting;
-    let expired: Vec<WaitingRequest> = expired;
+    let expired = Vec::from_iter(node.waiting.extract_if(.., |w| w.deadline_us <= first_us));
     for waiter in expired {
         update_timers(ctx, node, out);
         let missing: Arc<[u32]> = node.replica.missing(&waiter.deps).into();

@@ -439,12 +439,8 @@ impl<'a> BusStep<'a> {
 
     /// Marks the lines that `node` owned as orphans.
     fn orphan_lines_of(&mut self, node: NodeId) {
-        let (lost, owned) = std::mem::take(&mut self.bus.owners)
-            .into_iter()
-            .partition(|(_, owner)| *owner == node);
-        let lost: BTreeMap<Line, NodeId> = lost;
-        self.bus.owners = owned;
-        self.bus.orphaned_lines.extend(lost.into_keys());
+        let lost = self.bus.owners.extract_if(.., |_, owner| *owner == node);
+        self.bus.orphaned_lines.extend(lost.map(|(line, _)| line));
     }
 
     fn on_retry(&mut self) {

@@ -77,16 +77,11 @@ pub(crate) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
                 .filter(|queue_state| queue_state.owner_state.is_some())
                 .map(|queue_state| shorten(&queue_state.name));
 
-            let suspects = ctx
-                .setup
-                .brokers
-                .all_except(me)
-                .filter(|b| broker.peers[usize::from(*b)].suspected);
             vec![
                 Field::new("status", broker.membership.status(me).name()),
                 Field::new("serves", list_or_dash(served)),
                 on_disk(),
-                Field::new("suspects", names_or_dash(ctx, suspects)),
+                Field::new("suspects", names_or_dash(ctx, broker.suspects())),
             ]
         }
         Some(Process::Producer(producer)) => {
@@ -101,7 +96,7 @@ pub(crate) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
                 );
                 fields.push(Field::new(
                     "waits for",
-                    format!("{id} in {}", shorten(&active_job.queue)),
+                    format!("{id} in {}", shorten(&active_job.job.queue)),
                 ));
             }
             fields.push(Field::new(
@@ -198,7 +193,7 @@ pub(crate) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<(No
         let queue_states = brokers
             .iter()
             .filter_map(as_broker)
-            .filter_map(|broker| broker.queues.get(&active_job.queue));
+            .filter_map(|broker| broker.queues.get(&active_job.job.queue));
         let targets = queue_states
             .filter(|queue_state| queue_state.owner_state.is_some())
             .map(|queue_state| &queue_state.target_replicas)
@@ -207,7 +202,7 @@ pub(crate) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<(No
             let has_copy = brokers[usize::from(*broker)]
                 .durable
                 .log
-                .get(&active_job.queue)
+                .get(&active_job.job.queue)
                 .is_some_and(|log| log.contains_key(&id));
             let sign = if has_copy {
                 BadgeStatus::Have

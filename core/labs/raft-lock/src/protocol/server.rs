@@ -280,7 +280,6 @@ impl Server {
             out.disarm(Timer::Heartbeat);
             out.disarm(Timer::Quorum);
             election::reset_timer(cx, out);
-            self.role = Role::Follower;
             transfer::on_step_down(&leader_state, out);
         }
         self.role = Role::Follower;

@@ -324,32 +324,15 @@ fn on_push(ctx: &Ctx, client: &mut Client, push: Push, out: &mut Effects) {
 
 /// Remembers a watch so that it can be restored after a reconnect.
 fn remember_watch(client: &mut Client, op: &Op, result: &OpResult) {
-    match (op, result) {
-        (Op::List { path, watch: true }, OpResult::Children(_)) => {
-            client.watches.insert(Watch {
-                path: Rc::clone(path),
-                kind: WatchKind::Children,
-            });
-        }
-        (Op::GetAndWatch { path }, OpResult::Data(..)) => {
-            client.watches.insert(Watch {
-                path: Rc::clone(path),
-                kind: WatchKind::Node,
-            });
-        }
-        (Op::Exists { path, watch: true }, OpResult::Stat(found)) => {
-            let kind = if found.is_some() {
-                WatchKind::Node
-            } else {
-                WatchKind::Creation
-            };
-            client.watches.insert(Watch {
-                path: Rc::clone(path),
-                kind,
-            });
-        }
-        _ => {}
-    }
+    let (path, kind) = match (op, result) {
+        (Op::List { path, watch: true }, OpResult::Children(_)) => (path, WatchKind::Children),
+        (Op::GetAndWatch { path }, OpResult::Data(..))
+        | (Op::Exists { path, watch: true }, OpResult::Stat(Some(_))) => (path, WatchKind::Node),
+        (Op::Exists { path, watch: true }, OpResult::Stat(None)) => (path, WatchKind::Creation),
+        _ => return,
+    };
+    let path = Rc::clone(path);
+    client.watches.insert(Watch { path, kind });
 }
 
 /// Answers a request about the tree.

@@ -70,16 +70,7 @@ pub(crate) enum Role {
 
 /// Starts from what is on disk.
 pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Server {
-    let (applied, tree) = match &disk.snapshot {
-        Some(snapshot) => (
-            LogPosition {
-                index: snapshot.index,
-                zxid: snapshot.zxid,
-            },
-            snapshot.tree.clone(),
-        ),
-        None => (LogPosition::default(), Tree::new(ctx.setup.first_sequence)),
-    };
+    let (applied, tree) = restore(ctx, disk.snapshot.as_deref());
     let mut server = Server {
         accepted_epoch: disk.accepted_epoch,
         current_epoch: disk.current_epoch,
@@ -342,19 +333,7 @@ impl Server {
 
     /// Resets the tree to the last snapshot.
     fn reset_to_snapshot(&mut self, cx: StepContext<'_, ZkLock>) {
-        let (applied, tree) = match &self.snapshot {
-            Some(snapshot) => (
-                LogPosition {
-                    index: snapshot.index,
-                    zxid: snapshot.zxid,
-                },
-                snapshot.tree.clone(),
-            ),
-            None => (
-                LogPosition::default(),
-                Tree::new(cx.ctx.setup.first_sequence),
-            ),
-        };
+        let (applied, tree) = restore(cx.ctx, self.snapshot.as_deref());
         (self.applied, self.tree, self.committed) = (applied, tree, applied.zxid);
     }
 
@@ -463,4 +442,17 @@ impl Server {
 
 fn send_zab(to: NodeId, zab: Zab, out: &mut Effects) {
     out.send(to, Message::Zab(zab));
+}
+
+fn restore(ctx: &Ctx, snapshot: Option<&Snapshot>) -> (LogPosition, Tree) {
+    match snapshot {
+        Some(snapshot) => (
+            LogPosition {
+                index: snapshot.index,
+                zxid: snapshot.zxid,
+            },
+            snapshot.tree.clone(),
+        ),
+        None => (LogPosition::default(), Tree::new(ctx.setup.first_sequence)),
+    }
 }

@@ -39,7 +39,7 @@ pub(super) fn on_written(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &
     run_after_write(cx, broker, &completed, out);
 }
 
-fn total_live_count(broker: &Broker) -> u64 {
+pub(super) fn total_live_count(broker: &Broker) -> u64 {
     broker.queues.values().map(QueueState::live_count).sum()
 }
 

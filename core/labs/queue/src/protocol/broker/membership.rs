@@ -1,8 +1,9 @@
 //! Failure detection and membership: heartbeats, suspicion, joining and leaving.
 
+use super::completion::total_live_count;
 use super::placement::compute_placement;
 use super::queue_state::QueueState;
-use super::state::MembershipRequest;
+use super::state::{MembershipRequest, next_ring_size};
 use super::{owner, replication, storage};
 use crate::protocol::note::{PhaseCounts, QueueStatus, ReplyNote};
 use crate::protocol::{Broker, Effects, MemberStatus, Message, Note, Queue, Timer};
@@ -196,13 +197,7 @@ pub(super) fn advance_membership(
         }
         MemberStatus::Leaving if broker.can_leave(cx) => MemberStatus::Out,
         // Other brokers are leaving too, and too few would remain.
-        MemberStatus::Leaving
-            if broker
-                .membership
-                .brokers_where(MemberStatus::is_on_next_ring)
-                .count()
-                < cx.ctx.setup.replicas =>
-        {
+        MemberStatus::Leaving if next_ring_size(&broker.membership) < cx.ctx.setup.replicas => {
             set_member_status(cx, broker, MemberStatus::Member, out);
             return fail_pending_request(cx, broker, TOO_FEW_MEMBERS, out);
         }
@@ -222,11 +217,7 @@ pub(super) fn advance_membership(
         let items = if is_join {
             broker.stored_since_join
         } else {
-            broker
-                .queues
-                .values()
-                .map(QueueState::live_count)
-                .sum::<u64>() as u32
+            total_live_count(broker) as u32
         };
         out.reply(
             request,
@@ -449,13 +440,7 @@ pub(super) fn on_status(
                 .membership
                 .brokers_where(MemberStatus::is_on_ring)
                 .collect(),
-            suspects: cx
-                .ctx
-                .setup
-                .brokers
-                .all_except(cx.me)
-                .filter(|b| broker.peers[usize::from(*b)].suspected)
-                .collect(),
+            suspects: broker.suspects(),
             queues: broker.queues.values().map(queue).collect(),
         })),
     );

@@ -5,7 +5,6 @@ use super::queue_state::QueueState;
 use crate::protocol::{Broker, Queue, Ring};
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 impl Broker {
@@ -18,18 +17,7 @@ impl Broker {
         if !self.queues.contains_key(name) {
             let mut queue_state = QueueState {
                 name: Rc::clone(name),
-                items: BTreeMap::new(),
-                live_count: 0,
-                committed: BTreeSet::new(),
-                ring_order: Vec::new(),
-                required_replicas: Vec::new(),
-                owner: None,
-                target_replicas: Vec::new(),
-                replication: BTreeMap::new(),
-                owner_state: None,
-                is_loaded: false,
-                just_loaded: false,
-                deferred_requests: Vec::new(),
+                ..QueueState::default()
             };
             compute_placement(cx, self, &mut queue_state);
             queue_state.update_recipients(cx);

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// One broker's state for one queue.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct QueueState {
     pub(crate) name: Rc<str>,
     /// Messages and tombstones on this broker's disk or, with shared storage, known to be in the
@@ -226,11 +226,10 @@ impl QueueState {
         self.replication
             .retain(|broker, _| recipients.contains(broker));
         for recipient in recipients {
-            let all = &self.items;
             self.replication
                 .entry(recipient)
                 .or_insert_with(|| ReplicaProgress {
-                    unconfirmed: all_ids(all),
+                    unconfirmed: self.items.keys().copied().collect(),
                     ..ReplicaProgress::default()
                 });
         }
@@ -398,8 +397,4 @@ impl QueueState {
 
 pub(super) fn is_undelivered(item: &StoredMessage) -> bool {
     item.phase == MessagePhase::Live && item.receive_count() == 0
-}
-
-fn all_ids(items: &BTreeMap<Id, StoredMessage>) -> BTreeSet<Id> {
-    items.keys().copied().collect()
 }

@@ -243,11 +243,8 @@ pub(super) fn on_stored(
     for (id, stage) in stored.iter() {
         let copy_status = progress.copies.entry(*id).or_default();
         // Replies may be reordered, but the stage on a disk only advances.
-        *copy_status = CopyStatus {
-            stage: copy_status.stage.max(Some(*stage)),
-            is_confirmed: same_table || copy_status.is_confirmed,
-            ..*copy_status
-        };
+        copy_status.stage = copy_status.stage.max(Some(*stage));
+        copy_status.is_confirmed |= same_table;
         // The sender has an older stage, so send the newer one at once.
         if queue_state
             .items

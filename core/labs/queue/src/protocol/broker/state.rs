@@ -82,7 +82,7 @@ pub(super) struct PendingStoreWrite {
 }
 
 /// What a broker knows of another one.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Peer {
     pub(super) last_heard_us: u64,
     pub(crate) suspected: bool,
@@ -101,11 +101,8 @@ impl Peer {
     pub(super) fn new(now_us: u64) -> Peer {
         Peer {
             last_heard_us: now_us,
-            suspected: false,
-            incarnation: 0,
             is_serving: true,
-            reports_caught_up: false,
-            has_same_table: false,
+            ..Peer::default()
         }
     }
 
@@ -116,16 +113,15 @@ impl Peer {
 }
 
 impl Broker {
+    pub(crate) fn suspects(&self) -> Vec<NodeId> {
+        let suspected = (0..).zip(&self.peers).filter(|(_, peer)| peer.suspected);
+        suspected.map(|(node, _)| node).collect()
+    }
+
     /// Emits a `state` record if anything has changed since the last one.
     pub(super) fn record_status(&mut self, cx: StepContext<'_, Queue>, out: &mut Effects) {
         let status = self.membership.status(cx.me);
-        let suspects: Vec<NodeId> = cx
-            .ctx
-            .setup
-            .brokers
-            .all_except(cx.me)
-            .filter(|b| self.peers[usize::from(*b)].suspected)
-            .collect();
+        let suspects: Vec<NodeId> = self.suspects();
         let current = RecordedStatus {
             status,
             is_serving: self.is_serving,
@@ -185,6 +181,6 @@ impl Broker {
     }
 }
 
-fn next_ring_size(table: &MembershipTable) -> usize {
+pub(super) fn next_ring_size(table: &MembershipTable) -> usize {
     table.brokers_where(MemberStatus::is_on_next_ring).count()
 }

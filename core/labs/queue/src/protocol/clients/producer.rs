@@ -15,7 +15,7 @@ use std::rc::Rc;
 /// A message waiting to be sent.
 #[derive(Clone, Debug)]
 pub(crate) struct Job {
-    queue: Rc<str>,
+    pub(crate) queue: Rc<str>,
     body: Payload,
     schedule: Schedule,
     /// The broker to try first.
@@ -26,9 +26,7 @@ pub(crate) struct Job {
 #[derive(Clone, Debug)]
 pub(crate) struct ActiveJob {
     request: RecordId,
-    pub(crate) queue: Rc<str>,
-    body: Payload,
-    schedule: Schedule,
+    pub(crate) job: Job,
     pub(crate) request_number: u32,
 }
 
@@ -92,7 +90,7 @@ pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, 
             out.reply(
                 active_job.request,
                 Note::Replied(Box::new(ReplyNote::Produced {
-                    queue: active_job.queue,
+                    queue: active_job.job.queue,
                     id,
                 })),
             );
@@ -110,25 +108,14 @@ pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, 
 
 /// Sends the next message if the producer is idle.
 fn start_next_job(ctx: &Ctx, producer: &mut Producer, out: &mut Effects) {
-    let Some((
-        request,
-        Job {
-            queue,
-            body,
-            schedule,
-            via,
-        },
-    )) = producer.jobs.next(producer.active_job.as_ref())
-    else {
+    let Some((request, job)) = producer.jobs.next(producer.active_job.as_ref()) else {
         return;
     };
     let n = producer.jobs.next_serial();
-    producer.broker.server = via.unwrap_or(producer.broker.server);
+    producer.broker.server = job.via.unwrap_or(producer.broker.server);
     producer.active_job = Some(ActiveJob {
         request,
-        queue,
-        body,
-        schedule,
+        job,
         request_number: n,
     });
     send_request(
@@ -145,9 +132,9 @@ fn send_request(ctx: &Ctx, producer: &mut Producer, write: Option<Write>, out: &
         return;
     };
     let request = ClientRequest::Produce {
-        queue: Rc::clone(&active_job.queue),
-        body: active_job.body.clone(),
-        schedule: active_job.schedule,
+        queue: Rc::clone(&active_job.job.queue),
+        body: active_job.job.body.clone(),
+        schedule: active_job.job.schedule,
     };
     let message = Message::Ask {
         n: active_job.request_number,

@@ -138,11 +138,11 @@ pub(crate) fn take_confirmed(
     let (confirmed, applied) = (confirmed_round(cx, config, leader_state), server.applied);
     let ready =
         |request: &UnconfirmedRequest| request.round <= confirmed && request.index <= applied;
-    let (ready, unconfirmed): (Vec<UnconfirmedRequest>, Vec<UnconfirmedRequest>) = leader_state
-        .unconfirmed
-        .iter()
-        .partition(|request| ready(request));
-    leader_state.unconfirmed = unconfirmed;
+    let ready = Vec::from_iter(
+        leader_state
+            .unconfirmed
+            .extract_if(.., |request| ready(request)),
+    );
     for UnconfirmedRequest { call, sent_us, .. } in &ready {
         let renewal = SessionTime {
             session: call.session,

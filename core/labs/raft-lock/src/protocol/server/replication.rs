@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
 /// The leader's state: Figure 2, "volatile state on leaders", plus bookkeeping.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct LeaderState {
     /// For each server the index of the next entry to send.
     pub(crate) next_index: Vec<Index>,
@@ -91,25 +91,13 @@ impl LeaderState {
             next_index: vec![last_index + 1; servers],
             match_index: vec![0; servers],
             sent_index: vec![0; servers],
-            probing: 0,
-            responded: 0,
             last_response_us: vec![now_us; servers],
             term_start_index: last_index + 1,
-            round: 0,
             acked_rounds: vec![0; servers],
-            unconfirmed: Vec::new(),
-            lease_renewals: BTreeMap::new(),
-            last_client_contact: BTreeMap::new(),
-            last_proposed: BTreeMap::new(),
-            expiring_sessions: BTreeSet::new(),
-            queued_since_us: BTreeMap::new(),
-            transfer: None,
-            membership_change: None,
-            appended_us: VecDeque::new(),
-            commit_latencies_us: VecDeque::new(),
             requests_at_last_apply: requests_sent,
             elected_at_us: now_us,
             confirmed_until_us: now_us,
+            ..LeaderState::default()
         }
     }
 
@@ -290,26 +278,7 @@ pub(crate) fn on_append(
     };
     let (round, note) = (*round, |result| Some(Note::Appended(AppendNote { result })));
     if *term < server.term {
-        out.annotate_input(
-            note(AppendResult::StaleTerm {
-                current: server.term,
-            }),
-            None,
-        );
-        let result = Err(Conflict {
-            term: None,
-            index: 0,
-        });
-        return server.send(
-            cx,
-            from,
-            Message::AppendReply {
-                term: server.term,
-                result,
-                round,
-            },
-            out,
-        );
+        return reject_stale_term(cx, server, from, round, out);
     }
     follow_leader(cx, server, from, *term, out);
     server
@@ -475,4 +444,31 @@ fn advance_commit(cx: StepContext<'_, RaftLock>, server: &mut Server) {
             .commit_latencies_us
             .push_back((index, cx.now_us - appended_us));
     }
+}
+
+/// Answers a leader of an earlier term (§5.1).
+pub(super) fn reject_stale_term(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    leader: NodeId,
+    round: u32,
+    out: &mut Effects,
+) {
+    let term = server.term;
+    let result = AppendResult::StaleTerm { current: term };
+    out.annotate_input(Some(Note::Appended(AppendNote { result })), None);
+    let result = Err(Conflict {
+        term: None,
+        index: 0,
+    });
+    server.send(
+        cx,
+        leader,
+        Message::AppendReply {
+            term,
+            result,
+            round,
+        },
+        out,
+    );
 }

@@ -2,10 +2,8 @@
 //! lagging followers.
 
 use super::Server;
-use super::replication::follow_leader;
-use crate::protocol::{
-    AppendNote, AppendResult, Conflict, Effects, Message, Note, RaftLock, Snapshot, Term,
-};
+use super::replication::{follow_leader, reject_stale_term};
+use crate::protocol::{AppendNote, AppendResult, Effects, Message, Note, RaftLock, Snapshot, Term};
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
@@ -70,26 +68,7 @@ pub(crate) fn on_install(
 ) {
     let note = |result| Some(Note::Appended(AppendNote { result }));
     if term < server.term {
-        out.annotate_input(
-            note(AppendResult::StaleTerm {
-                current: server.term,
-            }),
-            None,
-        );
-        let result = Err(Conflict {
-            term: None,
-            index: 0,
-        });
-        return server.send(
-            cx,
-            from,
-            Message::AppendReply {
-                term: server.term,
-                result,
-                round,
-            },
-            out,
-        );
+        return reject_stale_term(cx, server, from, round, out);
     }
     follow_leader(cx, server, from, term, out);
     // A stale or duplicate snapshot covers only entries that are already committed here.

@@ -75,22 +75,19 @@ pub(super) fn start_next_job(ctx: &Ctx, client: &mut Client, out: &mut Effects) 
     while !client.is_closing()
         && let Some((request, job)) = client.jobs.next(client.active_job.as_ref())
     {
-        let (lock, owns_lock, counter, access, result) = (None, true, 0, None, None);
-        let (completed_rounds, rejections, phase) = (0, 0, JobPhase::Lock);
-        let (released_by_user, closed) = (false, false);
         client.active_job = Some(ActiveJob {
             request,
             job,
-            completed_rounds,
-            rejections,
-            lock,
-            owns_lock,
-            phase,
-            counter,
-            released_by_user,
-            closed,
-            access,
-            result,
+            completed_rounds: 0,
+            rejections: 0,
+            lock: None,
+            owns_lock: true,
+            phase: JobPhase::Lock,
+            counter: 0,
+            released_by_user: false,
+            closed: false,
+            access: None,
+            result: None,
         });
         start_round(ctx, client, out);
     }

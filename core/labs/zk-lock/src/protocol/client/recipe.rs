@@ -582,9 +582,7 @@ fn grant_lock(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
 
 /// Restarts the recipe because the attempt's node is gone.
 fn restart_attempt(attempt: &mut LockAttempt, session: u32, out: &mut Effects) {
-    if attempt.node.is_some() {
-        record_lock_status(attempt, session, LockStatus::Lost, "its node is gone", out);
-    }
+    record_lock_status(attempt, session, LockStatus::Lost, "its node is gone", out);
     attempt.node = None;
     attempt.guid = "".into();
     attempt.phase = AttemptPhase::Create;
@@ -695,15 +693,13 @@ pub(super) fn on_session_end(ctx: &Ctx, client: &mut Client, closed: bool, out: 
                 file_jobs::on_lock_lost(ctx, client, id, out);
             }
         } else {
-            if attempt.node.is_some() {
-                record_lock_status(
-                    attempt,
-                    session,
-                    LockStatus::Lost,
-                    "its session is over",
-                    out,
-                );
-            }
+            record_lock_status(
+                attempt,
+                session,
+                LockStatus::Lost,
+                "its session is over",
+                out,
+            );
             attempt.node = None;
             attempt.guid = "".into();
             attempt.write_node = None;

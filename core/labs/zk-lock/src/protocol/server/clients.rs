@@ -85,13 +85,7 @@ pub(super) fn on_client_message(
             .is_none_or(|conn| conn.number <= number && conn.open)
         {
             out.annotate_input(Some(Note::TurnedAway(RejectReason::NoConnection)), None);
-            out.send(
-                from,
-                Message::ToClient {
-                    conn: number,
-                    says: ToClient::Closed,
-                },
-            );
+            send_to_client(from, number, ToClient::Closed, out);
         }
         return;
     };
@@ -106,13 +100,7 @@ pub(super) fn on_client_message(
                 cx.now_us.saturating_sub(cx.ctx.setup.tick_us),
                 out,
             );
-            out.send(
-                from,
-                Message::ToClient {
-                    conn: number,
-                    says: ToClient::Pong { at_us: *at_us },
-                },
-            );
+            send_to_client(from, number, ToClient::Pong { at_us: *at_us }, out);
         }
         ToServer::Request { cxid, seen, op } => {
             conn.acknowledge_pushes(*seen);
@@ -164,13 +152,7 @@ fn on_connect(
                 session: conn.session,
                 zxid: applied,
             };
-            out.send(
-                from,
-                Message::ToClient {
-                    conn: number,
-                    says: body,
-                },
-            );
+            send_to_client(from, number, body, out);
         }
         return;
     }
@@ -188,13 +170,7 @@ fn on_connect(
         let body = ToClient::Refused {
             behind: behind.then_some(applied),
         };
-        return out.send(
-            from,
-            Message::ToClient {
-                conn: number,
-                says: body,
-            },
-        );
+        return send_to_client(from, number, body, out);
     }
     let conn = Connection {
         number,
@@ -306,12 +282,11 @@ fn open_connection(server: &mut Server, client: NodeId, session: SessionId, out:
         return;
     };
     (conn.open, conn.session) = (true, session);
-    out.send(
+    send_to_client(
         client,
-        Message::ToClient {
-            conn: conn.number,
-            says: ToClient::Connected { session, zxid },
-        },
+        conn.number,
+        ToClient::Connected { session, zxid },
+        out,
     );
     let client_zxid = conn.client_zxid;
     let missed = |watch: &Watch| {
@@ -349,26 +324,14 @@ fn open_connection(server: &mut Server, client: NodeId, session: SessionId, out:
 
 fn close_connection(server: &mut Server, client: NodeId, body: ToClient, out: &mut Effects) {
     if let Some(conn) = server.connections.remove(&client) {
-        out.send(
-            client,
-            Message::ToClient {
-                conn: conn.number,
-                says: body,
-            },
-        );
+        send_to_client(client, conn.number, body, out);
     }
 }
 
 /// Closes all client connections, for example after losing the leader.
 pub(super) fn close_all(server: &mut Server, out: &mut Effects) {
     for (client, conn) in std::mem::take(&mut server.connections) {
-        out.send(
-            client,
-            Message::ToClient {
-                conn: conn.number,
-                says: ToClient::Closed,
-            },
-        );
+        send_to_client(client, conn.number, ToClient::Closed, out);
     }
 }
 
@@ -448,16 +411,15 @@ fn send_push(
         push: notification.clone(),
         pushed_us: out.now_us(),
     });
-    out.send(
+    send_to_client(
         client,
-        Message::ToClient {
-            conn: conn.number,
-            says: ToClient::Push {
-                seq,
-                zxid,
-                what: notification,
-            },
+        conn.number,
+        ToClient::Push {
+            seq,
+            zxid,
+            what: notification,
         },
+        out,
     );
 }
 
@@ -477,13 +439,7 @@ fn resend_pushes(client: NodeId, conn: &Connection, until_us: u64, out: &mut Eff
             zxid: *zxid,
             what: notification.clone(),
         };
-        out.send(
-            client,
-            Message::ToClient {
-                conn: conn.number,
-                says: body,
-            },
-        );
+        send_to_client(client, conn.number, body, out);
     }
 }
 
@@ -659,4 +615,8 @@ pub(super) fn session_idle_times(
     session_activity(server)
         .map(|(session, heard_us)| (session, cx.now_us - heard_us))
         .collect()
+}
+
+fn send_to_client(client: NodeId, conn: u32, says: ToClient, out: &mut Effects) {
+    out.send(client, Message::ToClient { conn, says });
 }
