@@ -51,7 +51,7 @@ pub struct Disk {
 
 /// An update to the durable state.
 #[derive(Clone, Debug)]
-pub struct Write(DiskChange);
+pub struct Write(pub(crate) DiskChange);
 
 #[derive(Clone, Debug)]
 pub(crate) enum DiskChange {

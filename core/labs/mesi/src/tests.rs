@@ -27,6 +27,8 @@ fn trace_lines(run: &Run) -> Vec<Value> {
         .collect()
 }
 
-fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
+pub(crate) fn parse(
+    text: &str,
+) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
     lightcone_scenario::Scenario::parse(text, &[&LAB])
 }

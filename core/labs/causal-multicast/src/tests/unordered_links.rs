@@ -88,7 +88,7 @@ fn without_a_buffer_only_unordered_links_break_one_senders_order() {
 
 #[test]
 fn each_message_is_received_once_despite_loss_duplicates_and_crashes() {
-    let setup = tests::scenario(r#""links":"unordered""#, &[]).setup;
+    let setup = super::scenario(r#""links":"unordered""#, &[]).setup;
     let (mut reordered_links, mut crashes) = (0, 0);
     for seed in 0..scaled_cases(200).max(40) {
         let mut scenario = random_scenario(&crate::LAB, &setup, seed);

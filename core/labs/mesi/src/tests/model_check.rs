@@ -77,7 +77,7 @@ fn build_context(setup: &str) -> Ctx {
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"mesi\",\"setup\":{{\"caches\":2,\"lines\":1,\"bus_ms\":0,\"transfer_ms\":0{setup}{memory}}}}}"
     );
-    context::<Mesi>(&valid_scenario(crate::tests::parse, &text).setup).expect("settings that fit")
+    context::<Mesi>(&valid_scenario(super::parse, &text).setup).expect("settings that fit")
 }
 
 /// Collects a step's writes, notes and other effects. Steps are atomic in this model.

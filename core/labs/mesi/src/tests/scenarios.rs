@@ -27,7 +27,7 @@ fn metric(run: &Run, name: &str) -> u64 {
 fn every_scenario_satisfies_the_rules_or_violates_the_intended_one() {
     for builtin in SPEC.scenarios {
         let scenario =
-            crate::tests::parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
+            super::parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
         assert!(builtin.stop_us <= scenario.until_us, "{}", builtin.id);
         let run = run_and_settle(scenario);
         let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();

@@ -107,9 +107,7 @@ fn random_lock_scenario(seed: u64) -> Scenario {
         r#"{{"format":"lightcone/1","lab":"raft-lock","setup":{{"servers":{servers},"deadlock":"{policy}",
         "lease_ms":{lease_ms},"wait_ms":100}}}}"#
     );
-    let mut setup = crate::tests::parse(&text)
-        .expect("the scenario is valid")
-        .setup;
+    let mut setup = super::parse(&text).expect("the scenario is valid").setup;
     if seed % 7 < 3 {
         setup.toggle_switch(SPEC.switches[seed as usize % SPEC.switches.len()].name);
     }

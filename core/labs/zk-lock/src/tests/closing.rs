@@ -199,7 +199,7 @@ fn a_lock_unknown_to_its_holder_violates_a_rule() {
     let no_guid = crate::spec::SPEC
         .scenario("broken-guid")
         .expect("a built-in scenario");
-    assert!(violated_rules(crate::tests::play(&no_guid.json())).contains(&"no-orphan-lock"));
+    assert!(violated_rules(super::play(&no_guid.json())).contains(&"no-orphan-lock"));
 
     let by_hand = client_request(
         1,

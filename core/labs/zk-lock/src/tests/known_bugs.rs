@@ -17,7 +17,7 @@ fn assert_no_violations(setup: &str, actions: &[(u64, String)], until_ms: u64) {
         timed_actions_json(actions)
     );
     assert_eq!(
-        run_and_settle(valid_scenario(crate::tests::parse, &text)).violations(),
+        run_and_settle(valid_scenario(super::parse, &text)).violations(),
         []
     );
 }

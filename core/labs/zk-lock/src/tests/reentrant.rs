@@ -161,7 +161,7 @@ fn the_hold_count_ends_with_the_session() {
 
 #[test]
 fn a_downgrade_fails_if_the_write_node_was_deleted() {
-    let lines = crate::tests::trace_lines(&run_actions(REENTRANT, &[(500, lock(1))], 750));
+    let lines = super::trace_lines(&run_actions(REENTRANT, &[(500, lock(1))], 750));
     let node = &lines
         .iter()
         .find(|line| line["data"]["lock"] == "granted")

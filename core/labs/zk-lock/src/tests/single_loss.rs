@@ -20,7 +20,7 @@ fn run_with_extra_actions(extra: &str) -> Run {
         "{{\"format\":\"lightcone/1\",\"lab\":\"zk-lock\",\"seed\":7,\"network\":{{\"delay_ms\":10}},\
          \"setup\":{{\"session_ms\":900,\"snapshot_every\":6}},\"acts\":[{BASE_ACTIONS}{extra}],\"until_ms\":1600}}"
     );
-    run_and_settle(valid_scenario(crate::tests::parse, &text))
+    run_and_settle(valid_scenario(super::parse, &text))
 }
 
 #[test]
