@@ -80,7 +80,10 @@ impl Page {
             .map(|budget_ms| self.platform.limit_program_time(budget_ms));
         match message {
             Message::Frame(ms) => {
-                return self.on_animation_frame(ms) | self.canvases.take_resized();
+                let records = self.store.read().record_ids_cache_key();
+                let is_render_due = self.on_animation_frame(ms) | self.canvases.take_resized();
+                // A frame can finish a rebuild. The controls then need the new run's identity.
+                return is_render_due || records != self.store.read().record_ids_cache_key();
             }
             Message::HiddenTabTick => {
                 let session = self.store.read();
@@ -108,6 +111,9 @@ impl Page {
                 return !self.still_applies(&command, &shown)
                     || self.update(Message::Command(command));
             }
+            // The keyboard's focus can outlive its lane or event.
+            Message::Command(Command::Menu(Some(menu)))
+                if !menu.target.exists_in(self.store.read().run()) => {}
             Message::Command(command) if command.is_frequent_view_change() => {
                 // The diagram updates immediately; the panels are throttled.
                 self.handle_command(command);

@@ -64,6 +64,16 @@ fn a_click_counts_after_the_field_that_it_leaves_has_changed_the_run() {
 }
 
 #[test]
+fn a_menu_for_a_process_that_is_gone_does_not_pause() {
+    let mut tab = Tab::at_start("vector-clocks", "textbook");
+    tab.press(" ");
+    tab.run(menu(MenuTarget::Node(9)));
+    assert!(tab.session().playback.is_playing());
+    tab.run(menu(MenuTarget::Node(0)));
+    assert!(!tab.session().playback.is_playing());
+}
+
+#[test]
 fn quick_changes_of_a_setting_and_quick_undos_all_count() {
     let mut tab = Tab::open("#lab=vector-clocks");
     run_without_rendering(&mut tab, [4, 5, 6].map(set_processes));
