@@ -9,6 +9,8 @@ use lightcone_trace::hints::Hue;
 pub const CAUSE_HUES: [Hue; 4] = [Hue::Grey, Hue::Blue, Hue::Green, Hue::Amber];
 /// Narrower bars distinguish false sharing without relying on colour.
 const CAUSE_WIDTHS: [f32; 4] = [1.0, 1.0, 1.0, 0.6];
+/// The other causes differ in lightness. `static/memory.css` has the same values for the legend.
+const CAUSE_ALPHAS: [f32; 4] = [0.35, 0.6, 1.0, 1.0];
 const HEIGHT: f32 = 54.0;
 
 /// `cursor` is the share of the trace that has been played.
@@ -28,7 +30,8 @@ pub fn draw_misses(buckets: &[[u32; 4]], cursor: f32, width: f32) -> Drawing {
             let (x, y) = (x_of(i), y_of(&bucket[..=cause]));
             let w = (x_of(i + 1) - x) * CAUSE_WIDTHS[cause];
             let h = y_of(&bucket[..cause]) - y;
-            drawing.add(Shape::Fill(Rect { x, y, w, h }), ColourRole::ink(hue));
+            let bar = Shape::Fill(Rect { x, y, w, h });
+            drawing.add_translucent(bar, ColourRole::ink(hue), CAUSE_ALPHAS[cause]);
         }
     }
     drawing.line((0.0, HEIGHT), (width, HEIGHT), 1.0, ColourRole::Lane);
