@@ -8,7 +8,8 @@ fn nothing_outside_the_labs_knows_a_lab() {
     assert!(!ids.is_empty());
     let mut found = Vec::new();
     for (name, text) in sources(&ALL) {
-        let own = name.starts_with("core/labs/") || name.contains("/tests");
+        let is_test = name.ends_with("/tests.rs") || name.contains("/tests/");
+        let own = name.starts_with("core/labs/") || is_test;
         // There, "mesi" names a coherence protocol.
         if own || name == "cli/src/commands/memory_trace.rs" {
             continue;
