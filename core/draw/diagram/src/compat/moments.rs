@@ -2,6 +2,7 @@
 //!
 //! Only released links and code name them, so each query reads the whole trace.
 
+use crate::index::changes_status;
 use crate::tooltips::{band_label, describe_event};
 use crate::{DiagramIndex, Phase};
 use lightcone_engine::Run;
@@ -56,11 +57,8 @@ impl MomentTracker {
         {
             self.moments.push((id, MomentKind::Milestone(word)));
         }
-        use RecordKind::{Crash, Heal, Partition, Pause, Restart, Resume, Violation};
-        if matches!(
-            record.kind,
-            Crash | Restart | Pause | Resume | Partition | Heal | Violation
-        ) {
+        use RecordKind::{Heal, Partition, Violation};
+        if changes_status(record.kind) || matches!(record.kind, Partition | Heal | Violation) {
             // Only faults need a limit: there are few first occurrences.
             if self.fault_count < MOMENTS_MAX {
                 self.fault_count += 1;
@@ -167,11 +165,11 @@ impl DiagramIndex {
         run.trace().first()..indexed.min(run.trace().len())
     }
 
-    fn last_vote_before(&self, run: &Run, end_us: u64) -> Option<RecordId> {
-        self.known_records(run).rfind(|&id| {
-            let record = run.trace().record(id);
-            record.at_us < end_us && !self.is_routine(id) && is_vote(run, record)
-        })
+    fn last_vote_in(&self, run: &Run, times_us: Range<u64>) -> Option<RecordId> {
+        let (known, trace) = (self.known_records(run), run.trace());
+        let start = trace.first_at(times_us.start).max(known.start);
+        let end = trace.first_at(times_us.end).min(known.end);
+        (start..end).rfind(|&id| !self.is_routine(id) && is_vote(run, trace.record(id)))
     }
 
     /// The record that decides a phase: the one that makes its leader, or the last vote if nobody
@@ -200,8 +198,7 @@ impl DiagramIndex {
         if before >= current.number {
             return None;
         }
-        let vote = self.last_vote_before(run, end_us)?;
-        (run.trace().record(vote).at_us >= current.from_us).then_some(vote)
+        self.last_vote_in(run, current.from_us..end_us)
     }
 
     /// The known moments of a run, in chronological order.
@@ -228,7 +225,7 @@ impl DiagramIndex {
         }
         let mut all = tracker.moments;
         if let Some(spec) = run.scenario().lab.spec().phases {
-            let last_vote = self.last_vote_before(run, u64::MAX);
+            let last_vote = self.last_vote_in(run, 0..u64::MAX);
             let decided = |(i, phase): (usize, &Phase)| {
                 let record = self.deciding_record(run, i)?;
                 // Links number the moments, and count a split vote only if no later vote follows.
