@@ -29,11 +29,12 @@ impl Painter {
 
     /// Takes a place if it is at least `gap` pixels from all others.
     fn take_ruler_place(&mut self, label: Rect, gap: f32) -> bool {
-        let is_apart =
-            |other: &Rect| label.x >= other.right() + gap || other.x >= label.right() + gap;
-        let is_free = label.y >= 0.0 && self.ruler_labels.iter().all(is_apart);
+        let taken = &mut self.ruler_labels;
+        let next = taken.partition_point(|other| label.x >= other.right() + gap);
+        let is_apart = |other: &Rect| other.x >= label.right() + gap;
+        let is_free = label.y >= 0.0 && taken.get(next).is_none_or(is_apart);
         if is_free {
-            self.ruler_labels.push(label);
+            taken.insert(next, label);
         }
         is_free
     }
