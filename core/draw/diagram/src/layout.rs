@@ -9,6 +9,7 @@ mod bands;
 mod cut;
 pub mod geometry;
 mod label_placer;
+mod lanes;
 mod marks;
 mod names;
 mod ruler;
@@ -20,15 +21,17 @@ pub(crate) use bands::BandSpan;
 pub(crate) use cut::cut_position;
 pub(crate) use label_placer::Size;
 pub use label_placer::{FORBIDDEN, LabelPlacer};
+pub use lanes::stack_lanes;
+pub(crate) use lanes::{LANE_MARGIN, Strip, THIN_LANE_SPACING, fit_lanes};
 pub use marks::MarkSpot;
 pub(crate) use marks::{Emphasis, chip_width};
 pub use names::NameColumn;
 pub(crate) use names::{NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT};
 pub(crate) use ruler::TICK_GAP;
-pub use text::Font;
+pub use text::{Font, wrap_text};
 
 use crate::Orientation;
-use crate::marks::rounded_rect;
+use crate::marks::{outline_points, rounded_rect};
 use crate::scene::{EventHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Hue;
@@ -61,7 +64,7 @@ pub struct Painter {
     pub placer: LabelPlacer,
     /// The area of the lanes, without their names and the ruler.
     pub(crate) plot: Rect,
-    /// The lower edge of the ruler, and the places that its labels have taken.
+    /// The lower edge of the ruler, and the places that its labels have taken, from the left.
     pub(crate) ruler_y: f32,
     pub(crate) ruler_labels: Vec<Rect>,
     /// The position of each lane across the time axis, ascending.
@@ -175,7 +178,7 @@ impl Painter {
     /// A rounded rectangle with a tint and an outline.
     pub(crate) fn draw_box(&mut self, rect: Rect, radius: f32, hue: Hue, alpha: f32) {
         self.add(rounded_rect(rect, radius), ColourRole::tint(hue), alpha);
-        let points = geometry::outline_points(rect, radius);
+        let points = outline_points(rect, radius);
         self.add(
             Shape::Path { points, width: 1.1 },
             ColourRole::ink(hue),
@@ -288,6 +291,12 @@ impl Painter {
     /// Whether a position on the axis is in this row. Marks outside it are not drawn.
     pub(crate) fn is_in_row(&self, x: f32) -> bool {
         (self.plot.x - 0.5..=self.plot.right() + 0.5).contains(&x)
+    }
+
+    /// Puts the unclipped shapes so far below the clipped ones, since each change between the two
+    /// costs a layer in a PNG.
+    pub(crate) fn finish_background(&mut self) {
+        self.scene.items.sort_by_key(|item| item.clipped);
     }
 
     /// The finished scene.

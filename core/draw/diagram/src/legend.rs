@@ -1,6 +1,6 @@
 //! What stands under a diagram: a legend of the symbols that it uses, and a note on what it hides.
 
-use crate::font::text_width;
+pub use crate::layout::wrap_text;
 use crate::layout::{FAINT_ALPHA, Font, MARK_RADIUS, SMALL_FONT};
 use crate::marks::{arrowhead, cross, mark_shapes, rounded_rect};
 use crate::scene::{Rect, Scene, SceneItem, Shape};
@@ -239,31 +239,6 @@ pub fn add_footer(scene: &mut Scene) {
         }
     }
     scene.height = top + ROW_HEIGHT + 3.0;
-}
-
-/// Wraps a text to `available_px` pixels, splitting words that are too long.
-pub fn wrap_text(text: &str, size: f32, available_px: f32) -> Vec<String> {
-    let fits = |line: &str| text_width(line, size, false) <= available_px;
-    let (mut lines, mut line) = (Vec::new(), String::new());
-    for word in text.split_whitespace() {
-        let longer = if line.is_empty() {
-            word.to_string()
-        } else {
-            format!("{line} {word}")
-        };
-        if fits(&longer) {
-            line = longer;
-            continue;
-        }
-        for (i, c) in word.char_indices() {
-            if !line.is_empty() && (i == 0 || !fits(&format!("{line}{c}"))) {
-                lines.push(std::mem::take(&mut line));
-            }
-            line.push(c);
-        }
-    }
-    lines.push(line);
-    lines
 }
 
 pub(crate) fn extend_with_new<T: PartialEq>(list: &mut Vec<T>, mut more: Vec<T>) {

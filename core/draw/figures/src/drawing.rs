@@ -2,8 +2,7 @@
 
 use crate::geometry::{distance, lerp};
 pub(crate) use lightcone_diagram::layout::Font;
-use lightcone_diagram::layout::geometry::outline_points;
-use lightcone_diagram::marks::{arrowhead, point_before_end, rounded_rect};
+use lightcone_diagram::marks::{arrowhead, outline_points, point_before_end, rounded_rect};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::explanation::Question;

@@ -1,7 +1,6 @@
 //! Points and lines, in pixels.
 
-use crate::marks::rounded_rect;
-use crate::scene::{Point, Rect, Shape};
+use crate::scene::{Point, Rect};
 
 pub fn distance(a: Point, b: Point) -> f32 {
     let (dx, dy) = (b.0 - a.0, b.1 - a.1);
@@ -28,13 +27,4 @@ pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f32 {
 
 pub fn centre(rect: Rect) -> Point {
     (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0)
-}
-
-/// A closed path around a rectangle with round corners.
-pub fn outline_points(rect: Rect, radius: f32) -> Vec<Point> {
-    let Shape::Polygon(mut points) = rounded_rect(rect, radius) else {
-        unreachable!("a rounded rectangle is a polygon")
-    };
-    points.push(points[0]);
-    points
 }

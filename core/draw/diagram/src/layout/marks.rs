@@ -1,9 +1,8 @@
 //! Marks, chips and the clocks beside them.
 
-use super::geometry::outline_points;
 use super::{BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, FORBIDDEN, Font, MARK_SPACING, Painter, Size};
 use crate::content::Clock;
-use crate::marks::{mark_shapes, rounded_rect};
+use crate::marks::{mark_shapes, outline_points, rounded_rect};
 use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::RecordKind;

@@ -2,7 +2,6 @@
 
 use super::{LABEL_FONT, NAME_FONT, SMALL_FONT};
 use crate::font::{UNITS_PER_EM, advance, text_width};
-use crate::legend::wrap_text;
 use crate::scene::{Point, SceneItem, Shape, TextAnchor};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Hue;
@@ -124,4 +123,29 @@ impl Font {
         });
         &text[..overflow.unwrap_or(text.len())]
     }
+}
+
+/// Wraps a text to `available_px` pixels, splitting words that are too long.
+pub fn wrap_text(text: &str, size: f32, available_px: f32) -> Vec<String> {
+    let fits = |line: &str| text_width(line, size, false) <= available_px;
+    let (mut lines, mut line) = (Vec::new(), String::new());
+    for word in text.split_whitespace() {
+        let longer = if line.is_empty() {
+            word.to_string()
+        } else {
+            format!("{line} {word}")
+        };
+        if fits(&longer) {
+            line = longer;
+            continue;
+        }
+        for (i, c) in word.char_indices() {
+            if !line.is_empty() && (i == 0 || !fits(&format!("{line}{c}"))) {
+                lines.push(std::mem::take(&mut line));
+            }
+            line.push(c);
+        }
+    }
+    lines.push(line);
+    lines
 }

@@ -19,8 +19,8 @@ pub use upcoming::ring_upcoming_event;
 use crate::content::Content;
 use crate::lanes::{Lane, Lanes};
 use crate::layout::{
-    BandSpan, CONCURRENT_ALPHA, LANE_SPACING_MAX, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT,
-    sheet,
+    BandSpan, CONCURRENT_ALPHA, LANE_MARGIN, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Strip,
+    fit_lanes, sheet,
 };
 use crate::legend::add_footer;
 use crate::scene::{Point, Rect, Scene};
@@ -37,12 +37,8 @@ pub(crate) const VERTICAL_RULER_WIDTH: f32 = 76.0;
 const HEADINGS_HEIGHT: f32 = 16.0;
 /// The largest distance between two tracks of a lane.
 const TRACK_SPACING: f32 = 23.0;
-/// Room beyond the outer lanes for step numbers and clocks.
-const LANE_MARGIN: f32 = 38.0;
 /// The distance between lanes in an export when time runs downwards.
 pub(crate) const VERTICAL_LANE_SPACING: f32 = 170.0;
-/// Room for a collapsed lane, with time to the right and downwards.
-const THIN_LANE_SPACING: [f32; 2] = [18.0, 36.0];
 /// The position of omitted lanes.
 const OFF_SCREEN: f32 = -1_000.0;
 /// With more marks than this, lanes show density instead. Exports have a higher limit, since
@@ -181,8 +177,13 @@ impl<'a> RunRow<'a> {
         );
         let content = Content::select(run, index, view, projection.records(), marks_max(view));
         let track_spacing = track_spacing(&lanes, plot.h);
-        let (lane_ys, lane_spacing) =
-            lane_positions(&lanes, view, &plot, track_spacing.unwrap_or(0.0));
+        let strips: Vec<Strip> = lanes.all.iter().map(strip_of).collect();
+        let (lane_ys, lane_spacing) = fit_lanes(
+            &strips,
+            view.orientation,
+            plot,
+            track_spacing.unwrap_or(0.0),
+        );
         let middle =
             |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
         let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
@@ -327,36 +328,12 @@ fn track_spacing(lanes: &Lanes, room: f32) -> Option<f32> {
         .then(|| spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
 }
 
-/// The position of each lane, and the distance between two open ones.
-fn lane_positions(
-    lanes: &Lanes,
-    view: &DiagramView,
-    plot: &Rect,
-    track_spacing: f32,
-) -> (Vec<f32>, f32) {
-    let down = usize::from(view.orientation == Orientation::Down);
-    let thin = lanes.all.iter().filter(|lane| lane.is_thin).count() as f32;
-    let open = lanes.count() as f32 - thin;
-    let narrow = THIN_LANE_SPACING[down].min(plot.h / (thin + open).max(1.0));
-    let room = plot.h - narrow * thin - track_spacing * (lanes.all.len() - lanes.count()) as f32;
-    // Each lane is in the middle of its strip. The outer halves of the outer strips need only the
-    // margin.
-    let even_spacing = room / open.max(1.0);
-    let inner = if down == 0 && open > 1.0 && thin == 0.0 {
-        (room - 2.0 * LANE_MARGIN.min(even_spacing * 0.62)) / (open - 1.0)
+fn strip_of(lane: &Lane) -> Strip {
+    if lane.is_continuation {
+        Strip::Track
+    } else if lane.is_thin {
+        Strip::Thin
     } else {
-        even_spacing
-    };
-    let spacing = inner.min(LANE_SPACING_MAX[down]);
-    let mut at = plot.y + (room - spacing * open) / 2.0;
-    let place = |lane: &Lane| {
-        let breadth = if lane.is_thin { narrow } else { spacing };
-        at += if lane.is_continuation {
-            track_spacing
-        } else {
-            breadth
-        };
-        at - breadth / 2.0
-    };
-    (lanes.all.iter().map(place).collect(), spacing)
+        Strip::Open
+    }
 }

@@ -7,7 +7,7 @@ use crate::{Event, Exercise, Lane, Message};
 use lightcone_base::random::Rng;
 use lightcone_diagram::layout::geometry::{centre, direction, distance, lerp};
 use lightcone_diagram::layout::{
-    ArrowEnd, ArrowLine, FORBIDDEN, MARK_RADIUS, MarkSpot, NameColumn, Painter,
+    ArrowEnd, ArrowLine, FORBIDDEN, MARK_RADIUS, MarkSpot, NameColumn, Painter, stack_lanes,
 };
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem};
 use lightcone_diagram::theme::{ColourRole, PROCESS_COLOURS};
@@ -172,7 +172,7 @@ impl<'a> FigureLayout<'a> {
             w: width - SIDE_MARGIN - left,
             ..bounds
         };
-        let lane_ys = Vec::from_iter((0..lanes.len()).map(|i| padding + lane_spacing * i as f32));
+        let lane_ys = stack_lanes(padding, lanes.iter().map(|_| lane_spacing));
         let mut painter =
             Painter::new((width, height), plot, bounds, lane_ys.clone(), lane_spacing);
         let events: Vec<&Event> = exercise.events().collect();

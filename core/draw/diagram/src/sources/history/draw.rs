@@ -119,6 +119,7 @@ impl<'a> Window<'a> {
         painter.ruler_y = RULER_HEIGHT;
         self.draw_header(&mut painter);
         self.draw_lanes(&mut painter);
+        painter.finish_background();
         let is_visible = |bar: &&OperationBar| {
             let area = self.area(bar);
             Rect {

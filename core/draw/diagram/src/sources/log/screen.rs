@@ -2,7 +2,7 @@
 
 use super::{LogGeometry, LogViewport};
 use crate::layout::{
-    CONCURRENT_ALPHA, Font, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, TICK_GAP,
+    CONCURRENT_ALPHA, Font, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, TICK_GAP, stack_lanes,
 };
 use crate::scene::{GapHitbox, Point, Rect};
 use crate::theme::ColourRole;
@@ -84,17 +84,17 @@ impl<'a> LogRow<'a> {
         hosts: Vec<u32>,
         margin_px: f32,
     ) -> Self {
-        let (mut lanes, mut y) = (Vec::with_capacity(hosts.len()), RULER_HEIGHT + margin_px);
-        for host in &hosts {
-            lanes.push(y);
-            y += if viewport.collapsed.contains(host) {
+        let distance = |host| {
+            if viewport.collapsed.contains(host) {
                 COLLAPSED_PX
             } else {
                 viewport.lane_px
-            };
-        }
+            }
+        };
+        let top = RULER_HEIGHT + margin_px;
+        let mut lanes = stack_lanes(top, hosts.iter().map(distance));
         let ((width, height), left) = (viewport.size, shared.names.width);
-        let full_height = lanes.last().unwrap_or(&y) + margin_px;
+        let full_height = lanes.last().unwrap_or(&top) + margin_px;
         // Centre the lanes as if all were open, so that a name stays under the pointer that
         // collapses it.
         let open_height =
@@ -253,7 +253,6 @@ impl<'a> LogRow<'a> {
         for (host, y) in self.visible_lanes() {
             painter.draw_named_lane(&self.shared.names, host as usize, y, end);
         }
-        // Each change between clipped and unclipped shapes costs a layer in a PNG.
-        painter.scene.items.sort_by_key(|item| item.clipped);
+        painter.finish_background();
     }
 }

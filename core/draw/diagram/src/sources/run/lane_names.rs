@@ -1,8 +1,10 @@
 //! The names of the lanes, with their roles.
 
-use super::{RunRow, THIN_LANE_SPACING};
+use super::RunRow;
 use crate::lanes::{Lane, Lanes};
-use crate::layout::{Font, NAME_FONT, NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT, SMALL_FONT, Size};
+use crate::layout::{
+    Font, NAME_FONT, NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT, SMALL_FONT, Size, THIN_LANE_SPACING,
+};
 use crate::scene::{NameHitbox, Rect, Shape};
 use crate::theme::ColourRole;
 use crate::{DiagramView, Orientation};
