@@ -119,7 +119,6 @@ impl<'a> Window<'a> {
         painter.ruler_y = RULER_HEIGHT;
         self.draw_header(&mut painter);
         self.draw_lanes(&mut painter);
-        painter.finish_background();
         let is_visible = |bar: &&OperationBar| {
             let area = self.area(bar);
             Rect {
@@ -179,17 +178,19 @@ impl<'a> Window<'a> {
 
     fn draw_lanes(&self, painter: &mut Painter) {
         let is_visible = |y: f32| self.plot.contains((self.plot.x, y));
+        for (n, (top, _)) in self.geometry.lanes.iter().enumerate() {
+            let y = self.lane_y(*top);
+            if is_visible(y) {
+                painter.draw_named_lane(&self.names, n, y, self.plot.right());
+            }
+        }
+        painter.finish_background();
+        // A long heading reaches into the plot, and must lie above the grid.
         for (top, heading) in &self.geometry.headings {
             let y = self.y(top + KEY_ROW_PX / 2.0);
             if is_visible(y) {
                 let text = Font::PLAIN.bold().truncate(heading, self.plot.right());
                 painter.write_name(y, 0.0, text, Font::PLAIN.bold().in_ink(ColourRole::Muted));
-            }
-        }
-        for (n, (top, _)) in self.geometry.lanes.iter().enumerate() {
-            let y = self.lane_y(*top);
-            if is_visible(y) {
-                painter.draw_named_lane(&self.names, n, y, self.plot.right());
             }
         }
     }
