@@ -267,9 +267,9 @@ export async function ring(page: Page, lane: number): Promise<Point> {
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }
 
-/** Dispatches a touch event. */
-export async function touch(session: CDPSession, type: 'touchStart' | 'touchMove' | 'touchEnd', at?: Point): Promise<void> {
-  await session.send('Input.dispatchTouchEvent', { type, touchPoints: at ? [at] : [] });
+/** Dispatches a touch event. `timestamp` is in seconds since 1970, and defaults to now. */
+export async function touch(session: CDPSession, type: 'touchStart' | 'touchMove' | 'touchEnd', at?: Point, timestamp?: number): Promise<void> {
+  await session.send('Input.dispatchTouchEvent', { type, touchPoints: at ? [at] : [], timestamp });
 }
 
 /** Drags by touch on small screens, otherwise by mouse. `during` runs before the release. */

@@ -52,9 +52,12 @@ test('scrolling by touch changes no setting and sends nothing', { tag: '@only-ph
   const before = await scenario();
   const session = await page.context().newCDPSession(page);
   const flick = async (from: { x: number; y: number }) => {
-    await touch(session, 'touchStart', from);
-    for (let i = 1; i <= 5; i++) await touch(session, 'touchMove', { x: from.x, y: from.y - 40 * i });
-    await touch(session, 'touchEnd');
+    // The events carry their times, because a busy machine would otherwise slow the flick to a drag.
+    const start = Date.now() / 1000;
+    const timeOf = (frame: number) => start + frame / 60;
+    await touch(session, 'touchStart', from, timeOf(0));
+    for (let i = 1; i <= 5; i++) await touch(session, 'touchMove', { x: from.x, y: from.y - 40 * i }, timeOf(i));
+    await touch(session, 'touchEnd', undefined, timeOf(6));
     await frames(page);
   };
   // Flick from one lane's handle across another lane.
