@@ -293,8 +293,8 @@ impl Painter {
         (self.plot.x - 0.5..=self.plot.right() + 0.5).contains(&x)
     }
 
-    /// Puts the unclipped shapes so far below the clipped ones, since each change between the two
-    /// costs a layer in a PNG.
+    /// Moves the existing unclipped shapes behind the clipped ones, since each switch between the
+    /// two kinds costs a layer in a PNG.
     pub(crate) fn finish_background(&mut self) {
         self.scene.items.sort_by_key(|item| item.clipped);
     }
