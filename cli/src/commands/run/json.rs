@@ -1,7 +1,7 @@
 //! The result of a run for programs: one JSON object.
 
 use lightcone_core::base::json::{JsonObject, list, quote};
-use lightcone_core::diagram::KeyEvent;
+use lightcone_core::diagram::{KeyEvent, ResolvedSteps};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::story::Story;
 use lightcone_core::trace::{RecordId, RecordKind};
@@ -73,17 +73,43 @@ pub(super) fn result_json(
     o.raw("metrics", &metrics_json(run, stats))
         .list("replies", stats.replies.iter().map(String::as_str));
     o.list("deliveries", stats.deliveries.iter().map(String::as_str));
+    let resolved = ResolvedSteps {
+        events: steps.to_vec(),
+        problems: Vec::new(),
+    };
+    let steps = steps.iter().zip(resolved.stops(story));
     o.list(
         "steps",
-        steps.iter().map(|step| {
-            JsonObject::new()
-                .int("event", step.id)
-                .text("says", &step.step.says)
-                .end()
-        }),
+        steps.map(|(step, end)| step_json(story, step, end)),
     );
     o.text("outcome", &story.outcome);
     o.raw("state", &state_json(run)).end()
+}
+
+fn step_json(story: &Story, step: &KeyEvent, end: RecordId) -> String {
+    let clause = |event: RecordId, says: &str| {
+        JsonObject::new()
+            .int("event", event)
+            .text("says", says)
+            .end()
+    };
+    let told = story.step_at(step.id).map(|index| &story.steps[index]);
+    let clauses: Vec<String> =
+        match told.filter(|told| told.text == step.step.says && step.is_automatic()) {
+            Some(told) => told
+                .sentences
+                .iter()
+                .map(|sentence| clause(sentence.record, &sentence.text))
+                .collect(),
+            // An author's sentence is one clause.
+            None => vec![clause(step.id, &step.step.says)],
+        };
+    JsonObject::new()
+        .int("event", step.id)
+        .text("says", &step.step.says)
+        .int("end", end)
+        .list("clauses", clauses.iter().map(String::as_str))
+        .end()
 }
 
 fn metrics_json(run: &Run, stats: &RecordStats) -> String {

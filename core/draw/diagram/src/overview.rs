@@ -11,7 +11,7 @@ use lightcone_protocol::episodes::{Episode, EpisodeKind, Prominence};
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, RecordId, RecordKind};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A repetition of more episodes than this opens only as far as their featured records.
@@ -45,20 +45,15 @@ pub(crate) enum StepDetail {
 #[derive(Clone, Debug)]
 pub(crate) struct Section {
     pub(crate) first: RecordId,
-    /// The end of its outcome. A folded column ends before the next step.
+    /// The end of what it tells.
     pub(crate) last: RecordId,
     pub(crate) heading: String,
+    pub(crate) short_heading: String,
     /// "214 ms", or "3.4 to 8.4 s".
     pub(crate) time: String,
     pub(crate) detail: StepDetail,
     /// Whether it was asked to be open, which gives it a frame.
     pub(crate) is_open: bool,
-}
-
-impl Section {
-    pub(crate) fn short_heading(&self) -> &str {
-        self.heading.split(", ").next().unwrap_or_default()
-    }
 }
 
 /// A closed round of messages.
@@ -149,8 +144,7 @@ impl OverviewPlan {
                 Compression::Bars if !is_open => StepDetail::Bars,
                 _ => StepDetail::Arrows,
             };
-            let next = story.steps.get(i + 1).filter(|_| step.is_folded);
-            let last = next.map_or(step.end, |next| step.end.min(next.first - 1));
+            let last = step.told_until;
             let [from_us, to_us] = [step.first, last].map(|id| run.trace().record(id).at_us);
             let time = format_times(
                 from_us,
@@ -164,6 +158,7 @@ impl OverviewPlan {
                 first: step.first,
                 last,
                 heading: step.heading.clone(),
+                short_heading: step.short_heading.clone(),
                 time,
                 detail,
                 is_open,
@@ -231,18 +226,26 @@ impl OverviewPlan {
 
     fn add_bars(&mut self, run: &Run, index: &DiagramIndex) {
         let traffic = self.traffic(run, index);
-        for (step, section) in self.story.steps.iter().zip(&self.sections) {
-            for &id in &step.episodes {
-                let episode = self.story.log.episode(id);
-                let Some(bar) = bar_for(run, episode, &traffic[id as usize], section.detail) else {
-                    continue;
-                };
-                self.records.push(episode.deciding);
-                self.bars
-                    .entry(episode.deciding)
-                    .and_modify(|shared| shared.members.extend(&bar.members))
-                    .or_insert(bar);
-            }
+        let steps = self.story.steps.iter();
+        let told: BTreeSet<_> = steps
+            .flat_map(|step| step.episodes.iter().copied())
+            .collect();
+        for id in told {
+            let episode = self.story.log.episode(id);
+            let detail = self
+                .story
+                .step_at(episode.deciding)
+                .map(|step| self.sections[step].detail);
+            let Some(bar) =
+                detail.and_then(|detail| bar_for(run, episode, &traffic[id as usize], detail))
+            else {
+                continue;
+            };
+            self.records.push(episode.deciding);
+            self.bars
+                .entry(episode.deciding)
+                .and_modify(|shared| shared.members.extend(&bar.members))
+                .or_insert(bar);
         }
     }
 

@@ -1,6 +1,5 @@
 //! Chooses what to show of a run: the default axis, the range of a figure, the relevant records.
 
-mod arrival;
 mod default_view;
 mod detail;
 mod figure;

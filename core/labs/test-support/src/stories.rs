@@ -1,7 +1,71 @@
 //! Checks that apply to the story of every lab.
 
+use crate::scaled_cases;
 use lightcone_engine::Run;
-use lightcone_engine::story::{Story, StoryBuilder};
+use lightcone_engine::story::{Story, StoryBuilder, StoryStep};
+use lightcone_scenario::Scenario;
+use lightcone_trace::ActionTime;
+
+/// Checking a step for hindsight tells the whole story again, so only this many are checked.
+const REPLAYED_STEPS_MAX: usize = 8;
+
+/// Runs of a user who does not wait: 20 by default, and 400 in the full suite. `random_scenario`
+/// makes a scenario from a seed, and most pauses between its actions are then cut short.
+pub fn overlapping_runs(random_scenario: impl Fn(u64) -> Scenario) -> impl Iterator<Item = Run> {
+    (0..scaled_cases(400)).map(move |seed| {
+        let mut scenario = random_scenario(seed);
+        let (mut planned_us, mut now_us) = (0, 0);
+        for (i, planned) in (0..).zip(&mut scenario.acts) {
+            if let ActionTime::At(at_us) = &mut planned.when {
+                let longest_us = [0, 3_000, 20_000, u64::MAX][((seed + i * i / 3) % 4) as usize];
+                now_us += at_us.saturating_sub(planned_us).min(longest_us);
+                planned_us = std::mem::replace(at_us, now_us);
+            }
+        }
+        lightcone_engine::run(scenario)
+    })
+}
+
+/// Checks that the steps divide the trace, and that their clauses are in order and inside them.
+fn check_order(story: &Story, scenario: &str) {
+    for pair in story.steps.windows(2) {
+        assert_eq!(pair[0].end + 1, pair[1].first, "{scenario}");
+    }
+    for step in &story.steps {
+        let cited = step.clauses.iter().map(|clause| clause.record);
+        let records = [step.first]
+            .into_iter()
+            .chain(cited)
+            .chain([step.told_until, step.end]);
+        assert!(records.is_sorted(), "{step:?} in {scenario}");
+        let word_count = step.text.split_whitespace().count();
+        assert!(
+            (1..=StoryStep::WORDS_MAX).contains(&word_count),
+            "{step:?} in {scenario}"
+        );
+        assert!(!step.heading.is_empty(), "{step:?} in {scenario}");
+    }
+}
+
+/// Checks that a step says nothing that could not be said if the run ended with it.
+fn check_no_hindsight(step: &StoryStep, so_far: &Story, scenario: &str) {
+    let same_part = so_far.steps.iter().filter(|other| other.end >= step.first);
+    // Whether an episode is only counted may depend on how it ends.
+    if step.is_folded || same_part.clone().any(|other| other.is_folded) {
+        return;
+    }
+    let clauses = same_part.flat_map(|other| &other.clauses);
+    let known: Vec<_> = clauses
+        .map(|clause| (clause.record, clause.text()))
+        .collect();
+    for clause in &step.clauses {
+        let said = (clause.record, clause.text());
+        assert!(
+            known.contains(&said),
+            "{said:?} needs hindsight; by then only {known:?} in {scenario}"
+        );
+    }
+}
 
 /// The title, the numbered steps with their headings, and the closing sentence, each on a line.
 pub fn story_text(run: &Run) -> String {
@@ -20,11 +84,8 @@ pub fn story_text(run: &Run) -> String {
 /// The story of a finished run, after checking that it is well formed, has every action, and can be
 /// built in parts.
 pub fn checked_story(run: &Run) -> Story {
-    let (story, trace, scenario) = (Story::of(run), run.trace(), run.scenario());
-    assert!(
-        story.steps.is_sorted_by(|a, b| a.first < b.first),
-        "{scenario:?}"
-    );
+    let (story, trace, scenario) = (Story::of(run), run.trace(), run.scenario().to_json());
+    check_order(&story, &scenario);
     for text in story
         .steps
         .iter()
@@ -34,7 +95,7 @@ pub fn checked_story(run: &Run) -> Story {
         let is_sentence = text.ends_with('.') && !text.contains("  ") && !text.contains(" .");
         assert!(
             is_sentence || text.contains("is violated"),
-            "{text:?} in {scenario:?}"
+            "{text:?} in {scenario}"
         );
     }
     for id in 0..story.log.record_count() {
@@ -44,22 +105,26 @@ pub fn checked_story(run: &Run) -> Story {
         {
             assert!(
                 story.step_of(id).is_some(),
-                "{kind} {id} has no step in {scenario:?}"
+                "{kind} {id} has no step in {scenario}"
             );
         }
     }
-    let mut growing = Run::new(scenario.clone());
+    let mut growing = Run::new(run.scenario().clone());
     let mut builder = StoryBuilder::new(&growing);
-    for quarters in 1..4 {
-        growing.seek(trace.len() * quarters / 4);
-        builder.build(&growing);
+    for step in story
+        .steps
+        .iter()
+        .step_by(story.steps.len() / REPLAYED_STEPS_MAX + 1)
+    {
+        growing.seek(trace.count_until(trace.record(step.end).at_us));
+        check_no_hindsight(step, &builder.build(&growing), &scenario);
     }
     growing.seek(trace.len());
     let in_parts = builder.build(&growing);
     assert_eq!(
         (&in_parts.steps, &in_parts.outcome),
         (&story.steps, &story.outcome),
-        "{scenario:?}"
+        "{scenario}"
     );
     story
 }

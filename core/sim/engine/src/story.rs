@@ -1,40 +1,54 @@
-//! The story of a run: its episodes, merged into steps, with a title and a closing sentence.
+//! The story of a run: steps that divide its trace, with a title and a closing sentence.
 //!
 //! A story depends only on the scenario, so it is the same in the page, in figures and on the
 //! command line.
 
 mod actions;
 mod causal;
+mod division;
 mod grouping;
+mod passages;
 mod summary;
 
 pub(crate) use actions::explain_action;
 
 use crate::Run;
 use causal::CausalNarrator;
-use grouping::StepGroup;
-use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeKind, EpisodeLog, NarratorQuery, Wording, count_in_words,
+    Clause, EpisodeId, EpisodeLog, NarratorQuery, Sentence, Wording,
 };
 use lightcone_protocol::erased::DynNarrator;
 use lightcone_trace::RecordId;
 use std::fmt;
 use std::sync::Arc;
 
-/// One or more episodes that are told together.
+/// A part of the trace, and what is said about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StoryStep {
-    /// The cause of its first episode.
     pub first: RecordId,
-    /// The record that completes its outcome. Later steps may begin before it.
+    /// The record before the next step. For the last step, this is `told_until`.
     pub end: RecordId,
+    /// The last record that matters to its text. Only routine work follows until `end`.
+    pub told_until: RecordId,
     pub heading: String,
+    /// The heading without what followed: "Crash" for "Crash, election".
+    pub short_heading: String,
+    /// All of `sentences`.
     pub text: String,
+    /// As the narrators gave them, in the order of their records.
+    pub clauses: Vec<Clause>,
+    /// The clauses after merging.
+    pub sentences: Vec<Sentence>,
+    /// Those that it tells a part of.
     pub episodes: Vec<EpisodeId>,
     /// Whether it stands for a repetition.
     pub is_folded: bool,
+}
+
+impl StoryStep {
+    /// More does not fit under a slide.
+    pub const WORDS_MAX: usize = 45;
 }
 
 /// What happens in a run.
@@ -48,7 +62,6 @@ pub struct Story {
     /// The closing sentence, or the scenario's subtitle.
     pub outcome: String,
     pub log: Arc<EpisodeLog>,
-    step_of_episode: Vec<Option<u32>>,
 }
 
 impl Story {
@@ -60,9 +73,18 @@ impl Story {
         StoryBuilder::new(run).build(run)
     }
 
-    /// The position in `steps` of the step whose episodes include a record.
+    /// The position in `steps` of the step that covers a record, if the record is part of an
+    /// episode that is told, or a clause cites it.
     pub fn step_of(&self, record: RecordId) -> Option<usize> {
-        self.step_of_episode[self.log.owner(record)? as usize].map(|step| step as usize)
+        let step = self.step_at(record)?;
+        let episode = self.log.owner(record).map(|id| self.log.episode(id));
+        let is_cited = || {
+            self.steps[step]
+                .clauses
+                .iter()
+                .any(|clause| clause.record == record)
+        };
+        (episode.is_some_and(grouping::is_told) || is_cited()).then_some(step)
     }
 
     /// The last step that begins at or before a record.
@@ -112,24 +134,13 @@ impl StoryBuilder {
             log: &self.log,
             narrator: &self.narrator,
         };
-        let groups = grouping::group_episodes(run, &self.log);
-        let mut step_of_episode = vec![None; self.log.episodes().len()];
-        for (step, group) in (0..).zip(&groups) {
-            group
-                .episodes
-                .iter()
-                .for_each(|&episode| step_of_episode[episode as usize] = Some(step));
-        }
-        let steps: Vec<StoryStep> = groups
-            .into_iter()
-            .map(|group| writer.write_step(group))
-            .collect();
+        let passages = writer.passages(grouping::group_episodes(run, &self.log));
+        let steps = division::divide(run, &self.log, &passages);
         Story {
-            title: writer.title(&steps),
+            title: writer.title(),
             outcome: writer.outcome(),
             steps,
             log: Arc::clone(&self.log),
-            step_of_episode,
         }
     }
 
@@ -157,7 +168,7 @@ impl StoryBuilder {
     }
 }
 
-/// Puts the narrator's sentences and the engine's together.
+/// Collects the narrator's words and the engine's.
 struct StepWriter<'a> {
     run: &'a Run,
     log: &'a EpisodeLog,
@@ -174,113 +185,6 @@ impl StepWriter<'_> {
                     .ask_narrator(&**narrator, store.records(), self.log, query)
             }
             AnyNarrator::Causal(narrator) => narrator.answer(self.run, self.log, query),
-        }
-    }
-
-    fn write_step(
-        &self,
-        StepGroup {
-            episodes,
-            is_folded,
-        }: StepGroup,
-    ) -> StoryStep {
-        let parts: Vec<Wording> = if is_folded {
-            grouping::by_kind(self.log, &episodes)
-                .iter()
-                .map(|similar| self.describe_repetition(similar))
-                .collect()
-        } else {
-            self.describe_in_order(&episodes)
-        };
-        let mut headings = parts
-            .iter()
-            .map(|part| part.heading.as_str())
-            .filter(|heading| !heading.is_empty());
-        let mut heading = headings.next().unwrap_or_default().to_string();
-        if let Some(second) = headings
-            .rfind(|other| *other != heading)
-            .filter(|_| !is_folded)
-        {
-            // A heading may start with a name.
-            let (word, rest) = second.split_at(second.find([' ', '\'']).unwrap_or(second.len()));
-            let is_name = word.chars().skip(1).any(|c| !c.is_lowercase())
-                || self.run.display_names().iter().any(|name| {
-                    second
-                        .strip_prefix(name)
-                        .is_some_and(|rest| !rest.starts_with(char::is_alphanumeric))
-                });
-            heading = format!(
-                "{heading}, {}{rest}",
-                if is_name {
-                    word.into()
-                } else {
-                    word.to_lowercase()
-                }
-            );
-        }
-        let mut texts: Vec<&str> = parts
-            .iter()
-            .map(|part| part.text.as_str())
-            .filter(|text| !text.is_empty())
-            .collect();
-        texts.dedup();
-        let first = self.log.episode(episodes[0]).first;
-        let end = episodes
-            .iter()
-            .map(|&episode| self.log.episode(episode).end)
-            .fold(first, RecordId::max);
-        StoryStep {
-            first,
-            end,
-            heading,
-            text: texts.join(" "),
-            episodes,
-            is_folded,
-        }
-    }
-
-    fn describe_in_order(&self, episodes: &[EpisodeId]) -> Vec<Wording> {
-        let is_action =
-            |episode: &EpisodeId| *self.log.episode(*episode).kind == EpisodeKind::ACTION;
-        let mut rest = episodes.len();
-        let describe = |chunk: &[EpisodeId]| {
-            rest -= chunk.len();
-            if is_action(&chunk[0]) {
-                self.describe_actions(chunk, rest > 0)
-            } else {
-                self.describe(chunk[0])
-            }
-        };
-        episodes
-            .chunk_by(|a, b| is_action(a) && is_action(b))
-            .map(describe)
-            .collect()
-    }
-
-    fn describe(&self, episode: EpisodeId) -> Wording {
-        match *self.log.episode(episode).kind {
-            EpisodeKind::ACTION => self.describe_actions(&[episode], false),
-            EpisodeKind::OTHER_REQUEST => self.describe_other_request(episode),
-            _ => self
-                .ask(NarratorQuery::Episode(episode))
-                .unwrap_or_default(),
-        }
-    }
-
-    fn describe_repetition(&self, episodes: &[EpisodeId]) -> Wording {
-        let kind = self.log.episode(episodes[0]).kind;
-        let count = |plural: &str| {
-            let heading = capitalised(&count_in_words(episodes.len(), "", plural));
-            Wording::new(&heading, format!("{heading} follow."))
-        };
-        match *kind {
-            _ if episodes.len() == 1 => self.describe(episodes[0]),
-            // Only these actions are ever folded.
-            EpisodeKind::ACTION => count("refused or waiting requests"),
-            EpisodeKind::OTHER_REQUEST => count(kind.plural),
-            _ => self
-                .ask(NarratorQuery::Repetition(episodes))
-                .unwrap_or_else(|| count(kind.plural)),
         }
     }
 }

@@ -2,15 +2,20 @@
 //!
 //! A lab's [`Narrator`] sorts records into an [`EpisodeLog`] and keeps a few facts about each
 //! episode. It words them only on demand, since a long run has far more episodes than steps.
+//! The engine puts the [`Clause`]s of all episodes into steps, in the order of their records.
 //! Episodes never change a trace.
 
+mod clause;
 mod faults;
 mod log;
 mod wording;
 
+pub use clause::{Clause, Sentence, write_sentences};
 pub use faults::FaultState;
 pub use log::{Episode, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Prominence};
-pub use wording::{Wording, count_in_words, join_with_and, loss_reason};
+pub use wording::{
+    Wording, agree, count_in_words, join_with_and, loss_reason, sentences, short_list,
+};
 
 use crate::{CheckContext, Protocol};
 use dyn_clone::DynClone;
@@ -31,10 +36,12 @@ pub trait Narrator<P: Protocol>: DynClone {
         log: &mut EpisodeLog,
     );
 
-    /// The cause and the outcome of an episode that this narrator began. It may be unfinished.
+    /// The [clauses](Wording::of) of an episode that this narrator began. It may be unfinished.
+    /// Other episodes may be told between any two, so each names what it is about.
     fn describe(&self, cx: &CheckContext<'_, P>, log: &EpisodeLog, episode: EpisodeId) -> Wording;
 
-    /// Two or more episodes of one kind that are folded into a step. `None` only counts them.
+    /// Two or more episodes of one kind that are folded into a step. The text is told at the last
+    /// of their [ends](Episode::end). `None` only counts them.
     fn describe_repetition(
         &self,
         _cx: &CheckContext<'_, P>,
@@ -44,9 +51,9 @@ pub trait Narrator<P: Protocol>: DynClone {
         None
     }
 
-    /// The sentences that follow "S4 crashes.", and say what came of a fault, a repair or another
-    /// action that is no request. If `has_sequel`, episodes that were [joined](EpisodeLog::join) to
-    /// it are told next.
+    /// The sentences that follow "S4 crashes.", and say what a fault, a repair or another action
+    /// that is no request means at that moment. If `has_sequel`, episodes were
+    /// [joined](EpisodeLog::join) to it.
     fn describe_effect(
         &self,
         _cx: &CheckContext<'_, P>,
@@ -54,6 +61,30 @@ pub trait Narrator<P: Protocol>: DynClone {
         _action: EpisodeId,
         _has_sequel: bool,
     ) -> Option<String> {
+        None
+    }
+
+    /// Replaces [`Narrator::describe_effect`] if an action's episode has later records to tell.
+    fn effect_clauses(
+        &self,
+        cx: &CheckContext<'_, P>,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<Vec<Clause>> {
+        let text = self.describe_effect(cx, log, action, has_sequel)?;
+        Some(Wording::new("", text).into_clauses(log.episode(action).first))
+    }
+
+    /// What follows "S1 receives the vote from S2" for a message that the user held, delayed or
+    /// duplicated, if no episode has a clause about its handler. `None` gives the lab's rule for
+    /// the record.
+    fn arrival_clauses(
+        &self,
+        _cx: &CheckContext<'_, P>,
+        _log: &EpisodeLog,
+        _receive: RecordId,
+    ) -> Option<Vec<Clause>> {
         None
     }
 
@@ -80,6 +111,7 @@ pub enum NarratorQuery<'a> {
     Effect { action: EpisodeId, has_sequel: bool },
     MessageName(MessageId),
     Outcome,
+    Arrival(RecordId),
 }
 
 impl NarratorQuery<'_> {
@@ -95,7 +127,11 @@ impl NarratorQuery<'_> {
                 return narrator.describe_repetition(cx, log, episodes);
             }
             NarratorQuery::Effect { action, has_sequel } => {
-                narrator.describe_effect(cx, log, action, has_sequel)?
+                let clauses = narrator.effect_clauses(cx, log, action, has_sequel)?;
+                return Some(Wording::of("", clauses));
+            }
+            NarratorQuery::Arrival(receive) => {
+                return Some(Wording::of("", narrator.arrival_clauses(cx, log, receive)?));
             }
             NarratorQuery::MessageName(message) => narrator.name_message(cx, message)?,
             NarratorQuery::Outcome => narrator.outcome(cx, log),

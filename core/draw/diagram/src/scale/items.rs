@@ -179,7 +179,7 @@ impl Collector<'_> {
                     extent(&section.heading, true).max(extent(&section.time, false))
                 }
                 Compression::ShortHeadings if section.detail != StepDetail::Folded => {
-                    extent(section.short_heading(), true) - HEADING_GAP / 5.0
+                    extent(&section.short_heading, true) - HEADING_GAP / 5.0
                 }
                 _ => 0.0,
             };

@@ -1,6 +1,5 @@
 //! Finds a scenario's steps in its run.
 
-use super::arrival::describe_arrival;
 use lightcone_base::format::shorten;
 use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, find_step_event};
@@ -122,45 +121,15 @@ impl ResolvedSteps {
                 .events
                 .binary_search_by_key(&step.first, |event| event.id)
             {
-                let mut event = KeyEvent::automatic(step.first, &step.text);
-                if let Some(name) = event.user_name(run).filter(|_| !step.is_folded) {
-                    event.step.says = format!("Event {name}: {}", step.text);
-                }
+                let event = KeyEvent::automatic(step.first, &step.text);
                 resolved.events.insert(position, event);
             }
         }
-        resolved.add_chosen_arrivals(run, from..story.log.record_count());
         run.scenario()
             .sentences()
             .iter()
             .for_each(|(at_us, text)| resolved.replace_sentence(run, *at_us, text));
         resolved.with_violation(run)
-    }
-
-    /// Delivering a held message is an action, so it has a step. In labs with rows, each message
-    /// has one already.
-    fn add_chosen_arrivals(&mut self, run: &Run, records: std::ops::Range<RecordId>) {
-        if run.scenario().setup.hold_periods().is_empty()
-            || run.scenario().lab.script_profile().rows.is_some()
-        {
-            return;
-        }
-        for id in records.filter(|id| {
-            run.trace().record(*id).kind == RecordKind::Receive
-                && run.is_chosen_by_hand(run.trace().record(*id))
-        }) {
-            let position = self.count_before(id);
-            let is_told = self
-                .events
-                .get(position)
-                .is_some_and(|next| next.id == id || run.trace().record(next.id).cause == id);
-            if !is_told {
-                self.events.insert(
-                    position,
-                    KeyEvent::automatic(id, &describe_arrival(run, id)),
-                );
-            }
-        }
     }
 
     /// Gives a script's sentence to the step of the action at a time, or else to what happens

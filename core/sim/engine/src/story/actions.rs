@@ -1,12 +1,13 @@
 //! Words for what is the same in every lab: faults, repairs, changes of the network, refusals and
 //! violations.
 
-use super::StepWriter;
+use super::summary::with_article;
+use super::{StepWriter, StoryStep};
 use crate::Run;
 use lightcone_base::format::{capitalised, identifier_to_words, shorten};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::episodes::{
-    EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and,
+    Clause, EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and,
 };
 use lightcone_spec::{Delay, LinkChange, ParamType};
 use lightcone_trace::{
@@ -43,9 +44,9 @@ impl StepWriter<'_> {
         let main = (0..records.len())
             .filter(|i| rank(i).is_some())
             .max_by_key(rank);
-        let (mut parts, mut told_count) = (Vec::new(), 0);
+        let (mut clauses, mut told_count) = (Vec::new(), 0);
         for alike in records.chunk_by(|a, b| self.are_alike(*a, *b)) {
-            parts.push(self.describe_alike(alike));
+            clauses.extend(self.describe_alike(alike));
             told_count += alike.len();
             let (i, is_main) = (told_count - 1, main == Some(told_count - 1));
             if is_main || self.run.trace().record(records[i]).node != NO_NODE {
@@ -56,24 +57,21 @@ impl StepWriter<'_> {
                 let default = self
                     .default_effect(records[i])
                     .filter(|_| is_main && !has_sequel);
-                parts.extend(told.or(default.map(|text| Wording::new("", text))));
+                let effect = told.or(default.map(|text| Wording::new("", text)));
+                clauses.extend(effect.unwrap_or_default().into_clauses(records[i]));
             }
         }
-        let texts = parts
-            .iter()
-            .map(|part| part.text.as_str())
-            .filter(|text| !text.is_empty());
         // A timer is only the means to what follows.
         let heading =
             if has_sequel && self.run.trace().record(records[0]).kind == RecordKind::Timeout {
                 ""
             } else {
-                &parts[0].heading
+                self.describe_record(records[0]).0
             };
-        Wording::new(heading, texts.collect::<Vec<_>>().join(" "))
+        Wording::of(heading, clauses)
     }
 
-    fn accepted_action(&self, id: RecordId) -> Option<&Action> {
+    pub(super) fn accepted_action(&self, id: RecordId) -> Option<&Action> {
         self.run
             .action_of(id)
             .filter(|_| self.run.trace().record(id).kind != RecordKind::Refused)
@@ -87,7 +85,7 @@ impl StepWriter<'_> {
         }
     }
 
-    fn describe_alike(&self, records: &[RecordId]) -> Wording {
+    fn describe_alike(&self, records: &[RecordId]) -> Vec<Clause> {
         let count = |plural: &str| capitalised(&count_in_words(records.len(), "", plural));
         let text = match self
             .accepted_action(records[0])
@@ -97,13 +95,12 @@ impl StepWriter<'_> {
                 format!("{} change: {}.", count("links"), describe_settings(change))
             }
             Some(_) => format!("{} are rescheduled.", count("timers")),
-            None => records
-                .iter()
-                .map(|&id| self.describe_record(id).1)
-                .collect::<Vec<_>>()
-                .join(" "),
+            None => {
+                let describe = |&id: &RecordId| Clause::sentence(id, self.describe_record(id).1);
+                return records.iter().map(describe).collect();
+            }
         };
-        Wording::new(self.describe_record(records[0]).0, text)
+        vec![Clause::sentence(records[records.len() - 1], text)]
     }
 
     /// The heading and the sentence for the record of an action or a violation.
@@ -134,13 +131,11 @@ impl StepWriter<'_> {
             }
             (_, Some(Detail::Violation(violation))) => {
                 let rule = run.scenario().lab.spec().plain_name(violation.rule);
-                (
-                    "Violation",
-                    format!(
-                        "The rule “{rule}” is violated. {}",
-                        self.run.explain_violation(violation)
-                    ),
-                )
+                let verdict = format!("The rule “{rule}” is violated.");
+                let explained = format!("{verdict} {}", run.explain_violation(violation));
+                // The list of rules has room for any explanation.
+                let fits = explained.split_whitespace().count() <= StoryStep::WORDS_MAX;
+                ("Violation", if fits { explained } else { verdict })
             }
             (_, Some(Detail::Refused(refusal))) => (
                 "Refused",
@@ -282,7 +277,7 @@ impl StepWriter<'_> {
         }
     }
 
-    fn find_message(&self, selector: MessageSelector) -> MessageId {
+    pub(super) fn find_message(&self, selector: MessageSelector) -> MessageId {
         match selector {
             MessageSelector::Id(id) | MessageSelector::Copy(id, _) => id,
             MessageSelector::OnLink { from, to, n } => {
@@ -294,25 +289,24 @@ impl StepWriter<'_> {
         }
     }
 
-    fn name_message(&self, id: MessageId) -> String {
-        if id == NONE {
-            return "an acknowledgement".into();
-        }
+    pub(super) fn message_noun(&self, id: MessageId) -> String {
         let label = || {
             format!(
                 "“{}”",
                 shorten(&self.run.display_message_label(id), LABEL_CHARS_MAX)
             )
         };
-        let noun = self
-            .ask(NarratorQuery::MessageName(id))
-            .map_or_else(label, |wording| wording.text);
+        self.ask(NarratorQuery::MessageName(id))
+            .map_or_else(label, |wording| wording.text)
+    }
+
+    fn name_message(&self, id: MessageId) -> String {
+        if id == NONE {
+            return "an acknowledgement".into();
+        }
         let message = self.run.trace().message(id);
-        format!(
-            "{noun} from {} to {}",
-            self.name(message.from),
-            self.name(message.to)
-        )
+        let (from, to) = (self.name(message.from), self.name(message.to));
+        format!("{} from {from} to {to}", self.message_noun(id))
     }
 
     fn default_effect(&self, id: RecordId) -> Option<String> {
@@ -330,21 +324,20 @@ impl StepWriter<'_> {
 
     pub(super) fn describe_other_request(&self, episode: EpisodeId) -> Wording {
         let episode = self.log.episode(episode);
-        let Some(action @ Action::Request(request)) = self.run.action_of(episode.first) else {
+        let Some(Action::Request(request)) = self.run.action_of(episode.first) else {
             return Wording::default();
         };
-        let result = if episode.deciding == episode.first {
-            "has no reply".into()
-        } else {
-            format!(
-                "returns “{}”",
-                shorten(&self.run.display_label(episode.deciding), LABEL_CHARS_MAX)
-            )
-        };
-        Wording::new(
-            capitalised(&identifier_to_words(request.operation.name)),
-            format!("{} {result}.", self.name_action(action)),
-        )
+        let (name, operation) = (
+            self.name(request.node),
+            identifier_to_words(request.operation.name),
+        );
+        let made = format!("{} request", with_article(1, &operation, ""));
+        let mut clauses = vec![Clause::new(episode.first, name, "make", made)];
+        if episode.deciding > episode.first {
+            let answer = format!("the answer to its {operation} request");
+            clauses.push(Clause::new(episode.deciding, name, "get", answer).briefly("the answer"));
+        }
+        Wording::of(capitalised(&operation), clauses)
     }
 }
 

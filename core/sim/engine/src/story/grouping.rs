@@ -1,5 +1,5 @@
-//! Decides which episodes share a step. None is left out, and no decision depends on a later
-//! action.
+//! Decides which episodes are told together, and which are only counted. None is left out, and no
+//! decision depends on a later action.
 
 use crate::Run;
 use lightcone_protocol::episodes::{Episode, EpisodeId, EpisodeKind, EpisodeLog};
@@ -13,7 +13,7 @@ const LOAD_TOLD_SINGLY: usize = 3;
 /// A repetition of at least this many episodes has its last one told singly, to show how it ends.
 const REPETITION_WITH_ENDING_MIN: usize = 5;
 
-pub(super) struct StepGroup {
+pub(super) struct EpisodeGroup {
     pub(super) episodes: Vec<EpisodeId>,
     pub(super) is_folded: bool,
 }
@@ -42,10 +42,14 @@ pub(super) fn by_kind(log: &EpisodeLog, episodes: &[EpisodeId]) -> Vec<Vec<Episo
     kinds.into_iter().map(|(_, similar)| similar).collect()
 }
 
-pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<StepGroup> {
+pub(super) fn is_told(episode: &Episode) -> bool {
+    !episode.is_trivial || episode.request.is_some()
+}
+
+pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<EpisodeGroup> {
     let told = (0..)
         .zip(log.episodes())
-        .filter(|(_, episode)| !episode.is_trivial || episode.request.is_some());
+        .filter(|(_, episode)| is_told(episode));
     let mut order: Vec<(RecordId, EpisodeId)> =
         told.map(|(id, episode)| (episode.first, id)).collect();
     order.sort_unstable();
@@ -91,7 +95,7 @@ struct Grouper<'a> {
     run: &'a Run,
     log: &'a EpisodeLog,
     request_times_us: Option<Vec<u64>>,
-    groups: Vec<StepGroup>,
+    groups: Vec<EpisodeGroup>,
     /// The episodes of each kind since the user's last action.
     counts: Vec<(&'static EpisodeKind, usize)>,
     /// The user's requests since any other action.
@@ -137,7 +141,7 @@ impl Grouper<'_> {
             .is_some_and(|group| self.continues(group, episode, is_repeated, is_action));
         match self.groups.last_mut() {
             Some(group) if continues => group.episodes.push(id),
-            _ => self.groups.push(StepGroup {
+            _ => self.groups.push(EpisodeGroup {
                 episodes: vec![id],
                 is_folded: is_repeated,
             }),
@@ -165,7 +169,7 @@ impl Grouper<'_> {
 
     fn continues(
         &self,
-        group: &StepGroup,
+        group: &EpisodeGroup,
         episode: &Episode,
         is_repeated: bool,
         is_action: bool,
@@ -235,7 +239,7 @@ impl Grouper<'_> {
                 });
         let ending = group.episodes.pop_if(|_| has_ending);
         self.groups.push(group);
-        self.groups.extend(ending.map(|last| StepGroup {
+        self.groups.extend(ending.map(|last| EpisodeGroup {
             episodes: vec![last],
             is_folded: false,
         }));

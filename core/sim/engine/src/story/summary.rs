@@ -1,6 +1,7 @@
 //! The title and the closing sentence of a run.
 
-use super::{StepWriter, Story, StoryStep};
+use super::grouping::is_told;
+use super::{StepWriter, Story};
 use lightcone_base::format::{capitalised, with_thousands};
 use lightcone_protocol::episodes::{EpisodeKind, NarratorQuery, count_in_words, join_with_and};
 use lightcone_trace::frame::Status;
@@ -10,7 +11,7 @@ use lightcone_trace::{Action, MessageChange, NodeId, RecordId, RecordKind};
 const TOPICS_MAX: usize = 3;
 
 /// "a crash", "an election", "two crashes".
-fn with_article(count: usize, singular: &str, plural: &str) -> String {
+pub(super) fn with_article(count: usize, singular: &str, plural: &str) -> String {
     match count {
         1 if singular.starts_with(['a', 'e', 'i', 'o', 'u']) => format!("an {singular}"),
         1 => format!("a {singular}"),
@@ -34,7 +35,7 @@ fn count_topics(all: impl Iterator<Item = [&'static str; 2]>) -> Vec<String> {
 }
 
 impl StepWriter<'_> {
-    pub(super) fn title(&self, steps: &[StoryStep]) -> String {
+    pub(super) fn title(&self) -> String {
         let scenario = self.run.scenario();
         let needs_title = if scenario.title.is_empty() {
             !scenario.acts.is_empty()
@@ -44,10 +45,10 @@ impl StepWriter<'_> {
         if !needs_title {
             return scenario.name().into();
         }
-        let told = steps
-            .iter()
-            .flat_map(|step| &step.episodes)
-            .map(|&episode| self.log.episode(episode).kind);
+        let episodes = self.log.episodes().iter();
+        let told = episodes
+            .filter(|episode| is_told(episode))
+            .map(|episode| episode.kind);
         let kinds =
             told.filter(|kind| ![EpisodeKind::ACTION, EpisodeKind::OTHER_REQUEST].contains(kind));
         let nouns = |kind: &EpisodeKind| [kind.singular, kind.plural];
@@ -67,7 +68,7 @@ impl StepWriter<'_> {
         }
     }
 
-    fn action_records(&self) -> impl Iterator<Item = RecordId> {
+    pub(super) fn action_records(&self) -> impl Iterator<Item = RecordId> {
         self.log
             .episodes()
             .iter()

@@ -79,7 +79,7 @@ impl EpisodeKind {
 pub struct Episode {
     /// It may change once the outcome is known.
     pub kind: &'static EpisodeKind,
-    /// The cause. The episode's step stands there.
+    /// The cause.
     pub first: RecordId,
     /// The record that decides the outcome, or else `first`. A bar stands there.
     pub deciding: RecordId,

@@ -1,7 +1,11 @@
 //! Parts of sentences that all labs use.
 
-use lightcone_base::format::pluralize;
-use lightcone_trace::{DropReason, Record, Trace, drop_reason};
+use super::Clause;
+use lightcone_base::format::{pluralize, with_thousands};
+use lightcone_trace::{DropReason, Record, RecordId, Trace, drop_reason};
+
+/// A longer list names only its first entries.
+const LISTED_MAX: usize = 5;
 
 /// What is said about an episode.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -11,15 +15,68 @@ pub struct Wording {
     pub heading: String,
     /// Whole sentences.
     pub text: String,
+    clauses: Vec<Clause>,
 }
 
 impl Wording {
+    /// A text that is told at once, when all that it covers has happened.
     pub fn new(heading: impl Into<String>, text: impl Into<String>) -> Wording {
         Wording {
             heading: heading.into(),
             text: text.into(),
+            clauses: Vec::new(),
         }
     }
+
+    /// Clauses that are each told at their record. Those of one record keep their order.
+    pub fn of(heading: impl Into<String>, mut clauses: Vec<Clause>) -> Wording {
+        clauses.sort_by_key(|clause| clause.record);
+        Wording {
+            heading: heading.into(),
+            text: text_of(&clauses),
+            clauses,
+        }
+    }
+
+    /// The clauses. A plain or edited text becomes one clause at `record`.
+    pub fn into_clauses(self, record: RecordId) -> Vec<Clause> {
+        if self.text == text_of(&self.clauses) {
+            self.clauses
+        } else {
+            vec![Clause::sentence(record, self.text)]
+        }
+    }
+}
+
+fn text_of(clauses: &[Clause]) -> String {
+    sentences(&clauses.iter().map(Clause::text).collect::<Vec<_>>())
+}
+
+/// The form of a word that agrees with a count.
+pub fn agree<'a>(count: usize, singular: &'a str, plural: &'a str) -> &'a str {
+    if count == 1 { singular } else { plural }
+}
+
+/// "A and B", or "A, B, C and 7 more". Only the entries that are shown are produced.
+pub fn short_list(entries: &mut dyn ExactSizeIterator<Item = String>) -> String {
+    let count = entries.len();
+    let shown = if count > LISTED_MAX {
+        LISTED_MAX - 2
+    } else {
+        count
+    };
+    let rest = (shown < count).then(|| format!("{} more", with_thousands((count - shown) as u64)));
+    join_with_and(entries.take(shown).chain(rest))
+}
+
+/// Joins the texts that are not empty.
+pub fn sentences(texts: &[String]) -> String {
+    texts
+        .iter()
+        .map(String::as_str)
+        .filter(|text| !text.is_empty())
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// "a", "a and b", "a, b and c".

@@ -133,7 +133,7 @@ impl RunRow<'_> {
             return;
         }
         let left = x - OVERHANG + if step.is_some() { NUMBER_PX } else { 5.0 };
-        let heading = [&section.heading, section.short_heading()]
+        let heading = [&section.heading, &section.short_heading]
             .into_iter()
             .find(|text| left + Font::SMALL.bold().width(text) < end);
         let Some(heading) = heading else { return };

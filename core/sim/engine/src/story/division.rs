@@ -1,0 +1,294 @@
+//! Puts all clauses in the order of their records, and divides them into steps.
+
+use super::StoryStep;
+use super::passages::Passage;
+use crate::Run;
+use lightcone_base::format::capitalised;
+use lightcone_protocol::episodes::{
+    Clause, Episode, EpisodeKind, EpisodeLog, Sentence, count_in_words, write_sentences,
+};
+use lightcone_trace::{NONE, RecordId, RecordKind, Trace};
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+/// The input that a process was handling when it made a record, or else the record itself.
+fn input_of(trace: &Trace, id: RecordId) -> RecordId {
+    use RecordKind::{Deliver, Local, Persist, Reply, Send, State};
+    let record = trace.record(id);
+    match record.kind {
+        // The cause of a reply is its request, which may be long ago.
+        Reply => input_of(trace, id - 1),
+        Deliver | Local | Persist | Send | State if record.cause != NONE => record.cause,
+        _ => id,
+    }
+}
+
+/// The input that made a record, and all its effects.
+pub(super) fn handler_of(trace: &Trace, id: RecordId) -> RangeInclusive<RecordId> {
+    let input = input_of(trace, id);
+    let later = (id + 1..trace.len()).take_while(|&next| input_of(trace, next) == input);
+    input..=later.last().unwrap_or(id)
+}
+
+/// A clause with its origin.
+#[derive(Clone, Copy)]
+struct Entry<'a> {
+    clause: &'a Clause,
+    passage: &'a Passage,
+    /// Whether it is the first clause of its group.
+    opens_group: bool,
+}
+
+impl Entry<'_> {
+    fn is_from(&self, passage: &Passage) -> bool {
+        std::ptr::eq(self.passage, passage)
+    }
+}
+
+pub(super) fn divide(run: &Run, log: &EpisodeLog, passages: &[Passage]) -> Vec<StoryStep> {
+    let divider = Divider { run, log };
+    let mut steps: Vec<StoryStep> = Vec::new();
+    for entries in divider.split(&sorted_entries(passages)) {
+        let first = divider.start_of(&entries, steps.last());
+        if let Some(previous) = steps.last_mut() {
+            previous.end = first - 1;
+            previous.told_until = previous.told_until.min(previous.end);
+        }
+        steps.push(divider.write_step(first, &entries));
+    }
+    steps
+}
+
+fn sorted_entries(passages: &[Passage]) -> Vec<Entry<'_>> {
+    let mut entries = Vec::new();
+    for passage in passages {
+        entries.extend(passage.clauses.iter().map(|clause| Entry {
+            clause,
+            passage,
+            opens_group: false,
+        }));
+    }
+    entries.sort_by_key(|entry| entry.clause.record);
+    let mut opened = BTreeSet::new();
+    for entry in &mut entries {
+        entry.opens_group = opened.insert(entry.passage.group);
+    }
+    entries
+}
+
+struct Divider<'a> {
+    run: &'a Run,
+    log: &'a EpisodeLog,
+}
+
+impl Divider<'_> {
+    /// The entries of each step.
+    fn split<'a>(&self, entries: &[Entry<'a>]) -> Vec<Vec<Entry<'a>>> {
+        let mut steps: Vec<Vec<Entry<'a>>> = Vec::new();
+        for handled in entries.chunk_by(|a, b| self.input(a) == self.input(b)) {
+            if let Some(step) = steps.last_mut()
+                && self.continues(step, handled)
+                && self.fits(step, handled)
+            {
+                step.extend(handled);
+                continue;
+            }
+            // A handler takes several steps only if there is too much to say for one.
+            let mut step = Vec::new();
+            for cited in handled.chunk_by(|a, b| a.clause.record == b.clause.record) {
+                if !step.is_empty() && !self.fits(&step, cited) {
+                    steps.push(std::mem::take(&mut step));
+                }
+                step.extend(cited);
+            }
+            steps.push(step);
+        }
+        steps
+    }
+
+    fn input(&self, entry: &Entry<'_>) -> RecordId {
+        input_of(self.run.trace(), entry.clause.record)
+    }
+
+    fn episode(&self, entry: &Entry<'_>) -> Option<&Episode> {
+        Some(self.log.episode(*entry.passage.episodes.first()?))
+    }
+
+    fn kind(&self, entry: &Entry<'_>) -> Option<&'static EpisodeKind> {
+        Some(self.episode(entry)?.kind)
+    }
+
+    /// Whether the entries of the next handler belong to a step.
+    fn continues(&self, step: &[Entry<'_>], next: &[Entry<'_>]) -> bool {
+        let (first, entry) = (&step[0], &next[0]);
+        let [start, input] = [first, entry].map(|entry| self.run.trace().record(self.input(entry)));
+        if self.run.is_chosen_by_hand(input) && !entry.passage.is_folded {
+            return false;
+        }
+        if step
+            .iter()
+            .any(|told| told.passage.group == entry.passage.group)
+        {
+            return true;
+        }
+        if first.passage.is_folded || entry.passage.is_folded {
+            return false;
+        }
+        if entry.opens_group {
+            return start.at_us == input.at_us
+                && [start.kind, input.kind] == [RecordKind::Request; 2];
+        }
+        // Similar episodes that interrupt each other would otherwise take a step for each clause.
+        !first.opens_group && self.kind(first) == self.kind(entry)
+    }
+
+    fn fits(&self, step: &[Entry<'_>], next: &[Entry<'_>]) -> bool {
+        let sentences = self.write(&[step, next].concat());
+        sentences.iter().map(word_count).sum::<usize>() <= StoryStep::WORDS_MAX
+    }
+
+    fn write(&self, entries: &[Entry<'_>]) -> Vec<Sentence> {
+        let mut clauses = Vec::new();
+        for (i, entry) in entries.iter().enumerate() {
+            clauses.push((entry.clause, i > 0 && entries[i - 1].is_from(entry.passage)));
+        }
+        let mut sentences = write_sentences(&clauses);
+        let mut named = None;
+        for sentence in sentences
+            .iter_mut()
+            .filter(|_| !entries[0].passage.is_folded)
+        {
+            let mut handler = handler_of(self.run.trace(), sentence.record);
+            let name = handler.find_map(|id| self.run.event_name(id));
+            if let Some(name) = name.filter(|_| name != named) {
+                sentence.text = format!("Event {name}: {}", sentence.text);
+            }
+            named = name;
+        }
+        sentences
+    }
+
+    /// A step starts with the cause of its first clause, but after all that the previous one cites.
+    fn start_of(&self, entries: &[Entry<'_>], previous: Option<&StoryStep>) -> RecordId {
+        let (input, record) = (self.input(&entries[0]), entries[0].clause.record);
+        let cited = previous.and_then(|step| step.clauses.last());
+        let free = cited.map_or(0, |clause| {
+            handler_of(self.run.trace(), clause.record).end() + 1
+        });
+        let opened = entries
+            .iter()
+            .filter(|entry| entry.opens_group || entry.passage.is_folded);
+        let episodes = opened.flat_map(|entry| &entry.passage.episodes);
+        let causes = episodes.map(|&id| self.log.episode(id).first);
+        causes
+            .chain([input])
+            .filter(|&id| id >= free)
+            .fold(record, RecordId::min)
+    }
+
+    fn write_step(&self, first: RecordId, entries: &[Entry<'_>]) -> StoryStep {
+        let mut episodes = Vec::new();
+        for (i, entry) in entries.iter().enumerate() {
+            if !entries[..i]
+                .iter()
+                .any(|earlier| earlier.is_from(entry.passage))
+            {
+                episodes.extend(&entry.passage.episodes);
+            }
+        }
+        let last = entries[entries.len() - 1].clause.record;
+        let ends = episodes.iter().map(|&id| self.log.episode(id).end);
+        let end = ends.fold(*handler_of(self.run.trace(), last).end(), RecordId::max);
+        let sentences = within_limit(self.write(entries));
+        let texts: Vec<&str> = sentences
+            .iter()
+            .map(|sentence| sentence.text.as_str())
+            .collect();
+        let is_folded = entries
+            .iter()
+            .any(|entry| entry.passage.is_folded && entry.passage.episodes.len() > 1);
+        let (short_heading, sequel) = self.heading(entries);
+        StoryStep {
+            first,
+            end,
+            told_until: end,
+            heading: match sequel {
+                Some(noun) => format!("{short_heading}, {noun}"),
+                None => short_heading.clone(),
+            },
+            short_heading,
+            text: texts.join(" "),
+            clauses: entries.iter().map(|entry| entry.clause.clone()).collect(),
+            sentences,
+            episodes,
+            is_folded,
+        }
+    }
+
+    /// The heading of a step, and the noun for what follows if it begins with an action.
+    fn heading(&self, entries: &[Entry<'_>]) -> (String, Option<&'static str>) {
+        let heading_of = |entry: &Entry<'_>| {
+            let own = entries.iter().filter(|other| other.is_from(entry.passage));
+            let is_whole = own.clone().count() == entry.passage.clauses.len();
+            let partial = own.rev().find_map(|other| other.clause.heading.as_ref());
+            partial
+                .filter(|_| !is_whole)
+                .unwrap_or(&entry.passage.heading)
+                .clone()
+        };
+        // A repetition is named after what it has most of. An arrival has no episode.
+        let weight = |entry: &&Entry<'_>| match entry.passage.episodes.len() {
+            count if entry.passage.is_folded => count,
+            count => count.min(1),
+        };
+        let headed = entries.iter().filter(|entry| !heading_of(entry).is_empty());
+        let Some(main) = headed.rev().max_by_key(weight) else {
+            let noun = self.kind(&entries[0]).map_or("", |kind| kind.singular);
+            return (capitalised(noun), None);
+        };
+        let is_request = |entry: &&Entry<'_>| {
+            let input = self.run.trace().record(self.input(entry));
+            entry.opens_group && !entry.passage.is_folded && input.kind == RecordKind::Request
+        };
+        let requests: Vec<_> = entries
+            .iter()
+            .filter(is_request)
+            .map(|entry| self.kind(entry))
+            .collect();
+        if let [Some(kind), _, ..] = requests[..] {
+            let are_alike = requests.iter().all(|other| *other == Some(kind));
+            let plural = if are_alike { kind.plural } else { "requests" };
+            return (
+                capitalised(&count_in_words(requests.len(), "", plural)),
+                None,
+            );
+        }
+        let mut kinds = entries.iter().filter_map(|entry| self.kind(entry));
+        let sequel = kinds.rfind(|kind| **kind != EpisodeKind::ACTION);
+        let is_action = self.kind(main) == Some(&EpisodeKind::ACTION);
+        (
+            heading_of(main),
+            sequel.filter(|_| is_action).map(|kind| kind.singular),
+        )
+    }
+}
+
+fn word_count(sentence: &Sentence) -> usize {
+    sentence.text.split_whitespace().count()
+}
+
+/// What is said about one record cannot be divided, so it is cut if it is too long for a step.
+fn within_limit(mut sentences: Vec<Sentence>) -> Vec<Sentence> {
+    let mut room = StoryStep::WORDS_MAX;
+    let is_too_long = sentences.iter().map(word_count).sum::<usize>() > room;
+    for i in 0..sentences.len() {
+        if is_too_long && word_count(&sentences[i]) >= room {
+            let words: Vec<&str> = sentences[i].text.split_whitespace().take(room).collect();
+            sentences[i].text = words.join(" ") + "…";
+            sentences.truncate(i + 1);
+            break;
+        }
+        room -= word_count(&sentences[i]);
+    }
+    sentences
+}

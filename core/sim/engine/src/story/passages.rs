@@ -1,0 +1,180 @@
+//! Collects all that is said about a run, before it is put in order.
+
+use super::StepWriter;
+use super::division::handler_of;
+use super::grouping::{EpisodeGroup, by_kind};
+use lightcone_base::format::capitalised;
+use lightcone_protocol::episodes::{
+    Clause, EpisodeId, EpisodeKind, NarratorQuery, Wording, count_in_words,
+};
+use lightcone_trace::{Action, MessageId, RecordId, RecordKind};
+use std::collections::BTreeSet;
+
+/// What is said about an episode, a repetition, the actions of an instant, or an arrival.
+pub(super) struct Passage {
+    /// Passages of one group share a step, unless something interrupts them.
+    pub(super) group: usize,
+    pub(super) episodes: Vec<EpisodeId>,
+    pub(super) is_folded: bool,
+    pub(super) heading: String,
+    pub(super) clauses: Vec<Clause>,
+}
+
+impl StepWriter<'_> {
+    /// Among the clauses of one record, those of earlier passages are told first.
+    pub(super) fn passages(&self, groups: Vec<EpisodeGroup>) -> Vec<Passage> {
+        let mut passages = Vec::new();
+        let groups = self.regroup_repetitions(groups);
+        for (
+            group,
+            EpisodeGroup {
+                episodes,
+                is_folded,
+            },
+        ) in groups.iter().enumerate()
+        {
+            let parts = if *is_folded {
+                self.describe_by_kind(episodes)
+            } else {
+                self.describe_in_order(episodes)
+            };
+            for (episodes, wording) in parts {
+                let ends = episodes.iter().map(|&id| self.log.episode(id).end);
+                passages.push(Passage {
+                    group,
+                    is_folded: *is_folded,
+                    heading: wording.heading.clone(),
+                    clauses: wording.into_clauses(ends.fold(0, RecordId::max)),
+                    episodes,
+                });
+            }
+        }
+        let arrivals = self.untold_arrivals(&passages, groups.len());
+        passages.extend(arrivals);
+        passages
+    }
+
+    /// A repetition counts what has ended. So a repeated episode that is still going on when
+    /// another group begins is counted after that group.
+    fn regroup_repetitions(&self, groups: Vec<EpisodeGroup>) -> Vec<EpisodeGroup> {
+        let (folded, mut groups): (Vec<_>, Vec<_>) =
+            groups.into_iter().partition(|group| group.is_folded);
+        let start = |group: &EpisodeGroup| self.log.episode(group.episodes[0]).first;
+        let mut repetitions = vec![Vec::new(); groups.len() + 1];
+        for id in folded.into_iter().flat_map(|group| group.episodes) {
+            let end = self.log.episode(id).end;
+            repetitions[groups.partition_point(|group| start(group) < end)].push(id);
+        }
+        repetitions.retain(|episodes| !episodes.is_empty());
+        groups.extend(repetitions.into_iter().map(|episodes| EpisodeGroup {
+            is_folded: episodes.len() > 1,
+            episodes,
+        }));
+        groups.sort_by_key(start);
+        groups
+    }
+
+    fn describe_by_kind(&self, episodes: &[EpisodeId]) -> Vec<(Vec<EpisodeId>, Wording)> {
+        let describe = |similar: Vec<EpisodeId>| {
+            let wording = self.describe_repetition(&similar);
+            (similar, wording)
+        };
+        by_kind(self.log, episodes)
+            .into_iter()
+            .map(describe)
+            .collect()
+    }
+
+    fn describe_in_order(&self, episodes: &[EpisodeId]) -> Vec<(Vec<EpisodeId>, Wording)> {
+        let is_action = |id: &EpisodeId| *self.log.episode(*id).kind == EpisodeKind::ACTION;
+        let describe = |chunk: &[EpisodeId]| {
+            let wording = if is_action(&chunk[0]) {
+                self.describe_actions(chunk, chunk.last() != episodes.last())
+            } else {
+                self.describe(chunk[0])
+            };
+            (chunk.to_vec(), wording)
+        };
+        episodes
+            .chunk_by(|a, b| is_action(a) && is_action(b))
+            .map(describe)
+            .collect()
+    }
+
+    fn describe(&self, episode: EpisodeId) -> Wording {
+        match *self.log.episode(episode).kind {
+            EpisodeKind::ACTION => self.describe_actions(&[episode], false),
+            EpisodeKind::OTHER_REQUEST => self.describe_other_request(episode),
+            _ => self
+                .ask(NarratorQuery::Episode(episode))
+                .unwrap_or_default(),
+        }
+    }
+
+    fn describe_repetition(&self, episodes: &[EpisodeId]) -> Wording {
+        let kind = self.log.episode(episodes[0]).kind;
+        let count = |plural: &str| {
+            let heading = capitalised(&count_in_words(episodes.len(), "", plural));
+            Wording::new(&heading, format!("{heading} follow."))
+        };
+        match *kind {
+            _ if episodes.len() == 1 => self.describe(episodes[0]),
+            // Only these actions are ever folded.
+            EpisodeKind::ACTION => count("refused or waiting requests"),
+            EpisodeKind::OTHER_REQUEST => count(kind.plural),
+            _ => self
+                .ask(NarratorQuery::Repetition(episodes))
+                .unwrap_or_else(|| count(kind.plural)),
+        }
+    }
+
+    /// The user wants to know what came of each message that they held, delayed or duplicated.
+    fn untold_arrivals(&self, told: &[Passage], first_group: usize) -> Vec<Passage> {
+        let changed_message = |id| match self.accepted_action(id)? {
+            Action::Message { which, .. } => Some(self.find_message(*which)),
+            _ => None,
+        };
+        let changed: BTreeSet<MessageId> =
+            self.action_records().filter_map(changed_message).collect();
+        if changed.is_empty() && self.run.scenario().setup.hold_periods().is_empty() {
+            return Vec::new();
+        }
+        let clauses = told.iter().flat_map(|passage| &passage.clauses);
+        let cited: BTreeSet<RecordId> = clauses.map(|clause| clause.record).collect();
+        let (mut passages, mut arrived) = (Vec::new(), BTreeSet::new());
+        for id in 0..self.log.record_count() {
+            let record = self.run.trace().record(id);
+            let is_wanted = record.kind == RecordKind::Receive
+                && (changed.contains(&record.message) || self.run.is_chosen_by_hand(record));
+            let is_repeated = is_wanted && !arrived.insert(record.message);
+            if !is_wanted || cited.contains(&id) {
+                continue;
+            }
+            let sender = self.name(self.run.trace().message(record.message).from);
+            let again = if is_repeated { " again" } else { "" };
+            let message = format!("{} from {sender}{again}", self.message_noun(record.message));
+            let mut clauses = vec![Clause::new(id, self.name(record.node), "receive", message)];
+            if cited
+                .range(handler_of(self.run.trace(), id))
+                .next()
+                .is_none()
+            {
+                clauses.extend(self.describe_handling(id));
+            }
+            passages.push(Passage {
+                group: first_group + passages.len(),
+                episodes: Vec::new(),
+                is_folded: false,
+                heading: "Arrival".into(),
+                clauses,
+            });
+        }
+        passages
+    }
+
+    fn describe_handling(&self, receive: RecordId) -> Vec<Clause> {
+        let rule = || Some(Wording::new("", self.run.explain(receive)?.sentence));
+        let wording = self.ask(NarratorQuery::Arrival(receive)).or_else(rule);
+        wording.unwrap_or_default().into_clauses(receive)
+    }
+}

@@ -1,0 +1,239 @@
+//! Clauses, and the writer that makes sentences of them.
+
+use super::wording::{join_with_and, short_list};
+use lightcone_trace::RecordId;
+
+/// A sentence has at most this many verbs.
+const VERBS_MAX: usize = 3;
+
+/// One statement about a record. It must be true at that record, and may use nothing that follows
+/// the handler which made the record.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Clause {
+    pub record: RecordId,
+    /// See [`Clause::headed`].
+    pub heading: Option<String>,
+    /// Empty if `rest` is a whole sentence.
+    subjects: Vec<String>,
+    verb: &'static str,
+    rest: String,
+    brief_rest: Option<String>,
+    is_shared: bool,
+}
+
+impl Clause {
+    /// "P2", "receive" and "m1" make "P2 receives m1." The verb is an infinitive, and may follow an
+    /// adverb, as in "now hold". The subject is written as given, since it may be a user's name.
+    pub fn new(
+        record: RecordId,
+        subject: impl Into<String>,
+        verb: &'static str,
+        rest: impl Into<String>,
+    ) -> Clause {
+        Clause::of_all(record, vec![subject.into()], verb, rest.into())
+    }
+
+    /// The same for one or more subjects. It cites the last of their records.
+    pub fn of_all(
+        record: RecordId,
+        subjects: Vec<String>,
+        verb: &'static str,
+        rest: String,
+    ) -> Clause {
+        Clause {
+            record,
+            heading: None,
+            subjects,
+            verb,
+            rest,
+            brief_rest: None,
+            is_shared: false,
+        }
+    }
+
+    /// A whole sentence with its full stop. It is never merged with another.
+    pub fn sentence(record: RecordId, text: impl Into<String>) -> Clause {
+        Clause::of_all(record, Vec::new(), "", text.into())
+    }
+
+    /// Replaces the words after the verb, or a whole sentence, if the clause directly follows
+    /// another of its episode in the same step. Only these words may say "it".
+    pub fn briefly(mut self, rest: impl Into<String>) -> Clause {
+        self.brief_rest = Some(rest.into());
+        self
+    }
+
+    /// Lets neighbours share the verb: "P2 and P3 deliver m1", or "P2 delivers m1 and m2".
+    pub fn shared(mut self) -> Clause {
+        self.is_shared = true;
+        self
+    }
+
+    /// If an episode takes several steps, each has the heading of its last clause that has one.
+    pub fn headed(mut self, heading: impl Into<String>) -> Clause {
+        self.heading = Some(heading.into());
+        self
+    }
+
+    /// The clause as a sentence that needs no context.
+    pub fn text(&self) -> String {
+        Draft::new(self, false).write().text
+    }
+}
+
+/// One or more clauses as they are read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Sentence {
+    /// That of its last clause.
+    pub record: RecordId,
+    pub text: String,
+}
+
+/// Merges neighbouring clauses, and keeps their order. Each comes with whether it may be
+/// [brief](Clause::briefly).
+#[doc(hidden)]
+pub fn write_sentences(clauses: &[(&Clause, bool)]) -> Vec<Sentence> {
+    let mut drafts: Vec<Draft<'_>> = clauses
+        .iter()
+        .map(|&(clause, is_brief)| Draft::new(clause, is_brief))
+        .collect();
+    drafts.dedup_by(|next, draft| draft.take_predicate(next));
+    drafts.dedup_by(|next, draft| draft.take_subjects(next));
+    let mut sentences: Vec<Sentence> = drafts.iter().map(Draft::write).collect();
+    sentences.dedup();
+    sentences
+}
+
+/// A sentence that can still grow.
+struct Draft<'a> {
+    record: RecordId,
+    subjects: Vec<&'a str>,
+    predicates: Vec<Predicate<'a>>,
+}
+
+/// A verb with the clauses that share it.
+struct Predicate<'a> {
+    clauses: Vec<&'a Clause>,
+    is_brief: bool,
+}
+
+impl Predicate<'_> {
+    fn rest(&self) -> String {
+        match &self.clauses[..] {
+            [
+                Clause {
+                    brief_rest: Some(brief),
+                    ..
+                },
+            ] if self.is_brief => brief.clone(),
+            all => short_list(&mut all.iter().map(|clause| clause.rest.clone())),
+        }
+    }
+
+    /// Whether an "and" can follow without making the sentence ambiguous.
+    fn is_simple(&self) -> bool {
+        let rest = self.rest();
+        !rest.contains([',', ':', ';']) && !rest.contains(" and ") && !rest.contains("because ")
+    }
+}
+
+impl<'a> Draft<'a> {
+    fn new(clause: &'a Clause, is_brief: bool) -> Draft<'a> {
+        Draft {
+            record: clause.record,
+            subjects: clause.subjects.iter().map(String::as_str).collect(),
+            predicates: vec![Predicate {
+                clauses: vec![clause],
+                is_brief,
+            }],
+        }
+    }
+
+    fn clauses(&self) -> impl Iterator<Item = &'a Clause> {
+        self.predicates
+            .iter()
+            .flat_map(|predicate| predicate.clauses.iter().copied())
+    }
+
+    /// Adds the only clause of `next`, if it has the same subjects and the sentence has room.
+    fn take_predicate(&mut self, next: &mut Draft<'a>) -> bool {
+        if self.subjects.is_empty() || self.subjects != next.subjects {
+            return false;
+        }
+        let verb_count = self.predicates.len();
+        let last = &mut self.predicates[verb_count - 1];
+        let (earlier, clause) = (last.clauses[0], next.predicates[0].clauses[0]);
+        if earlier.is_shared && clause.is_shared && earlier.verb == clause.verb {
+            last.clauses.push(clause);
+        } else if verb_count < VERBS_MAX && last.is_simple() {
+            self.predicates.append(&mut next.predicates);
+        } else {
+            return false;
+        }
+        self.record = next.record;
+        true
+    }
+
+    /// Adds the subjects of `next`, if it says the same about others.
+    fn take_subjects(&mut self, next: &Draft<'a>) -> bool {
+        let words = |clause: &'a Clause| (clause.verb, &clause.rest);
+        let is_alike = self
+            .clauses()
+            .chain(next.clauses())
+            .all(|clause| clause.is_shared)
+            && self.clauses().map(words).eq(next.clauses().map(words))
+            && next
+                .subjects
+                .iter()
+                .all(|subject| !self.subjects.contains(subject));
+        if is_alike {
+            self.subjects.extend(&next.subjects);
+            self.record = next.record;
+        }
+        is_alike
+    }
+
+    fn write(&self) -> Sentence {
+        let write_predicate = |predicate: &Predicate<'_>| {
+            let verb = conjugate(predicate.clauses[0].verb, self.subjects.len());
+            let rest = predicate.rest();
+            let needs_space = !rest.is_empty() && !rest.starts_with([',', ':']);
+            [verb, rest].join(if needs_space { " " } else { "" })
+        };
+        let text = if self.subjects.is_empty() {
+            self.predicates[0].rest()
+        } else {
+            let subjects = short_list(&mut self.subjects.iter().map(|name| name.to_string()));
+            let predicates = join_with_and(self.predicates.iter().map(write_predicate));
+            format!("{subjects} {predicates}.")
+        };
+        Sentence {
+            record: self.record,
+            text,
+        }
+    }
+}
+
+/// Puts the last word into the present tense.
+fn conjugate(words: &str, subject_count: usize) -> String {
+    let (adverb, verb) = words.split_at(words.rfind(' ').map_or(0, |space| space + 1));
+    let form = match (verb, subject_count) {
+        ("be", 1) => "is".into(),
+        ("be", _) => "are".into(),
+        ("have", 1) => "has".into(),
+        ("can" | "cannot" | "may" | "must", _) | (_, 2..) => verb.into(),
+        _ if ["s", "sh", "ch", "x", "o"]
+            .iter()
+            .any(|end| verb.ends_with(end)) =>
+        {
+            format!("{verb}es")
+        }
+        _ => match verb.strip_suffix('y') {
+            Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{stem}ies"),
+            _ => format!("{verb}s"),
+        },
+    };
+    format!("{adverb}{form}")
+}
