@@ -5,6 +5,7 @@ mod base;
 mod causal_kv;
 mod causal_multicast;
 mod causality;
+mod clauses;
 mod clock_labels;
 mod coherence;
 mod colours;

@@ -65,7 +65,12 @@ fn bars(scene: &Scene) -> Vec<(RecordId, Vec<u16>)> {
             .iter()
             .filter(|item| item.part == Some(ShapeOwner::Event(id)));
         own.filter_map(|item| {
-            if let Shape::Ring { at, r: 3.0, .. } = item.shape {
+            if let Shape::Line {
+                from: at,
+                width: 3.0,
+                ..
+            } = item.shape
+            {
                 scene.nearest_lane(at)
             } else {
                 None
@@ -108,6 +113,29 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
         texts.last(),
         Some(&"Five servers. S5 leads in term 27, and client_A holds lock a.")
     );
+}
+
+#[test]
+fn every_step_of_a_crowded_overview_keeps_its_heading() {
+    let lines = [
+        "C1 write x 1",
+        "C2 read x",
+        "C3 write y 2",
+        "pause C1",
+        "C2 read y",
+        "resume C1",
+    ];
+    let timed: Vec<_> = (300..).step_by(7).zip(lines.repeat(3)).collect();
+    let (run, index) = continued("mesi", &timed, 2_000);
+    let (view, scene) = preset_figure(&run, &index, FigurePreset::Page);
+    assert!(view.is_overview());
+    let mut texts = scene_texts(&scene).into_iter();
+    for step in Story::of(&run).steps {
+        assert!(
+            texts.any(|text| text.starts_with(&step.short_heading)),
+            "{step:?}"
+        );
+    }
 }
 
 #[test]

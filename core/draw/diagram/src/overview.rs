@@ -4,7 +4,7 @@
 pub(crate) mod bands;
 
 use crate::index::sent_messages;
-use crate::{AxisScale, DiagramIndex, DiagramView};
+use crate::{AxisScale, DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{Episode, EpisodeKind, Prominence};
@@ -26,9 +26,9 @@ pub(crate) enum Compression {
     Outlines,
     /// The same, but only the first part of each heading gets room.
     ShortHeadings,
-    /// The same, but headings get no room.
-    Numbers,
-    /// Whole episodes are bars.
+    /// The same, but headings alternate between two rows, and have no times.
+    StaggeredHeadings,
+    /// The same, but whole episodes are bars if one step tells them.
     Bars,
 }
 
@@ -136,7 +136,9 @@ impl OverviewPlan {
                 {
                     StepDetail::Outline
                 }
-                Compression::Outlines | Compression::ShortHeadings | Compression::Numbers
+                Compression::Outlines
+                | Compression::ShortHeadings
+                | Compression::StaggeredHeadings
                     if !is_open =>
                 {
                     StepDetail::Outline
@@ -186,10 +188,21 @@ impl OverviewPlan {
     fn prominence(&self, run: &Run, id: RecordId) -> Prominence {
         let (log, record) = (&self.story.log, run.trace().record(id));
         let ends_arrow = matches!(record.kind, RecordKind::Receive | RecordKind::Drop);
+        let own = log.prominence(id).max(self.prominence_in_text(id));
         if ends_arrow {
-            log.prominence(id).max(log.prominence(record.cause))
+            own.max(log.prominence(record.cause))
         } else {
-            log.prominence(id)
+            own
+        }
+    }
+
+    /// An open step draws all that it cites. A closed one does if it has no episode to show.
+    fn prominence_in_text(&self, id: RecordId) -> Prominence {
+        let step = self.story.step_at(id).map(|step| &self.story.steps[step]);
+        match step.filter(|step| step.cites(id)) {
+            Some(step) if step.episodes.is_empty() => Prominence::Featured,
+            Some(_) => Prominence::Cited,
+            None => Prominence::Ordinary,
         }
     }
 
@@ -232,10 +245,7 @@ impl OverviewPlan {
             .collect();
         for id in told {
             let episode = self.story.log.episode(id);
-            let detail = self
-                .story
-                .step_at(episode.deciding)
-                .map(|step| self.sections[step].detail);
+            let detail = self.detail_at(episode.deciding, Some(episode));
             let Some(bar) =
                 detail.and_then(|detail| bar_for(run, episode, &traffic[id as usize], detail))
             else {
@@ -255,8 +265,10 @@ impl OverviewPlan {
             record.kind,
             RecordKind::Send | RecordKind::Receive | RecordKind::Drop
         );
-        let detail = match self.story.step_of(id) {
-            Some(step) => self.sections[step].detail,
+        let log = &self.story.log;
+        let episode = log.owner(id).map(|owner| log.episode(owner));
+        let detail = match self.story.step_of(id).and(self.detail_at(id, episode)) {
+            Some(detail) => detail,
             None if self.compression == Compression::Folds && self.fold_at(id).is_none() => {
                 StepDetail::Arrows
             }
@@ -293,11 +305,7 @@ impl OverviewPlan {
         } else if is_message && record.message != NONE {
             self.records.push(record.cause);
             self.messages.push(record.message);
-            let round = self
-                .story
-                .log
-                .owner(id)
-                .map(|episode| self.story.log.episode(episode))
+            let round = episode
                 .filter(|episode| episode.round.is_some() && episode.deciding > episode.first);
             let is_aside = |round: &Episode| {
                 id != round.deciding && !happened_before(run.trace(), id, round.deciding)
@@ -316,6 +324,27 @@ impl OverviewPlan {
         let log = &self.story.log;
         Some(log.episode(log.owner(id)?).deciding)
             .filter(|deciding| self.bars.contains_key(deciding))
+    }
+
+    /// How many rows the headings alternate between. If time runs down, there are only numbers.
+    pub(crate) fn heading_rows(&self, view: &DiagramView) -> usize {
+        let is_crowded = self.compression >= Compression::StaggeredHeadings;
+        1 + usize::from(is_crowded && view.orientation != Orientation::Down)
+    }
+
+    /// Whether other steps come between an episode's cause and its outcome.
+    fn is_interrupted(&self, episode: &Episode) -> bool {
+        self.story.step_at(episode.first) != self.story.step_at(episode.end)
+    }
+
+    /// How the step that covers a record draws an episode. One bar cannot stand for several steps.
+    fn detail_at(&self, id: RecordId, episode: Option<&Episode>) -> Option<StepDetail> {
+        Some(match self.sections[self.story.step_at(id)?].detail {
+            StepDetail::Bars if episode.is_some_and(|episode| self.is_interrupted(episode)) => {
+                StepDetail::Outline
+            }
+            detail => detail,
+        })
     }
 
     pub(crate) fn starts_section(&self, id: RecordId) -> bool {
@@ -340,7 +369,7 @@ impl OverviewPlan {
         self.story.log.prominence(id) == Prominence::Featured
     }
 
-    /// The section of a record's episode.
+    /// The section that tells a record.
     pub(crate) fn section_of(&self, id: RecordId) -> Option<&Section> {
         self.story.step_of(id).map(|step| &self.sections[step])
     }

@@ -35,7 +35,7 @@ pub(crate) fn steps_of(run: &Run, story: &Story) -> Vec<Step> {
         let is_extended = !is_continued && !resolved.events[index].is_automatic();
         let stop = enclosing
             .filter(|_| is_extended)
-            .map_or(stop, |step| step.end.max(stop));
+            .map_or(stop, |step| step.told_until.max(stop));
         // What happens in the same instant belongs to it, such as the copies of a broadcast.
         let end = trace.count_until(trace.record(stop).at_us).min(next);
         Step {

@@ -49,6 +49,10 @@ pub struct StoryStep {
 impl StoryStep {
     /// More does not fit under a slide.
     pub const WORDS_MAX: usize = 45;
+
+    pub fn cites(&self, record: RecordId) -> bool {
+        self.clauses.iter().any(|clause| clause.record == record)
+    }
 }
 
 /// What happens in a run.
@@ -78,13 +82,7 @@ impl Story {
     pub fn step_of(&self, record: RecordId) -> Option<usize> {
         let step = self.step_at(record)?;
         let episode = self.log.owner(record).map(|id| self.log.episode(id));
-        let is_cited = || {
-            self.steps[step]
-                .clauses
-                .iter()
-                .any(|clause| clause.record == record)
-        };
-        (episode.is_some_and(grouping::is_told) || is_cited()).then_some(step)
+        (episode.is_some_and(grouping::is_told) || self.steps[step].cites(record)).then_some(step)
     }
 
     /// The last step that begins at or before a record.

@@ -4,9 +4,6 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::RecordId;
 
-/// Playback opens this many earlier steps besides the current one, if their messages are still in
-/// flight.
-const OVERLAPPING_STEPS_MAX: usize = 2;
 /// Playback passes over a repetition of more episodes than this. A click opens it.
 const PLAYED_EPISODES_MAX: usize = 6;
 
@@ -71,10 +68,8 @@ impl OverviewState {
                 .into_iter()
                 .collect();
         }
-        let under_way = reached
-            .take(1 + OVERLAPPING_STEPS_MAX)
-            .filter(|step| step.end >= story.steps[current].first);
-        under_way
+        reached
+            .take(1)
             .filter(|step| !step.is_folded || step.episodes.len() <= PLAYED_EPISODES_MAX)
             .map(|step| step.first)
             .collect()

@@ -296,20 +296,16 @@ fn story_end_us(run: &Run) -> u64 {
     run.scenario().until_us.max(run.now_us())
 }
 
-/// What decides the step that begins at `first`: its last round, or else its first episode. `None`
-/// for a fault.
+/// What decides the step that begins at `first`: its last round, its first episode, or else its
+/// last clause. `None` for a fault.
 fn deciding_record(story: &Story, first: RecordId, stop: RecordId) -> Option<RecordId> {
-    let step = story
-        .steps
-        .get(story.step_of(first)?)
-        .filter(|step| step.first == first)?;
+    let step = Some(&story.steps[story.step_at(first)?]).filter(|step| step.first == first)?;
     let episodes = step.episodes.iter().map(|&id| story.log.episode(id));
-    let cause = episodes
-        .clone()
-        .next()
-        .filter(|episode| *episode.kind != EpisodeKind::ACTION)?;
-    let round = episodes
-        .rev()
-        .find(|episode| episode.round.is_some() && episode.deciding <= stop);
-    Some(round.unwrap_or(cause).deciding).filter(|deciding| *deciding <= stop)
+    if *episodes.clone().next()?.kind == EpisodeKind::ACTION {
+        return None;
+    }
+    let mut decided = episodes.filter(|episode| (first..=stop).contains(&episode.deciding));
+    let round = decided.clone().rfind(|episode| episode.round.is_some());
+    let deciding = round.or(decided.next()).map(|episode| episode.deciding);
+    deciding.or(Some(step.clauses.last()?.record.min(stop)))
 }

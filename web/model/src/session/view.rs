@@ -529,7 +529,7 @@ impl Session {
         let open: Vec<usize> = self
             .open_steps()
             .iter()
-            .filter_map(|&id| story.step_of(id).or(story.step_at(id)))
+            .filter_map(|&id| story.step_at(id))
             .collect();
         let step = step
             .or(open.first().copied())

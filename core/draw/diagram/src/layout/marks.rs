@@ -269,17 +269,10 @@ impl Painter {
         }
         .padded(BAR_WIDTH / 2.0, BAR_WIDTH * 0.62);
         self.draw_box(rect, BAR_WIDTH / 2.0, hue, 1.0);
+        // Dashes, because a disc would look like a send and a ring like a receive.
         for &lane in lanes {
-            self.add(
-                Shape::Ring {
-                    at: (x, self.lane_ys[lane]),
-                    r: 3.0,
-                    width: 1.3,
-                    filled: true,
-                },
-                ColourRole::ink(hue),
-                1.0,
-            );
+            let ends = [-3.0, 3.0].map(|dx| (x + dx, self.lane_ys[lane]));
+            self.line(ends, 3.0, None, ColourRole::ink(hue), 1.0);
         }
         self.placer.reserve(rect);
         rect

@@ -68,6 +68,7 @@ pub(super) struct Item {
     pub(super) bar: Option<[usize; 2]>,
     pub(super) clock_px: f32,
     pub(super) heading_px: f32,
+    pub(super) heading_row: usize,
     pub(super) band: Option<BandNeed>,
     /// The item that sent the arrow that ends here, and the first and last gap between lanes that
     /// the arrow crosses.
@@ -165,27 +166,23 @@ impl Collector<'_> {
 
     /// Adds the start of each step of an overview, and the end of each folded column.
     pub(super) fn add_sections(&mut self, plan: &OverviewPlan) {
-        for section in plan
-            .sections
-            .iter()
-            .filter(|section| self.content.records.contains(&section.first))
-        {
+        for (i, section) in plan.sections.iter().enumerate() {
+            if !self.content.records.contains(&section.first) {
+                continue;
+            }
             let extent = |text: &str, is_bold| {
                 self.extent(text_width(text, SMALL_FONT, is_bold), 0.0) + HEADING_GAP
             };
             let has_number = self.view.excerpt.has(section.first);
-            let text_px = match plan.compression {
-                _ if section.is_open || plan.compression <= Compression::Outlines => {
-                    extent(&section.heading, true).max(extent(&section.time, false))
-                }
-                Compression::ShortHeadings if section.detail != StepDetail::Folded => {
-                    extent(&section.short_heading, true) - HEADING_GAP / 5.0
-                }
-                _ => 0.0,
+            let text_px = if section.is_open || plan.compression <= Compression::Outlines {
+                extent(&section.heading, true).max(extent(&section.time, false))
+            } else {
+                extent(&section.short_heading, true) - HEADING_GAP / 5.0
             };
             let heading_px = text_px + if has_number { NUMBER_PX } else { 0.0 };
             self.items.push(Item {
                 heading_px,
+                heading_row: i % plan.heading_rows(self.view),
                 is_sequential: true,
                 allows_break: true,
                 ..self.item(section.first)

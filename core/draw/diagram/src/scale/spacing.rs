@@ -20,6 +20,8 @@ use std::sync::Arc;
 
 /// The least horizontal extent of an arrow, so that it visibly points forwards.
 const SLANT_PX: f32 = 7.0;
+/// The least distance between headings in different rows, which shows their order.
+const STAGGER_PX: f32 = 18.0;
 /// Room before the first mark and after the last.
 const MARGIN_PX: f32 = 14.0;
 /// A picture starts at time 0 if that adds less than this share of its time, and so no grey column.
@@ -350,7 +352,7 @@ impl Spacing {
             } else {
                 0.0
             },
-            heading_edge: 0.0,
+            heading_edges: [0.0; 2],
             px: Vec::with_capacity(self.items.len()),
         };
         let (mut end, mut pushed) = (MARGIN_PX, 0.0);
@@ -418,9 +420,12 @@ impl Spacing {
             ]
         });
         let labels = state.gap_edges.iter().copied();
-        let length = needs
-            .chain(labels)
-            .fold((end + MARGIN_PX).max(state.heading_edge), f32::max);
+        let length = needs.chain(labels).fold(
+            (end + MARGIN_PX)
+                .max(state.heading_edges[0])
+                .max(state.heading_edges[1]),
+            f32::max,
+        );
         Placement {
             px: state.px,
             length,
@@ -515,7 +520,7 @@ impl Spacing {
             && self
                 .overview
                 .as_ref()
-                .is_none_or(|plan| plan.compression < Compression::Numbers)
+                .is_none_or(|plan| plan.compression < Compression::StaggeredHeadings)
         {
             pass = ample;
         }
@@ -607,7 +612,8 @@ struct PassState<'a> {
     lanes: Vec<LaneCursor>,
     /// How far arrows and their labels reach in the gap below each lane.
     gap_edges: Vec<f32>,
-    heading_edge: f32,
+    /// Where the next heading may start in each of their rows.
+    heading_edges: [f32; 2],
     px: Vec<f32>,
 }
 
@@ -626,7 +632,7 @@ impl PassState<'_> {
 
     fn least_position(&self, item: &Item) -> f32 {
         let mut least = if item.heading_px > 0.0 {
-            self.heading_edge.max(MARGIN_PX)
+            self.heading_edges[item.heading_row].max(MARGIN_PX)
         } else {
             0.0
         };
@@ -670,7 +676,8 @@ impl PassState<'_> {
     fn commit(&mut self, item: &Item, px: f32) {
         self.px.push(px);
         if item.heading_px > 0.0 {
-            self.heading_edge = px + item.heading_px - self.heading_saving;
+            self.heading_edges = self.heading_edges.map(|edge| edge.max(px + STAGGER_PX));
+            self.heading_edges[item.heading_row] = px + item.heading_px - self.heading_saving;
         }
         if let Some((sender, gaps)) = item.arrow {
             let (least_crowded, middle) = (

@@ -129,7 +129,7 @@ impl DetailChooser<'_> {
 
     /// The overview for a view, without a fitted scale.
     pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
-        let step = |&id: &RecordId| self.story.step_of(id).or(self.story.step_at(id));
+        let step = |&id: &RecordId| self.story.step_at(id);
         let mut open: Vec<usize> = self.request.open.iter().filter_map(step).collect();
         let trace = self.run.trace();
         for period in self.run.scenario().setup.hold_periods() {
@@ -203,9 +203,8 @@ impl DetailChooser<'_> {
             }),
             _ => members.contains(&self.run.trace().record(id).node),
         };
-        let is_named = |event: &KeyEvent| {
-            !event.is_automatic() && members.iter().any(|&member| event.names(self.run, member))
-        };
+        let is_named =
+            |event: &KeyEvent| members.iter().any(|&member| event.names(self.run, member));
         let mut told = self.story.steps.iter().flat_map(|step| &step.episodes);
         // Where the members are the lab's subject, only clients that compete take the story away
         // from them.

@@ -475,7 +475,7 @@ impl Planner<'_> {
         for compression in [
             Compression::Outlines,
             Compression::ShortHeadings,
-            Compression::Numbers,
+            Compression::StaggeredHeadings,
             Compression::Bars,
         ] {
             self.view = chooser.overview(&base, compression);

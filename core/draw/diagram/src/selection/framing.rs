@@ -171,7 +171,7 @@ fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate
         (Compression::Folds, LabelRoom::Readable),
         (Compression::Outlines, LabelRoom::Tight),
         (Compression::ShortHeadings, LabelRoom::Tight),
-        (Compression::Numbers, LabelRoom::Tight),
+        (Compression::StaggeredHeadings, LabelRoom::Tight),
         (Compression::Bars, LabelRoom::Bare),
     ];
     let mut attempts = attempts

@@ -5,7 +5,7 @@ use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, find_step_event};
 use lightcone_engine::story::Story;
 use lightcone_scenario::Step;
-use lightcone_trace::{NONE, NodeId, RecordId, RecordKind};
+use lightcone_trace::{Action, NONE, NodeId, RecordId, RecordKind};
 
 /// A step and the record that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,23 +54,27 @@ impl KeyEvent {
         }
     }
 
-    /// Whether the event happens at a process, is a loss on the way to it, or has a sentence that
-    /// names it.
+    /// Whether the event happens at a process, is a loss on the way to it, isolates it, or has an
+    /// author's sentence that names it.
     pub fn concerns(&self, run: &Run, node: NodeId) -> bool {
         let record = run.trace().record(self.id);
         let is_loss = record.kind == RecordKind::Drop && record.message != NONE;
+        let isolates = matches!(run.action_of(self.id), Some(Action::Partition(sides)) if sides.contains(&vec![node]));
         record.node == node
+            || isolates
             || (is_loss && run.trace().message(record.message).to == node)
             || self.names(run, node)
     }
 
-    /// Whether the step's sentence names a process.
+    /// Whether an author's sentence names a process.
     pub(crate) fn names(&self, run: &Run, node: NodeId) -> bool {
         let (text, name) = (&self.step.says, &run.display_names()[usize::from(node)]);
         let is_in_word = |c: char| c.is_alphanumeric() || c == '_';
-        text.match_indices(name).any(|(at, _)| {
-            !text[..at].ends_with(is_in_word) && !text[at + name.len()..].starts_with(is_in_word)
-        })
+        !self.is_automatic()
+            && text.match_indices(name).any(|(at, _)| {
+                !text[..at].ends_with(is_in_word)
+                    && !text[at + name.len()..].starts_with(is_in_word)
+            })
     }
 }
 
@@ -208,7 +212,7 @@ impl ResolvedSteps {
             let end = story
                 .step_at(event.id)
                 .filter(|_| event.is_automatic())
-                .map_or(event.id, |step| story.steps[step].end);
+                .map_or(event.id, |step| story.steps[step].end.max(event.id));
             self.events
                 .get(i + 1)
                 .map_or(end, |next| end.min(next.id - 1))

@@ -105,7 +105,7 @@ impl<'a> DiagramSeries<'a> {
         let id = self.steps[step].event.id;
         let is_folded = self
             .story
-            .step_of(id)
+            .step_at(id)
             .is_some_and(|step| self.story.steps[step].is_folded);
         if is_folded
             || !self

@@ -67,7 +67,8 @@ impl RunRow<'_> {
                     let area = self.painter.draw_bar(spot.at.0, lanes, *hue);
                     self.painter.scene.ballots.push((area, id));
                 }
-                if self.is_in_box(spot.x, spot.lane) {
+                let is_bar = mark.bar.is_some() && spot.chip.is_none();
+                if is_bar || self.is_in_box(spot.x, spot.lane) {
                     self.painter.draw_anchor(spot.at);
                 } else {
                     self.painter.draw_mark(spot);

@@ -12,6 +12,8 @@ const OVERHANG: f32 = 11.0;
 const NUMBER_PX: f32 = 24.0;
 /// The middle of the heading, and of the time under it.
 const LINE_YS: [f32; 2] = [13.0, 28.0];
+/// The middles of two rows of headings.
+const STAGGERED_YS: [f32; 2] = [11.0, 30.0];
 const CLOSE: &str = "Close";
 
 impl RunRow<'_> {
@@ -22,24 +24,21 @@ impl RunRow<'_> {
             .take_while(|section| section.first < self.trace.len());
         for (i, section) in known.enumerate() {
             let x = self.projection.x_of(section.first);
-            let next = plan
-                .sections
-                .get(i + 1)
-                .and_then(|next| self.projection.x_of_planned(next.first));
-            let next = next
-                .map_or(f32::MAX, |next| next - OVERHANG)
-                .min(self.plot.right() + RIGHT_MARGIN - 3.0);
+            let next = self.section_edge(plan, i + 1);
             let last = self.projection.x_of_planned(section.last).unwrap_or(next);
             let bottom = self.plot.bottom() - 3.0;
-            let mut target = Rect {
-                x: x - OVERHANG,
-                y: 0.0,
-                w: next - x + OVERHANG,
-                h: self.plot.y,
+            let rows = plan.heading_rows(self.view);
+            let heading_end = self.section_edge(plan, i + rows);
+            let (left, row_height) = ((x - OVERHANG).max(0.0), self.plot.y / rows as f32);
+            let target = Rect {
+                x: left,
+                y: row_height * (i % rows) as f32,
+                w: heading_end - left,
+                h: row_height,
             };
             if section.is_open {
                 let right = (next - 1.0).max(last + OVERHANG);
-                if let Some(frame) = self.clipped_column(target.x - 1.0, right, 1.0, bottom) {
+                if let Some(frame) = self.clipped_column(x - OVERHANG - 1.0, right, 1.0, bottom) {
                     self.painter.draw_box(frame, 8.0, Hue::Blue, 0.16);
                 }
             } else if section.detail == StepDetail::Folded
@@ -52,10 +51,10 @@ impl RunRow<'_> {
                 });
             }
             if self.is_in_row(x) {
-                self.draw_heading(section, x, next);
+                let staggered_y = (rows > 1).then_some(STAGGERED_YS[i % rows]);
+                self.draw_heading(section, x, heading_end, staggered_y);
                 self.locate_section(section, x);
             }
-            (target.w, target.x) = (next - target.x.max(0.0), target.x.max(0.0));
             if target.w > 0.0 {
                 self.painter.scene.folds.push(GapHitbox {
                     from_us: i as u64,
@@ -63,6 +62,14 @@ impl RunRow<'_> {
                 });
             }
         }
+    }
+
+    /// Where a section's heading starts, or the right margin if it is not in this row.
+    fn section_edge(&self, plan: &OverviewPlan, position: usize) -> f32 {
+        let section = plan.sections.get(position);
+        let x = section.and_then(|section| self.projection.x_of_planned(section.first));
+        x.map_or(f32::MAX, |x| x - OVERHANG)
+            .min(self.plot.right() + RIGHT_MARGIN - 3.0)
     }
 
     /// Writes under each grey bar what it is.
@@ -108,7 +115,8 @@ impl RunRow<'_> {
         }
     }
 
-    fn draw_heading(&mut self, section: &Section, x: f32, end: f32) {
+    fn draw_heading(&mut self, section: &Section, x: f32, end: f32, staggered_y: Option<f32>) {
+        let y = staggered_y.unwrap_or(LINE_YS[0]);
         let steps = &self.view.excerpt;
         let step = steps
             .events
@@ -116,7 +124,7 @@ impl RunRow<'_> {
             .position(|event| event.id == section.first)
             .filter(|_| steps.numbered);
         if let Some(step) = step {
-            self.draw_number((x, LINE_YS[0]), step);
+            self.draw_number((x, y), step);
         }
         if self.painter.is_vertical() {
             let fits = Font::SMALL.width(&section.time) < self.plot.y - NUMBER_PX && end > x;
@@ -137,20 +145,23 @@ impl RunRow<'_> {
             .into_iter()
             .find(|text| left + Font::SMALL.bold().width(text) < end);
         let Some(heading) = heading else { return };
-        let mut write = |x: f32, line: usize, text: &str, style: Font| {
+        let mut write = |x: f32, y: f32, text: &str, style: Font| {
             if x + style.width(text) < end {
-                let shape = style.shape((x, LINE_YS[line] + SMALL_FONT * 0.35), text.into());
+                let shape = style.shape((x, y + SMALL_FONT * 0.35), text.into());
                 self.painter.add(shape, style.ink, 1.0);
             }
         };
-        write(left, 0, heading, Font::SMALL.bold());
-        write(left, 1, &section.time, Font::MUTED);
+        write(left, y, heading, Font::SMALL.bold());
+        if staggered_y.is_some() {
+            return;
+        }
+        write(left, LINE_YS[1], &section.time, Font::MUTED);
         let close = end - Font::SMALL.width(CLOSE) - OVERHANG;
         if section.is_open
             && self.view.now_us.is_some()
             && close > left + Font::SMALL.bold().width(heading) + OVERHANG
         {
-            write(close, 0, CLOSE, Font::SMALL.in_ink(ColourRole::Accent));
+            write(close, y, CLOSE, Font::SMALL.in_ink(ColourRole::Accent));
         }
     }
 }
