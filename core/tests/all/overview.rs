@@ -394,11 +394,11 @@ fn overlapping_episodes_are_told_without_contradiction() {
         ),
         (
             include_str!("../fixtures/stories/cut-off-creator.json"),
-            "is first in the queue. Five",
+            "c1's node joins the queue.",
         ),
         (
             include_str!("../fixtures/stories/stalled-release.json"),
-            "asks to release the lock",
+            "sends a delete request to zk1, which is paused",
         ),
         (
             include_str!("../fixtures/stories/restart-with-backlog.json"),

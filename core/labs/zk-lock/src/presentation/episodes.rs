@@ -1,32 +1,31 @@
 //! Finds requests, turns at a lock, elections and ends of sessions.
 //!
-//! An episode is a list of [`Fact`]s, each true when it was observed. It belongs to an
-//! [`Activity`], which continues in a new episode after every fault or repair, because steps are
-//! read in order.
+//! An episode is a list of [`Fact`]s, each true at its record, and each fact becomes one clause.
 
-mod clauses;
 mod clients;
 mod messages;
 mod servers;
 mod summary;
+mod switches;
 mod wording;
 
-use super::queues::Queues;
+use super::queues::{QueueNode, Queues};
 use crate::protocol::note::{LockNote, LockStatus, StatusNote};
-use crate::protocol::{Ctx, Note, ZkLock};
+use crate::protocol::tree::Path;
+use crate::protocol::{Ctx, Note, ZkLock, Zxid};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+    Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording, sentences,
 };
-use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{Action, DropReason, MessageId, NodeId, Record, RecordId, RecordKind};
 use std::collections::VecDeque;
 
 type Cx<'a> = CheckContext<'a, ZkLock>;
 
 static REQUEST: EpisodeKind = EpisodeKind::new("request", "requests");
-static BATCH: EpisodeKind = EpisodeKind::new("batch of requests", "batches of requests");
 static SEQUEL: EpisodeKind = EpisodeKind::new("delayed request", "delayed requests");
-static FAILURE: EpisodeKind = EpisodeKind::new("failed request", "failed requests");
+/// A further increment under a lock that the user holds.
+static WRITE: EpisodeKind = EpisodeKind::new("write", "writes").folded_after(0);
 static TURN: EpisodeKind = EpisodeKind::new("turn", "turns");
 /// The client that had the last turn has another, and nobody waits.
 static REPEATED_TURN: EpisodeKind = EpisodeKind::new("turn", "turns").folded_after(0);
@@ -34,12 +33,16 @@ static NOTIFICATION: EpisodeKind = EpisodeKind::new("notification", "notificatio
 static FIRST_ELECTION: EpisodeKind = EpisodeKind::new("first election", "first elections");
 static ELECTION: EpisodeKind = EpisodeKind::new("election", "elections").expanding_group();
 static SEARCH: EpisodeKind = EpisodeKind::new("search for a leader", "searches for a leader");
-static RECONNECTION: EpisodeKind = EpisodeKind::new("reconnection", "reconnections");
+static RECONNECTION: EpisodeKind = EpisodeKind::new("lost connection", "lost connections");
+static CATCH_UP: EpisodeKind = EpisodeKind::new("catch-up", "catch-ups");
 static EXPIRY: EpisodeKind = EpisodeKind::new("expired session", "expired sessions").headline();
 static SESSION_LOSS: EpisodeKind = EpisodeKind::new("lost session", "lost sessions");
 static REFUSED_WRITE: EpisodeKind = EpisodeKind::new("refused write", "refused writes").headline();
 static REFUSED_READ: EpisodeKind = EpisodeKind::new("refused read", "refused reads");
 static STALE_WRITE: EpisodeKind = EpisodeKind::new("stale write", "stale writes").headline();
+static STALE_READ: EpisodeKind = EpisodeKind::new("stale read", "stale reads")
+    .headline()
+    .expanding_group();
 
 fn is_turn(kind: &EpisodeKind) -> bool {
     *kind == TURN || *kind == REPEATED_TURN
@@ -60,85 +63,69 @@ enum Activity {
 type Obstacle = Option<&'static str>;
 
 /// What a record means for the story. Its note or message has the details.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 enum Fact {
     Requested,
+    /// A client starts on a request that was made while it was paused.
+    Resumed,
     /// The request cannot start yet.
     Busy,
     Disconnected,
+    /// A user's change to the tree is applied for the first time.
+    Committed,
+    /// A server answers a read without a committed change to this path.
+    Behind(Path),
+    /// That server applies the change.
+    CaughtUp,
     Replied,
-    Queued {
-        client: NodeId,
-        ahead: Option<NodeId>,
-        obstacle: Obstacle,
-        is_first: bool,
-        /// Whether the client ahead asked later.
-        is_overtaken: bool,
-    },
-    Notified {
-        is_waiter: bool,
-    },
-    /// A waiter that was notified watches this client's node.
-    StillBehind(NodeId),
-    /// `rival` believes that it holds a conflicting lock. `waiters` has a bit for each client that
-    /// waits.
-    Granted {
-        rival: Option<NodeId>,
-        is_node_gone: bool,
-        waiters: u64,
-    },
+    /// With its client's obstacle, and the client that it has to wait for.
+    Queued(Box<QueueNode>, Obstacle, Option<(NodeId, Obstacle)>),
+    /// A watch that the user has set fires.
+    Notified,
+    /// A waiter's watch fires. With the client that is still ahead of it.
+    Woken(Option<NodeId>),
+    /// A waiter has set its watch on a node that no longer exists.
+    WatchedInVain,
+    Granted(Grant),
     /// The client releases the lock, leaves the queue or finds its node gone.
     Left,
+    /// No leader can commit the delete for now.
+    NodeStays,
     Accessed {
         is_late: bool,
-        loses_increment: bool,
     },
-    MessageLost,
+    IncrementLost,
+    MessageLost(DropReason),
     /// A message is sent to this paused process.
     Stalled(NodeId),
-    Connected {
-        previous: Option<NodeId>,
-        is_new_session: bool,
-    },
-    Suspended {
-        obstacle: Obstacle,
-        has_lost_heartbeat: bool,
-    },
+    SessionOpened,
+    Reconnected,
+    Suspended,
     SessionLost {
         is_told: bool,
     },
-    Expired {
-        client: NodeId,
-        obstacle: Obstacle,
-        is_old: bool,
-    },
-    NodeDeleted {
-        client: NodeId,
-        seq: i64,
-        next: Option<NodeId>,
-    },
-    NodeStays(i64),
-    Looking {
-        was_leader: bool,
-        has_majority: bool,
-    },
+    Expired(NodeId, Obstacle),
+    /// The session is not the one that this client uses.
+    UnusedExpired(NodeId),
+    /// With the client that this makes the first in the queue.
+    NodesDeleted(Box<[QueueNode]>, Option<NodeId>),
+    /// A server leaves this leader, which may be the server itself.
+    Looking(NodeId),
+    InMinority,
     Leading,
     Following,
+    /// The sentence about a switch that takes effect.
+    Broken(&'static str),
 }
 
-/// How a process stands just after an action that affects it.
-#[derive(Clone, Copy)]
-enum Standing {
-    Server {
-        is_leader: bool,
-        has_majority: bool,
-    },
-    Holder,
-    FormerHolder,
-    Queued,
-    Idle,
-    /// It has crashed with unanswered requests.
-    Interrupted,
+/// What is most notable about a grant.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Grant {
+    NodeGone,
+    /// This client believes that it holds a conflicting lock.
+    Rival(NodeId),
+    /// Has a bit for each client that waits.
+    AheadOf(u64),
 }
 
 #[derive(Clone, Default)]
@@ -147,10 +134,10 @@ struct ClientState {
     episode: Option<EpisodeId>,
     /// Its unanswered requests for locks and for the file.
     jobs: VecDeque<RecordId>,
-    /// Its unanswered operations on the tree, each with its current episode.
-    tree_ops: VecDeque<(RecordId, Option<EpisodeId>)>,
-    /// The episode of the request that it last queued for.
-    queued_request: Option<EpisodeId>,
+    /// Its unanswered operations on the tree.
+    tree_ops: VecDeque<RecordId>,
+    /// The requests that wait for it to resume.
+    paused_request_count: usize,
     has_used_tree: bool,
     /// The latest note on each node that it holds or waits with.
     claims: Vec<LockNote>,
@@ -160,41 +147,45 @@ struct ClientState {
     is_tree_op: bool,
     /// The latest request that has reached a server.
     arrived_cxid: u32,
+    /// The latest of a user's operations on the tree that a server has answered.
+    answered_cxid: u32,
     /// The latest episode that features a create. The first client creates twice, since the lock's
     /// own node is missing.
     featured_create: Option<EpisodeId>,
     /// The connection and the number of the latest notification.
     last_push: (u32, u32),
-    server: Option<NodeId>,
     session: u32,
     is_connected: bool,
     is_closed: bool,
-    /// Whether the network has lost a heartbeat since the last one was answered.
-    has_lost_heartbeat: bool,
     /// Whether it has just ended a turn. Queueing for the next one goes without saying.
     is_between_turns: bool,
-    /// The latest fault or repair that may have affected it.
-    last_fault: Option<EpisodeId>,
-    has_crashed: bool,
+    has_had_session: bool,
 }
 
 impl ClientState {
-    fn held_claim(&self) -> Option<&LockNote> {
-        self.claims
-            .iter()
-            .find(|claim| claim.status == LockStatus::Granted)
+    fn claim(&self, status: LockStatus) -> Option<&LockNote> {
+        self.claims.iter().find(|claim| claim.status == status)
+    }
+
+    fn has_work(&self) -> bool {
+        !self.jobs.is_empty() || !self.tree_ops.is_empty()
     }
 }
 
 #[derive(Clone, Default)]
 pub(crate) struct Episodes {
     facts: EpisodeMap<Vec<(RecordId, Fact)>>,
-    standings: EpisodeMap<Vec<(NodeId, Standing)>>,
+    /// What each fault means at its moment.
+    effects: EpisodeMap<String>,
     /// By process. Only those of clients are used.
     clients: Vec<ClientState>,
     /// The status of each server that serves clients.
     serving: Vec<Option<StatusNote>>,
     queues: Queues,
+    /// The record at which each transaction was first applied.
+    commits: Vec<RecordId>,
+    /// The server of the latest stale read, and the transaction that it lacked.
+    lagging: Option<(NodeId, Zxid)>,
     election: Option<EpisodeId>,
     /// The latest epoch that has had a leader.
     epoch: u32,
@@ -202,8 +193,6 @@ pub(crate) struct Episodes {
     /// The latest episode that a notification began, with the time of the transaction that fired
     /// the watch.
     handover: Option<(u64, EpisodeId)>,
-    last_fault: Option<EpisodeId>,
-    last_request: Option<EpisodeId>,
     has_actions: bool,
     has_locks: bool,
     /// The latest turn, with its client.
@@ -224,6 +213,25 @@ struct Event<'a, 'b> {
     log: &'b mut EpisodeLog,
 }
 
+impl Event<'_, '_> {
+    /// Tells an episode with the latest fault or repair, if that has hit `node`, or has cut it off
+    /// from the current process.
+    fn join_fault(&mut self, episode: EpisodeId, node: NodeId) {
+        let Some(action) = self.log.current_action() else {
+            return;
+        };
+        let fault = self.cx.history.trace.record(self.log.episode(action).first);
+        let is_cause = match fault.kind {
+            RecordKind::Partition => !self.log.faults().is_connected(node, self.record.node),
+            RecordKind::Act | RecordKind::Drop => false,
+            _ => fault.node == node,
+        };
+        if is_cause {
+            self.log.join(episode, action);
+        }
+    }
+}
+
 impl Episodes {
     pub(crate) fn new(ctx: &Ctx) -> Episodes {
         Episodes {
@@ -242,40 +250,24 @@ impl Episodes {
         self.facts.get(episode).map_or(&[], Vec::as_slice)
     }
 
-    /// Begins an episode at the current record, which is told with the latest fault if no step
-    /// comes between them.
-    fn begin(&mut self, event: &mut Event<'_, '_>, kind: &'static EpisodeKind) -> EpisodeId {
-        let episode = event.log.begin(kind, event.id);
-        event.log.episode_mut(episode).joined_to = self.last_fault;
-        episode
+    fn has_fact(&self, episode: Option<EpisodeId>, test: impl Fn(&Fact) -> bool) -> bool {
+        episode.is_some_and(|episode| self.facts(episode).iter().any(|(_, fact)| test(fact)))
     }
 
     /// Puts the record into an activity's episode. A new one is told only once it has a fact.
     fn extend(&mut self, event: &mut Event<'_, '_>, activity: Activity) -> EpisodeId {
-        let last_fault = match activity {
-            Activity::Locking(node) => self.client(node).last_fault,
-            _ => self.last_fault,
-        };
         let (slot, kind) = match activity {
             Activity::Election => (&mut self.election, &SEARCH),
             Activity::Reconnection => (&mut self.reconnection, &RECONNECTION),
-            Activity::Locking(node) | Activity::TreeOp(node) => {
-                let client = &mut self.clients[usize::from(node)];
-                let tree_op = client
-                    .tree_ops
-                    .front_mut()
-                    .filter(|_| activity == Activity::TreeOp(node));
-                (
-                    tree_op.map_or(&mut client.episode, |(_, episode)| episode),
-                    &SEQUEL,
-                )
-            }
+            Activity::Locking(node) => (&mut self.client(node).episode, &SEQUEL),
+            Activity::TreeOp(node) => match self.client(node).tree_ops.front() {
+                Some(&request) => (&mut event.log.owner(request), &SEQUEL),
+                None => (&mut self.client(node).episode, &SEQUEL),
+            },
         };
-        slot.take_if(|episode| Some(*episode) < last_fault);
         let episode = *slot.get_or_insert_with(|| {
             let episode = event.log.begin(kind, event.id);
-            let new = event.log.episode_mut(episode);
-            (new.is_trivial, new.joined_to) = (true, self.last_fault);
+            event.log.episode_mut(episode).is_trivial = true;
             episode
         });
         event.log.assign(event.id, Some(episode));
@@ -283,18 +275,20 @@ impl Episodes {
     }
 
     fn add_fact(&mut self, event: &mut Event<'_, '_>, episode: EpisodeId, fact: Fact) {
-        match self.facts.get_mut(episode) {
-            Some(facts) => facts.push((event.id, fact)),
-            None => self
-                .facts
-                .insert(episode, Vec::with_capacity(4))
-                .push((event.id, fact)),
-        }
         event.log.assign(event.id, Some(episode));
-        event.log.episode_mut(episode).is_trivial = false;
-        if fact != Fact::MessageLost && event.log.episode(episode).round.is_none() {
-            event.log.decide(episode, event.id);
+        event.log.cite(event.id);
+        let told = event.log.episode_mut(episode);
+        (told.is_trivial, told.end) = (false, event.id);
+        if told.round.is_none() && !matches!(fact, Fact::MessageLost(_)) {
+            told.deciding = event.id;
         }
+        let switch = self.switch_behind(event, &fact);
+        let facts = match self.facts.get_mut(episode) {
+            Some(facts) => facts,
+            None => self.facts.insert(episode, Vec::new()),
+        };
+        facts.push((event.id, fact));
+        facts.extend(switch.map(|sentence| (event.id, Fact::Broken(sentence))));
     }
 
     fn tell(&mut self, event: &mut Event<'_, '_>, activity: Activity, fact: Fact) -> EpisodeId {
@@ -318,34 +312,26 @@ impl Episodes {
             && *log.episode(episode).kind == FIRST_ELECTION
         {
             log.episode_mut(episode).is_trivial = true;
+            self.election = None;
         }
     }
 
     fn on_action(&mut self, event: &mut Event<'_, '_>, action: EpisodeId) {
         let (record, node) = (event.record, usize::from(event.record.node));
         self.hide_first_election(event.log);
-        if !matches!(
-            event.cx.history.action(record),
-            Some(Action::Request(_) | Action::Workload(_))
-        ) {
-            self.last_fault = Some(action);
-            for node in 0..self.clients.len() as NodeId {
-                if !self.is_turn_undisturbed(event, node) {
-                    self.client(node).last_fault = Some(action);
-                }
-            }
-        } else {
-            self.last_request = Some(action);
+        self.end_decided_election();
+        if let Some(Action::Request(request)) = event.cx.history.action(record) {
+            self.client(request.node).paused_request_count += 1;
         }
-        let standings = self.standings_after(event);
-        self.standings.insert(action, standings);
+        if let Some(effect) = self.effect_of(event) {
+            self.effects.insert(action, effect);
+        }
         if record.kind == RecordKind::Crash {
             match self.serving.get_mut(node) {
                 Some(status) => *status = None,
                 None => {
                     self.clients[node] = ClientState {
-                        has_crashed: true,
-                        last_fault: Some(action),
+                        has_had_session: true,
                         ..ClientState::default()
                     }
                 }
@@ -404,7 +390,6 @@ impl Narrator<ZkLock> for Episodes {
         let facts: Vec<_> = episodes
             .iter()
             .flat_map(|&episode| self.facts(episode))
-            .copied()
             .collect();
         Some(summary::describe_repetition(
             cx,
@@ -416,27 +401,32 @@ impl Narrator<ZkLock> for Episodes {
 
     fn describe_effect(
         &self,
-        cx: &Cx<'_>,
-        log: &EpisodeLog,
+        _cx: &Cx<'_>,
+        _log: &EpisodeLog,
         action: EpisodeId,
-        has_sequel: bool,
+        _has_sequel: bool,
     ) -> Option<String> {
-        let record = cx.history.trace.record(log.episode(action).first);
-        summary::describe_effect(cx, record, self.standings.get(action)?, has_sequel)
+        self.effects.get(action).cloned()
+    }
+
+    fn arrival_clauses(
+        &self,
+        cx: &Cx<'_>,
+        _log: &EpisodeLog,
+        receive: RecordId,
+    ) -> Option<Vec<Clause>> {
+        Some(vec![wording::describe_arrival(cx, receive)?])
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
-        wording::message_noun(cx.history.messages.at(message as usize))
-            .map(|noun| format!("the {noun}"))
+        let noun = wording::message_noun(cx.history.messages.at(message as usize));
+        Some(format!("the {noun}"))
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
-        format!(
-            "{} {}",
+        sentences(&[
             self.describe_locks(cx),
-            self.describe_file_and_leader(cx, log)
-        )
-        .trim_start()
-        .into()
+            self.describe_file_and_leader(cx, log),
+        ])
     }
 }

@@ -7,7 +7,7 @@ use lightcone_trace::NodeId;
 use std::rc::Rc;
 
 /// A client's node in the queue of a lock.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct QueueNode {
     pub(crate) lock: Path,
     pub(crate) path: Path,

@@ -26,7 +26,7 @@ pub(crate) mod file_jobs;
 pub(crate) mod recipe;
 mod reentrant;
 
-use super::note::ClientReplyNote;
+use super::note::{CLOSED_REASON, ClientReplyNote};
 use super::setup::ClientSetup;
 use super::tree::{Op, SessionId, Watch, WatchEvent, WatchKind};
 use super::{
@@ -251,9 +251,7 @@ fn on_server_message(ctx: &Ctx, client: &mut Client, body: &ToClient, out: &mut 
         ToClient::Expired | ToClient::SessionClosed => {
             connection::on_session_end(ctx, client, "a server says so", out)
         }
-        ToClient::Closed => {
-            connection::disconnect(ctx, client, "the server has closed the connection", out)
-        }
+        ToClient::Closed => connection::disconnect(ctx, client, CLOSED_REASON, out),
         ToClient::Pong { at_us } => connection::on_pong(ctx, client, *at_us, out),
         ToClient::Push {
             seq,

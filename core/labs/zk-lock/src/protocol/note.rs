@@ -140,6 +140,10 @@ impl ConnectionStatus {
     }
 }
 
+/// The reasons for a suspension other than silence.
+pub(crate) const CLOSED_REASON: &str = "the server has closed the connection";
+pub(crate) const WRONG_SESSION_REASON: &str = "the server takes it for another session";
+
 /// A client's connection has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct ConnectionNote {

@@ -1,17 +1,17 @@
 //! Stories say what the trace says.
 
+use super::helpers::{client_request, link, run_actions};
 use super::{parse, play, trace_lines};
 use crate::LAB;
 use crate::spec::SPEC;
+use lightcone_engine::Run;
 use lightcone_engine::explore::random_scenario;
-use lightcone_engine::{Run, run};
 use lightcone_protocol::erased::HintedRecord;
-use lightcone_test_support::stories::{checked_story, story_text};
-use lightcone_test_support::{
-    assert_golden, json_string, sampled_cases, scaled_cases, timed_actions_json,
-};
+use lightcone_test_support::stories::{checked_story, overlapping_runs, story_text};
+use lightcone_test_support::{assert_golden, json_string, sampled_cases, timed_actions_json};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::Hint;
+use serde_json::Value;
 use std::collections::BTreeSet;
 
 #[test]
@@ -108,56 +108,161 @@ fn a_band_names_a_leader_only_once_its_epoch_is_established() {
     assert_eq!(texts, ["Looking", "Syncing", "Leading, epoch 1"]);
 }
 
+#[test]
+fn a_read_is_stale_only_if_its_server_lacks_a_change_to_that_node() {
+    let get = |path: &str| client_request(1, "get", &format!(r#""path":"{path}""#));
+    let actions = [
+        (
+            500,
+            client_request(3, "create", r#""path":"/a","data":"0""#),
+        ),
+        (600, link("zk3", "zk1", false, 150)),
+        (601, client_request(3, "set", r#""path":"/a","data":"1""#)),
+        (660, get("/a")),
+        (690, get("/b")),
+        (900, get("/a")),
+    ];
+    let run = run_actions("", &actions, 1000);
+    let story = checked_story(&run);
+    let mut stale = story
+        .steps
+        .iter()
+        .filter(|step| step.heading == "Stale read");
+    let step = stale.next().expect("the first read is stale");
+    assert_eq!(
+        step.text,
+        "c1 asks to read /a. zk1 answers c1 from its own copy, which is behind: it lacks a \
+         committed change to /a. c1 gets \"0\"."
+    );
+    assert!(story.log.episode(step.episodes[0]).kind.expands_group);
+    assert_eq!(stale.next(), None);
+    assert!(story_text(&run).contains("zk1 now applies /a = \"1\"."));
+}
+
+/// The subject of the clause that a line of the trace must have, and words in it.
+fn expected_clause(line: &Value) -> Option<(String, String)> {
+    let (node, data) = (json_string(&line["node"]), &line["data"]);
+    let label = json_string(&line["label"]);
+    Some(match label.split(' ').collect::<Vec<_>>()[..] {
+        ["leads", "epoch", epoch] if epoch != "1" => (node, format!("for epoch {epoch}.")),
+        ["granted", ..] if data["mode"] == "shared" => (node, "gets a share of".into()),
+        ["granted", "/lock", ..] => (node, "gets the lock".into()),
+        ["granted", path, ..] => (node, format!("gets lock {path}")),
+        ["released", ..] if !data["held_us"].is_null() => (node, "releases".into()),
+        ["accepted:", ..] if data["deed"] == "count" => (
+            json_string(&data["by"]),
+            format!("writes {}", data["value"]),
+        ),
+        ["rejected:", ..] => (json_string(&data["by"]), "the file refuses".into()),
+        _ if data["connection"] == "suspended" => (
+            node,
+            format!("connection to {}", json_string(&data["server"])),
+        ),
+        _ => return None,
+    })
+}
+
+/// Whether the trace bears out a clause about the record `id`.
+fn is_true(text: &str, lines: &[Value], id: usize) -> bool {
+    let (line, data) = (&lines[id], &lines[id]["data"]);
+    let mut earlier = lines[..id].iter().rev();
+    let text = text.replace([',', '.'], "").replace("'s", "");
+    match text.split(' ').collect::<Vec<_>>()[..] {
+        [client, "session", "expires", ..] => {
+            let session = &lines[id + 1]["data"];
+            session["client"] == client && session["event"] == "expired"
+        }
+        [client, "opens" | "resumes", _, "session", "at", server] => {
+            line["node"] == client && data["server"] == server
+        }
+        [server, "follows", leader, "in", "epoch", epoch] => {
+            line["node"] == server
+                && earlier.any(|line| {
+                    line["node"] == leader && line["label"] == format!("leads epoch {epoch}")
+                })
+        }
+        [.., rival, "still", "believes", "it", "holds"] => {
+            let mut ended = BTreeSet::new();
+            let own = earlier.filter(|line| line["node"] == rival);
+            own.take_while(|line| line["kind"] != "crash").any(|line| {
+                ended.insert(line["data"]["node"].to_string()) && line["data"]["lock"] == "granted"
+            })
+        }
+        [.., process, "which", "is", fault @ ("paused" | "down")] => {
+            let is_fault = |line: &&Value| {
+                ["crash", "restart", "pause", "resume"]
+                    .iter()
+                    .any(|kind| line["kind"] == *kind)
+            };
+            let latest = earlier
+                .filter(is_fault)
+                .find(|line| line["node"] == process);
+            latest
+                .is_some_and(|line| line["kind"] == if fault == "down" { "crash" } else { "pause" })
+        }
+        [
+            process,
+            "asks" | "gets" | "releases" | "fails" | "commits",
+            ..,
+        ] => line["node"] == process,
+        _ => true,
+    }
+}
+
 fn check_against_trace(run: &Run) {
-    let (story, mut expired, mut has_leader) = (checked_story(run), BTreeSet::new(), false);
+    let (story, lines) = (checked_story(run), trace_lines(run));
+    let clauses = || story.steps.iter().flat_map(|step| &step.clauses);
+    for clause in clauses() {
+        let (text, id) = (clause.text(), clause.record as usize);
+        assert!(is_true(&text, &lines, id), "{text} at {}", lines[id]);
+    }
+    let folded = story.steps.iter().filter(|step| step.is_folded);
+    let counted: BTreeSet<_> = folded.flat_map(|step| &step.episodes).collect();
     for (id, line) in (0..)
-        .zip(trace_lines(run))
+        .zip(&lines)
         .filter(|(_, line)| line["kind"] == "state")
     {
-        let (node, label) = (json_string(&line["node"]), json_string(&line["label"]));
-        let expected = match label.split(' ').collect::<Vec<_>>()[..] {
-            ["leads", "epoch", epoch] if std::mem::replace(&mut has_leader, true) => {
-                [node, format!("is elected leader for epoch {epoch}")]
-            }
-            ["granted", ..] => [node, "lock".into()],
-            ["session", session, "of", client, "expired"]
-                if expired.insert(session.to_string()) =>
-            {
-                [client.into(), "expires".into()]
-            }
-            ["accepted:", "write", _, "by", client, ..] => {
-                [client.trim_end_matches(',').into(), "writes".into()]
-            }
-            ["rejected:", ..] => [
-                json_string(&line["data"]["client"]),
-                "the file refuses".into(),
-            ],
-            _ => continue,
+        let Some((subject, words)) = expected_clause(line) else {
+            continue;
         };
-        let step = &story.steps[story
-            .step_of(id)
-            .unwrap_or_else(|| panic!("{line} has no step"))];
-        let told = if step.is_folded {
-            &expected[..1]
-        } else {
-            &expected
-        };
+        let episode = story.log.owner(id).expect("the record has an episode");
+        let mut texts = clauses()
+            .filter(|clause| clause.record == id)
+            .map(|clause| clause.text());
         assert!(
-            told.iter().all(|part| step.text.contains(part)),
-            "{line} is not in {:?}",
-            step.text
+            counted.contains(&episode)
+                || texts.any(|text| text.starts_with(&subject) && text.contains(&words)),
+            "{line} is not told in {}",
+            story_text(run)
         );
     }
 }
 
 #[test]
-fn every_leader_grant_expiry_and_write_is_told_in_its_step() {
+fn clauses_agree_with_the_trace() {
     for builtin in sampled_cases(SPEC.scenarios) {
         check_against_trace(&play(&builtin.json()));
     }
     // The built-in scenarios cover the settings and the switches.
-    for (seed, builtin) in (0..scaled_cases(80)).zip(SPEC.scenarios.iter().cycle().step_by(11)) {
+    let scenario = |seed| {
+        let builtin = &SPEC.scenarios[seed as usize * 11 % SPEC.scenarios.len()];
         let setup = parse(&builtin.json()).expect("the scenario is valid").setup;
-        check_against_trace(&run(random_scenario(&LAB, &setup, seed)));
+        random_scenario(&LAB, &setup, seed)
+    };
+    overlapping_runs(scenario).for_each(|run| check_against_trace(&run));
+}
+
+#[test]
+fn each_switch_is_named_in_the_steps_of_its_scenario() {
+    let mut texts = String::new();
+    for builtin in SPEC
+        .scenarios
+        .iter()
+        .filter(|builtin| builtin.id.starts_with("broken-"))
+    {
+        let story = story_text(&play(&builtin.json()));
+        let step = story.lines().find(|line| line.contains("switch"));
+        texts += &format!("{}: {}\n", builtin.id, step.expect(&story));
     }
+    assert_golden(env!("CARGO_MANIFEST_DIR"), "stories-of-switches", &texts);
 }

@@ -1,23 +1,43 @@
 //! Sorts messages into episodes, and picks those that tell the story.
 
-use super::{Activity, Episodes, Event, Fact, NOTIFICATION, REQUEST};
+use super::wording::note_at;
+use super::{Activity, Episodes, Event, Fact, NOTIFICATION, STALE_READ};
 use crate::protocol::file::AccessResult;
 use crate::protocol::note::LockStatus;
-use crate::protocol::tree::{self, Op, Watch};
-use crate::protocol::{Message, Push, ToClient, ToServer, Zab};
+use crate::protocol::tree::{self, Op, TreeChange, Watch};
+use crate::protocol::{Message, Note, OpResult, Push, ToClient, ToServer, Zab, Zxid};
 use lightcone_protocol::episodes::EpisodeId;
 use lightcone_trace::frame::Status;
-use lightcone_trace::{DropReason, NodeId, Record, RecordKind, drop_reason};
+use lightcone_trace::{DropReason, NodeId, RecordKind, drop_reason};
+
+/// The reply or watch event in a message.
+pub(super) fn push_of(message: &Message) -> Option<&Push> {
+    match message {
+        Message::ToClient {
+            says: ToClient::Push { what, .. },
+            ..
+        } => Some(what),
+        _ => None,
+    }
+}
+
+/// The operation that a client sends, or a server forwards.
+pub(super) fn op_of(message: &Message) -> Option<&Op> {
+    match message {
+        Message::ToServer {
+            says: ToServer::Request { op, .. },
+            ..
+        }
+        | Message::Zab(Zab::Forward { op, .. }) => Some(op),
+        _ => None,
+    }
+}
 
 /// Where the records of a message belong.
 enum Owner {
     Activity(Activity),
     Cause,
     Nobody,
-}
-
-fn is_random_loss(record: &Record) -> bool {
-    record.kind == RecordKind::Drop && drop_reason(record) == DropReason::Loss
 }
 
 impl Episodes {
@@ -43,37 +63,22 @@ impl Episodes {
             _ => Owner::Activity(Activity::Reconnection),
         };
         match message {
-            Message::Zab(Zab::Ping { .. } | Zab::Pong { .. })
-            | Message::ToServer {
-                says: ToServer::Ping { .. },
-                ..
-            }
-            | Message::ToClient {
-                says: ToClient::Pong { .. } | ToClient::Closed,
-                ..
-            } => Owner::Nobody,
+            Message::ToServer { says, .. } => match says {
+                ToServer::Ping { .. } => Owner::Nobody,
+                ToServer::Request { cxid, .. } => request(from, *cxid),
+                ToServer::Connect { .. } => connection(from),
+            },
+            Message::ToClient { says, .. } => match (says, push_of(message)) {
+                (ToClient::Pong { .. } | ToClient::Closed, _) => Owner::Nobody,
+                (_, Some(Push::Answer { cxid, .. })) => request(to, *cxid),
+                (_, Some(Push::Event { .. })) => Owner::Cause,
+                (_, None) => connection(to),
+            },
+            Message::Zab(Zab::Ping { .. } | Zab::Pong { .. }) => Owner::Nobody,
             Message::Zab(Zab::Forward { origin, .. }) => request(origin.client, origin.cxid),
-            Message::ToServer {
-                says: ToServer::Request { cxid, .. },
-                ..
-            } => request(from, *cxid),
-            Message::ToClient {
-                says:
-                    ToClient::Push {
-                        what: Push::Answer { cxid, .. },
-                        ..
-                    },
-                ..
-            } => request(to, *cxid),
             Message::Zab(Zab::Proposal { .. } | Zab::Ack { .. } | Zab::Commit { .. })
-            | Message::Zab(Zab::Validate { .. } | Zab::Answered { .. })
-            | Message::ToClient {
-                says: ToClient::Push { .. },
-                ..
-            } => Owner::Cause,
+            | Message::Zab(Zab::Validate { .. } | Zab::Answered { .. }) => Owner::Cause,
             Message::Notification { .. } | Message::Zab(_) => Owner::Activity(Activity::Election),
-            Message::ToServer { .. } => connection(from),
-            Message::ToClient { .. } => connection(to),
             Message::Access(_) => Owner::Activity(Activity::Locking(from)),
             Message::Accessed { .. } => Owner::Activity(Activity::Locking(to)),
         }
@@ -88,80 +93,95 @@ impl Episodes {
         if record.kind == RecordKind::Send && !event.cx.ctx.setup.servers.has(record.node) {
             self.on_client_send(event);
         }
-        if let Message::ToClient {
-            conn,
-            says:
-                ToClient::Push {
-                    seq,
-                    what:
-                        Push::Event {
-                            watch, since_us, ..
-                        },
-                    ..
-                },
-        } = message
-            && (*conn, *seq) > self.client(envelope.to).last_push
+        if let Message::ToClient { conn, says } = message
+            && let ToClient::Push { seq, what, zxid } = says
         {
-            if record.kind == RecordKind::Receive {
-                self.client(envelope.to).last_push = (*conn, *seq);
-                self.on_notification(event, watch, *since_us);
-            } else if record.kind == RecordKind::Drop {
-                let cause = event
-                    .log
-                    .owner(event.id)
-                    .filter(|cause| Some(*cause) > self.last_fault);
-                let episode =
-                    cause.unwrap_or_else(|| self.extend(event, Activity::Locking(envelope.to)));
-                self.add_fact(event, episode, Fact::MessageLost);
-                event.log.feature(event.id);
+            let client = self.client(envelope.to);
+            let is_new = client.is_connected && (*conn, *seq) > client.last_push;
+            match (record.kind, what) {
+                (
+                    RecordKind::Receive,
+                    Push::Event {
+                        watch, since_us, ..
+                    },
+                ) if is_new => {
+                    client.last_push = (*conn, *seq);
+                    self.on_notification(event, watch, *since_us);
+                }
+                (RecordKind::Drop, Push::Event { .. }) if is_new => {
+                    let cause = event.log.owner(event.id);
+                    let episode = cause
+                        .filter(|&cause| !self.facts(cause).is_empty())
+                        .unwrap_or_else(|| self.extend(event, Activity::Locking(envelope.to)));
+                    self.tell_once(event, episode, Fact::MessageLost(drop_reason(record)));
+                }
+                (RecordKind::Send, Push::Answer { cxid, .. })
+                    if client.is_tree_op
+                        && client.cxid == *cxid
+                        && client.answered_cxid != *cxid =>
+                {
+                    client.answered_cxid = *cxid;
+                    self.on_answer(event, envelope.to, *zxid);
+                }
+                _ => {}
             }
-            return;
         }
-        self.track_heartbeat(record, message, envelope.from, envelope.to);
         let activity = match self.owner_of(message, envelope.from, envelope.to) {
             Owner::Activity(activity) => activity,
             Owner::Cause => return,
             Owner::Nobody => return event.log.assign(event.id, None),
         };
-        // A finished turn gains no losses once another request has been told.
-        if let (RecordKind::Drop, Activity::Locking(node)) = (record.kind, activity) {
-            let client = &mut self.clients[usize::from(node)];
-            client
-                .episode
-                .take_if(|episode| client.is_between_turns && Some(*episode) < self.last_request);
-        }
         let episode = self.extend(event, activity);
         let is_timed = record.kind == RecordKind::Send
             && history.trace.record(self.input).kind == RecordKind::Timeout;
         if is_timed && record.cause == self.input && event.log.owner(self.input).is_none() {
             event.log.assign(self.input, Some(episode));
         }
-        match activity {
-            Activity::Locking(client) | Activity::TreeOp(client) => {
-                self.on_client_message(event, message, client, episode)
-            }
-            Activity::Reconnection if is_random_loss(record) => {
-                self.add_fact(event, episode, Fact::MessageLost)
-            }
-            _ => {}
+        if let Activity::Locking(client) | Activity::TreeOp(client) = activity {
+            self.on_client_message(event, message, client, episode);
         }
     }
 
-    fn track_heartbeat(&mut self, record: &Record, message: &Message, from: NodeId, to: NodeId) {
-        match message {
-            Message::ToServer {
-                says: ToServer::Ping { .. },
-                ..
-            } if is_random_loss(record) => self.client(from).has_lost_heartbeat = true,
-            Message::ToClient {
-                says: ToClient::Pong { .. } | ToClient::Connected { .. } | ToClient::Closed,
-                ..
-            } if record.kind == RecordKind::Receive => self.client(to).has_lost_heartbeat = false,
-            Message::ToClient {
-                says: ToClient::Pong { .. },
-                ..
-            } if is_random_loss(record) => self.client(to).has_lost_heartbeat = true,
-            _ => {}
+    /// Retries would repeat the fact many times.
+    fn tell_once(&mut self, event: &mut Event<'_, '_>, episode: EpisodeId, fact: Fact) {
+        if !self.has_fact(Some(episode), |known| *known == fact) {
+            self.add_fact(event, episode, fact);
+            event.log.feature(event.id);
+        }
+    }
+
+    /// Tells if a server that has applied everything up to `applied` gives a stale answer.
+    fn on_answer(&mut self, event: &mut Event<'_, '_>, client: NodeId, applied: Zxid) {
+        let history = &event.cx.history;
+        let op = history
+            .message(history.trace.record(self.input))
+            .and_then(op_of);
+        let (read, reads_data) = match op {
+            Some(Op::Get { path } | Op::GetAndWatch { path }) => (path, true),
+            Some(Op::Exists { path, .. } | Op::List { path, .. }) => (path, false),
+            _ => return,
+        };
+        let is_listing = matches!(op, Some(Op::List { .. }));
+        let is_read =
+            |path: &tree::Path| path == read || is_listing && tree::parent(path) == Some(read);
+        let mut missed = self
+            .commits
+            .iter()
+            .rev()
+            .map_while(|&id| match note_at(event.cx, id) {
+                Some(Note::Applied(entry)) if entry.zxid > applied => Some(entry),
+                _ => None,
+            });
+        let latest = missed.find(|entry| match &entry.txn.change {
+            TreeChange::Set { path, .. } => reads_data && path == read,
+            TreeChange::Create { path, .. } | TreeChange::Delete { path } => is_read(path),
+            TreeChange::Close { deleted, .. } => deleted.iter().any(is_read),
+            _ => false,
+        });
+        if let Some(entry) = latest {
+            self.lagging = Some((event.record.node, entry.zxid));
+            let episode = self.tell(event, Activity::TreeOp(client), Fact::Behind(read.clone()));
+            event.log.episode_mut(episode).kind = &STALE_READ;
         }
     }
 
@@ -169,30 +189,28 @@ impl Episodes {
         &mut self,
         event: &mut Event<'_, '_>,
         message: &Message,
-        client: NodeId,
+        node: NodeId,
         episode: EpisodeId,
     ) {
-        let (record, envelope) = (
-            event.record,
-            event.cx.history.trace.message(event.record.message),
-        );
-        let has_fact = |fact: Fact| {
-            self.facts(episode)
-                .iter()
-                .rev()
-                .any(|(_, known)| *known == fact)
-        };
-        let is_featured = match (record.kind, message) {
-            (RecordKind::Send, _) if event.log.faults().status(envelope.to) == Status::Paused => {
-                if envelope.to != client && !has_fact(Fact::Stalled(envelope.to)) {
-                    self.add_fact(event, episode, Fact::Stalled(envelope.to));
-                }
-                false
+        let (record, client) = (event.record, self.client(node));
+        let to = event.cx.history.trace.message(record.message).to;
+        let is_delete = matches!(op_of(message), Some(Op::Delete { .. }));
+        match (record.kind, message) {
+            (RecordKind::Send, _)
+                if to != node && event.log.faults().status(to) == Status::Paused =>
+            {
+                self.tell_once(event, episode, Fact::Stalled(to));
             }
             (RecordKind::Drop, _) => {
-                let is_first = !has_fact(Fact::MessageLost);
-                self.add_fact(event, episode, Fact::MessageLost);
-                is_first
+                // Between two turns, only a lost delete holds up the others.
+                let reason = drop_reason(record);
+                if reason != DropReason::Loss
+                    || !client.is_between_turns
+                    || is_delete
+                    || client.is_tree_op
+                {
+                    self.tell_once(event, episode, Fact::MessageLost(reason));
+                }
             }
             (
                 RecordKind::Receive,
@@ -201,21 +219,31 @@ impl Episodes {
                     ..
                 },
             ) => {
-                let is_new =
-                    std::mem::replace(&mut self.client(client).arrived_cxid, *cxid) != *cxid;
+                let is_new = std::mem::replace(&mut client.arrived_cxid, *cxid) != *cxid;
                 let joins = matches!(op, Op::Create { kind, .. } if kind.sequential)
-                    && !self.client(client).is_between_turns
-                    && self.client(client).featured_create.replace(episode) != Some(episode);
-                joins
-                    || is_new && (self.client(client).is_tree_op || matches!(op, Op::Delete { .. }))
+                    && !client.is_between_turns
+                    && client.featured_create.replace(episode) != Some(episode);
+                if joins || is_new && (client.is_tree_op || is_delete) {
+                    event.log.feature(event.id);
+                }
             }
-            (RecordKind::Receive, Message::Accessed { verdict, .. }) => {
-                matches!(verdict, AccessResult::Rejected { .. })
+            (
+                RecordKind::Receive,
+                Message::Accessed {
+                    verdict: AccessResult::Rejected { .. },
+                    ..
+                },
+            ) => event.log.feature(event.id),
+            (RecordKind::Receive, _) if event.cx.ctx.setup.broken.check_then_watch => {
+                if let Some(Push::Answer { result, .. }) = push_of(message)
+                    && *result == OpResult::Stat(None)
+                    && !client.is_tree_op
+                    && client.claim(LockStatus::Waiting).is_some()
+                {
+                    self.tell_once(event, episode, Fact::WatchedInVain);
+                }
             }
-            _ => false,
-        };
-        if is_featured {
-            event.log.feature(event.id);
+            _ => {}
         }
     }
 
@@ -248,36 +276,25 @@ impl Episodes {
         if !is_waiter && !client.has_used_tree {
             return;
         }
-        let ahead = claim.and_then(|claim| {
-            Some(
-                self.queues
-                    .predecessor(self.queues.find(&claim.node)?)?
-                    .client,
-            )
-        });
-        let shared = self.handover.filter(|(at_us, episode)| {
-            Some(*at_us) == since_us && Some(*episode) > self.last_fault
-        });
-        let episode = shared.map_or_else(
-            || event.log.begin(&NOTIFICATION, event.id),
-            |(_, episode)| episode,
-        );
+        let queued = claim.and_then(|claim| self.queues.find(&claim.node));
+        let ahead = queued.and_then(|queued| Some(self.queues.predecessor(queued)?.client));
+        let episode = match self.handover {
+            Some((at_us, episode)) if Some(at_us) == since_us => episode,
+            _ => event.log.begin(&NOTIFICATION, event.id),
+        };
         self.handover = since_us.map(|at_us| (at_us, episode));
-        self.add_fact(event, episode, Fact::Notified { is_waiter });
-        event.log.feature(event.id);
-        if let Some(ahead) = ahead {
-            self.add_fact(event, episode, Fact::StillBehind(ahead));
-            // A wake-up that changes nothing needs no step of its own.
-            if *event.log.episode(episode).kind == NOTIFICATION {
-                event.log.episode_mut(episode).joined_to = episode
-                    .checked_sub(1)
-                    .filter(|&previous| *event.log.episode(previous).kind == REQUEST);
-            }
-        }
-        if is_waiter {
-            self.client(node).episode = Some(episode);
+        let fact = if is_waiter {
+            Fact::Woken(ahead)
         } else {
+            Fact::Notified
+        };
+        if fact == Fact::Woken(None) {
+            self.client(node).episode = Some(episode);
+        } else if self.facts(episode).is_empty() {
+            // A notification that begins no turn needs no step of its own.
             event.log.episode_mut(episode).joined_to = cause;
         }
+        self.add_fact(event, episode, fact);
+        event.log.feature(event.id);
     }
 }

@@ -1,16 +1,18 @@
-//! Follows the ensemble: its elections and transactions, and what a fault means for it.
+//! Follows the ensemble: its elections and transactions.
 
-use super::{Activity, ELECTION, EXPIRY, Episodes, Event, FIRST_ELECTION, Fact, Standing};
+use super::switches::PERSISTENT_NODES;
+use super::{Activity, CATCH_UP, ELECTION, EXPIRY, Episodes, Event, FIRST_ELECTION, Fact, is_turn};
 use crate::presentation::queues::QueueNode;
 use crate::protocol::note::StatusNote;
-use crate::protocol::tree::TreeChange;
+use crate::protocol::tree::{SessionId, TreeChange};
 use crate::protocol::{Entry, ServerState};
+use lightcone_protocol::episodes::EpisodeId;
+use lightcone_trace::NodeId;
 use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{NodeId, RecordKind};
 
 impl Event<'_, '_> {
-    fn reachable_servers(&self, node: NodeId) -> u32 {
+    pub(super) fn reachable_servers(&self, node: NodeId) -> u32 {
         self.cx
             .ctx
             .setup
@@ -20,7 +22,7 @@ impl Event<'_, '_> {
             .count() as u32
     }
 
-    fn reaches_majority(&self, server: NodeId) -> bool {
+    pub(super) fn reaches_majority(&self, server: NodeId) -> bool {
         self.reachable_servers(server) >= self.cx.ctx.setup.servers.majority()
     }
 }
@@ -38,27 +40,27 @@ impl Episodes {
             .leader
     }
 
+    /// A server that joins later has an episode of its own. Late votes alone begin no election.
+    pub(super) fn end_decided_election(&mut self) {
+        let is_decided = self.has_fact(self.election, |fact| {
+            matches!(fact, Fact::Leading | Fact::Following)
+        });
+        if is_decided || self.epoch > 0 && !self.has_fact(self.election, |_| true) {
+            self.election = None;
+        }
+    }
+
     pub(super) fn on_status(&mut self, event: &mut Event<'_, '_>, status: &StatusNote) {
         let server = event.record.node;
         let before = std::mem::replace(
             &mut self.serving[usize::from(server)],
             status.serving.then_some(*status),
         );
-        let has_fact = |fact| {
-            self.election
-                .is_some_and(|episode| self.facts(episode).iter().any(|(_, known)| *known == fact))
-        };
-        let is_new_leader = status.serving && status.state == ServerState::Leading;
-        let is_over = has_fact(Fact::Leading) || has_fact(Fact::Following);
-        let has_only_late_votes = self
-            .election
-            .is_some_and(|episode| self.facts(episode).is_empty());
-        if before.is_some() && (is_over || has_only_late_votes) || is_new_leader && is_over {
-            self.election = None;
-        }
-        let episode = self.extend(event, Activity::Election);
-        if is_new_leader {
-            self.add_fact(event, episode, Fact::Leading);
+        if status.serving && status.state == ServerState::Leading {
+            if self.has_fact(self.election, |fact| *fact == Fact::Leading) {
+                self.election = None;
+            }
+            let episode = self.tell(event, Activity::Election, Fact::Leading);
             let election = event.log.episode_mut(episode);
             election.kind = if self.epoch == 0 {
                 &FIRST_ELECTION
@@ -67,73 +69,74 @@ impl Episodes {
             };
             election.round = Some(Hue::Amber);
             self.epoch = self.epoch.max(status.epoch);
-            // What the new leader commits is told after its election.
-            self.clients
-                .iter_mut()
-                .filter(|client| client.held_claim().is_none())
-                .for_each(|client| client.episode = None);
-        } else if status.serving && event.log.episode(episode).round.is_none() {
-            self.add_fact(event, episode, Fact::Following);
-            self.feature_input(event, episode);
-        } else if let Some(before) = before {
-            let was_leader = before.state == ServerState::Leading;
-            self.add_fact(
-                event,
-                episode,
-                Fact::Looking {
-                    was_leader,
-                    has_majority: event.reaches_majority(server),
-                },
-            );
+        } else if status.serving {
+            let episode = self.tell(event, Activity::Election, Fact::Following);
+            if event.log.episode(episode).round.is_none() {
+                event.join_fault(episode, server);
+                self.feature_input(event, episode);
+            }
+        } else if let Some(leader) = before.and_then(|before| before.leader) {
+            self.end_decided_election();
+            let episode = self.tell(event, Activity::Election, Fact::Looking(leader));
+            event.join_fault(episode, leader);
+            if leader != server && !event.reaches_majority(server) {
+                self.add_fact(event, episode, Fact::InMinority);
+            }
+        } else {
+            self.extend(event, Activity::Election);
         }
     }
 
     fn on_queued(&mut self, event: &mut Event<'_, '_>, node: &QueueNode) {
-        let (client, activity) = (node.client, self.requesting_activity(node.client));
-        let episode = self.extend(event, activity);
-        self.client(client).queued_request = self
-            .client(client)
-            .jobs
-            .front()
-            .and_then(|&request| event.log.owner(request));
-        let ahead = self.queues.predecessor(node).map(|ahead| ahead.client);
-        let obstacle =
-            ahead.and_then(|ahead| event.log.faults().obstacle(ahead, event.record.node));
-        let is_first = self
+        let episode = self.extend(event, self.requesting_activity(node.client));
+        let obstacle = |client| event.log.faults().obstacle(client, event.record.node);
+        let ahead = self
             .queues
-            .of_lock(&node.lock)
-            .next()
-            .is_some_and(|first| first.path == node.path);
-        // "First in the queue" would be read before the turn that has emptied the queue.
-        let follows_later_turn = is_first && self.last_turn.is_some_and(|(turn, _)| turn > episode);
-        let is_routine = obstacle
-            .or(event.log.faults().obstacle(client, event.record.node))
-            .is_none();
-        if follows_later_turn || self.client(client).is_between_turns && is_routine {
-            return;
+            .predecessor(node)
+            .map(|ahead| (ahead.client, obstacle(ahead.client)));
+        let is_routine = self.client(node.client).is_between_turns
+            && is_turn(event.log.episode(episode).kind)
+            && obstacle(node.client).is_none()
+            && ahead.is_none_or(|(_, obstacle)| obstacle.is_none());
+        if !is_routine {
+            let fact = Fact::Queued(Box::new(node.clone()), obstacle(node.client), ahead);
+            self.add_fact(event, episode, fact);
         }
-        let is_overtaken =
-            ahead.is_some_and(|ahead| self.client(ahead).queued_request > Some(episode));
-        self.add_fact(
-            event,
-            episode,
-            Fact::Queued {
-                client,
-                ahead,
-                obstacle,
-                is_first,
-                is_overtaken,
-            },
-        );
+    }
+
+    fn on_expiry(
+        &mut self,
+        event: &mut Event<'_, '_>,
+        client: NodeId,
+        session: SessionId,
+    ) -> EpisodeId {
+        let episode = event.log.begin(&EXPIRY, event.id);
+        event.join_fault(episode, client);
+        let faults = event.log.faults();
+        let fact =
+            if self.client(client).session == session || faults.status(client) == Status::Crashed {
+                Fact::Expired(client, faults.obstacle(client, event.record.node))
+            } else {
+                Fact::UnusedExpired(client)
+            };
+        self.add_fact(event, episode, fact);
+        episode
     }
 
     pub(super) fn on_applied(&mut self, event: &mut Event<'_, '_>, entry: &Entry) {
+        if self.lagging == Some((event.record.node, entry.zxid)) {
+            self.lagging = None;
+            let episode = event.log.begin(&CATCH_UP, event.id);
+            self.add_fact(event, episode, Fact::CaughtUp);
+            self.feature_input(event, episode);
+        }
         let Some(nodes) = self.queues.apply(entry) else {
             return;
         };
-        let server = event.record.node;
-        let (episode, session) = match (&entry.txn.change, nodes.first()) {
-            (TreeChange::Create { .. }, Some(node)) => return self.on_queued(event, node),
+        self.commits.push(event.id);
+        let (change, origin) = (&entry.txn.change, entry.txn.origin);
+        let episode = match (change, nodes.first(), origin) {
+            (TreeChange::Create { .. }, Some(node), _) => return self.on_queued(event, node),
             (
                 &TreeChange::Close {
                     session,
@@ -141,69 +144,51 @@ impl Episodes {
                     expired: true,
                     ..
                 },
-                _,
-            ) => {
-                let episode = self.begin(event, &EXPIRY);
-                let obstacle = event.log.faults().obstacle(client, server);
-                let is_old = self.client(client).session != session
-                    && event.log.faults().status(client) != Status::Crashed;
-                self.add_fact(
-                    event,
-                    episode,
-                    Fact::Expired {
-                        client,
-                        obstacle,
-                        is_old,
-                    },
-                );
-                (episode, Some(session))
+                ..,
+            ) => self.on_expiry(event, client, session),
+            (TreeChange::Close { client, .. }, ..) => {
+                self.tell(event, Activity::TreeOp(*client), Fact::Committed)
             }
-            (
-                &TreeChange::Close {
-                    session, client, ..
-                },
-                _,
-            ) => (self.extend(event, Activity::TreeOp(client)), Some(session)),
-            (TreeChange::Delete { .. }, Some(node)) => {
-                let client = entry.txn.origin.map_or(node.client, |origin| origin.client);
-                let episode = self.extend(event, self.requesting_activity(client));
-                // Only a delete that was held up, or made by hand, needs telling.
-                if self
-                    .facts(episode)
-                    .iter()
-                    .rev()
-                    .any(|(_, fact)| *fact == Fact::Left)
-                {
+            (TreeChange::Delete { .. }, Some(_), Some(origin)) => {
+                let episode = self.extend(event, self.requesting_activity(origin.client));
+                // The delete that ends a turn goes without saying, unless something came between.
+                let is_prompt = matches!(self.facts(episode).last(), Some((_, Fact::Left)))
+                    && event.log.current_action() < Some(episode);
+                if is_prompt && is_turn(event.log.episode(episode).kind) {
                     return;
                 }
-                (episode, None)
+                episode
             }
+            // The recipe creates the lock's own node.
+            (TreeChange::Create { .. }, _, Some(origin))
+                if !self.client(origin.client).is_tree_op
+                    && self.client(origin.client).has_work() =>
+            {
+                return;
+            }
+            (
+                TreeChange::Create { .. } | TreeChange::Delete { .. } | TreeChange::Set { .. },
+                _,
+                Some(origin),
+            ) => self.tell(event, Activity::TreeOp(origin.client), Fact::Committed),
             _ => return,
         };
-        for node in nodes {
-            let next = self
-                .queues
-                .of_lock(&node.lock)
-                .next()
+        if let Some(node) = nodes.first() {
+            let first = self.queues.of_lock(&node.lock).next();
+            let next = first
                 .filter(|next| next.seq > node.seq)
                 .map(|next| next.client);
-            self.add_fact(
-                event,
-                episode,
-                Fact::NodeDeleted {
-                    client: node.client,
-                    seq: node.seq,
-                    next,
-                },
-            );
+            self.add_fact(event, episode, Fact::NodesDeleted(nodes.into(), next));
         }
-        if let Some(node) = self
-            .queues
-            .nodes
-            .iter()
-            .find(|node| Some(node.session) == session)
+        if let TreeChange::Close { session, .. } = change
+            && event.cx.ctx.setup.broken.persistent_nodes
+            && self
+                .queues
+                .nodes
+                .iter()
+                .any(|node| node.session == *session)
         {
-            self.add_fact(event, episode, Fact::NodeStays(node.seq));
+            self.add_fact(event, episode, Fact::Broken(PERSISTENT_NODES));
         }
     }
 
@@ -217,69 +202,6 @@ impl Episodes {
         {
             event.log.assign(event.id, episode);
             event.log.feature(event.id);
-        }
-    }
-
-    fn client_standing(&self, client: NodeId) -> Standing {
-        match self.clients[usize::from(client)].held_claim() {
-            Some(claim) if self.queues.find(&claim.node).is_some() => Standing::Holder,
-            Some(_) => Standing::FormerHolder,
-            None if self.queues.nodes.iter().any(|node| node.client == client) => Standing::Queued,
-            None => Standing::Idle,
-        }
-    }
-
-    /// The processes that an action affects.
-    pub(super) fn standings_after(&self, event: &Event<'_, '_>) -> Vec<(NodeId, Standing)> {
-        let (node, setup, faults) = (event.record.node, &event.cx.ctx.setup, event.log.faults());
-        let clients = setup.servers.count() as NodeId..setup.file_node();
-        match event.record.kind {
-            RecordKind::Crash | RecordKind::Pause if setup.servers.has(node) => {
-                let has_majority = setup
-                    .servers
-                    .all()
-                    .any(|server| event.reaches_majority(server));
-                vec![(
-                    node,
-                    Standing::Server {
-                        is_leader: self.leader() == Some(node),
-                        has_majority,
-                    },
-                )]
-            }
-            RecordKind::Crash | RecordKind::Pause | RecordKind::Resume
-                if clients.contains(&node) =>
-            {
-                let client = &self.clients[usize::from(node)];
-                let is_interrupted = event.record.kind == RecordKind::Crash
-                    && client.jobs.len() + client.tree_ops.len() > 0;
-                [(node, self.client_standing(node))]
-                    .into_iter()
-                    .chain(is_interrupted.then_some((node, Standing::Interrupted)))
-                    .collect()
-            }
-            RecordKind::Partition => {
-                let splits_servers = setup
-                    .servers
-                    .all()
-                    .any(|server| !faults.is_connected(0, server));
-                let leader = self.leader().filter(|_| splits_servers);
-                let leader = leader.map(|node| {
-                    (
-                        node,
-                        Standing::Server {
-                            is_leader: true,
-                            has_majority: event.reaches_majority(node),
-                        },
-                    )
-                });
-                let isolated = clients.filter(|&client| event.reachable_servers(client) == 0);
-                leader
-                    .into_iter()
-                    .chain(isolated.map(|client| (client, self.client_standing(client))))
-                    .collect()
-            }
-            _ => Vec::new(),
         }
     }
 }

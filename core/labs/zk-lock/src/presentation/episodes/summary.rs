@@ -1,269 +1,258 @@
 //! The sentences about repetitions, the effects of actions, and the end of a run.
 
-use super::clauses::Clauses;
-use super::wording::{
-    Facts, LISTED_MAX, add_losses, counter_at, list_values, lock_name, name_at, note_at,
-};
-use super::{Cx, Episodes, Fact, REQUEST, Standing, is_turn};
-use crate::protocol::note::LockStatus;
-use crate::protocol::setup::{DEFAULT_LOCK_PATH, LockMode};
-use crate::protocol::{Message, Note, ToClient, ToServer, Zab};
+use super::wording::{lock_name, note_at, subject_of};
+use super::{Cx, Episodes, Event, Fact, Grant, RECONNECTION, REQUEST, WRITE, is_turn};
+use crate::protocol::Note;
+use crate::protocol::file::FileOp;
+use crate::protocol::note::{LockNote, LockStatus};
+use crate::protocol::setup::LockMode;
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
-    EpisodeKind, EpisodeLog, Wording, count_in_words, join_with_and,
+    Clause, EpisodeKind, EpisodeLog, Wording, agree, count_in_words, join_with_and, sentences,
+    short_list, write_sentences,
 };
 use lightcone_trace::frame::Status;
-use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
+
+/// With more waiters than this, the closing sentence leaves out what each waits for.
+const WAITERS_DETAILED_MAX: usize = 4;
+
+/// The value that a record writes to the counter.
+fn counter_at(cx: &Cx<'_>, id: RecordId) -> Option<u64> {
+    let Note::Accessed(access) = note_at(cx, id)? else {
+        return None;
+    };
+    (access.accepted && matches!(access.request.op, FileOp::SetCounter(_)))
+        .then_some(access.counter)
+}
+
+/// The singular and plural of a fact that even a repetition must mention.
+fn exception(fact: &Fact, note: Option<&Note>) -> Option<(&'static str, &'static str)> {
+    Some(match (fact, note) {
+        (Fact::Granted(Grant::Rival(_)), _) => ("turn overlaps with another", "turns overlap"),
+        (Fact::IncrementLost, _) => ("increment is lost", "increments are lost"),
+        (Fact::Woken(Some(_)), _) => ("wake-up is out of turn", "wake-ups are out of turn"),
+        (Fact::Reconnected, _) => ("reconnection succeeds", "reconnections succeed"),
+        (_, Some(Note::Replied(reply))) if !reply.ok => ("request fails", "requests fail"),
+        _ => return None,
+    })
+}
 
 pub(super) fn describe_repetition(
     cx: &Cx<'_>,
     kind: &EpisodeKind,
     episode_count: usize,
-    facts: &Facts,
+    facts: &[&(RecordId, Fact)],
 ) -> Wording {
-    let count_of = |test: &dyn Fn(RecordId, Fact) -> bool| {
-        facts.iter().filter(|(id, fact)| test(*id, *fact)).count()
-    };
-    let count = match kind {
-        _ if is_turn(kind) => count_of(&|_, fact| matches!(fact, Fact::Granted { .. })),
-        _ if *kind == REQUEST => count_of(&|_, fact| fact == Fact::Requested),
-        _ => episode_count,
+    // Several clients may share the episode of a turn or of a lost connection.
+    let is_shared = is_turn(kind) || *kind == RECONNECTION;
+    let main = facts.iter().filter(|(_, fact)| match fact {
+        Fact::Granted(_) | Fact::Suspended => true,
+        Fact::MessageLost(_)
+        | Fact::Stalled(_)
+        | Fact::Committed
+        | Fact::Behind(_)
+        | Fact::NodesDeleted(..)
+        | Fact::Broken(_) => false,
+        _ => !is_shared,
+    });
+    let count = if is_shared {
+        main.clone().count()
+    } else {
+        episode_count
     };
     let more = count_in_words(count, "", &format!("more {}", kind.plural));
-    let actors = actor_names(cx, kind, facts);
-    let mut clauses = Clauses::default();
-    let values: Vec<u64> = facts
+    let actors: BTreeSet<_> = main.map(|(id, fact)| subject_of(cx, *id, fact)).collect();
+    let names = short_list(&mut actors.iter().map(|&node| cx.ctx.name(node).into()));
+    let mut texts = vec![match actors.len() {
+        0 => format!("There are {more}."),
+        n if is_turn(kind) => format!("{names} {} {more}.", agree(n, "takes", "take")),
+        n if [&REQUEST, &WRITE].contains(&kind) => {
+            format!("{names} {} {more}.", agree(n, "makes", "make"))
+        }
+        _ => format!("There are {more} ({names})."),
+    }];
+    let writes = facts
         .iter()
-        .filter_map(|(id, _)| counter_at(cx, *id))
+        .filter_map(|(id, _)| Some((id, counter_at(cx, *id)?)));
+    texts.extend(
+        writes
+            .max()
+            .map(|(_, value)| format!("The last value written is {value}.")),
+    );
+    let mut exceptions: Vec<_> = facts
+        .iter()
+        .filter_map(|(id, fact)| exception(fact, note_at(cx, *id)))
         .collect();
-    if is_turn(kind) || *kind == REQUEST {
-        let verb = if is_turn(kind) { "takes" } else { "makes" };
-        actors
-            .iter()
-            .for_each(|actor| clauses.add(actor, format!("{verb} {more}")));
-    } else {
-        let actors = if actors.is_empty() {
-            String::new()
-        } else {
-            format!(" ({})", join_with_and(&actors))
-        };
-        clauses.add_sentence(capitalised(&format!("{more} follow{actors}")));
+    exceptions.sort_unstable();
+    for alike in exceptions.chunk_by(|a, b| a == b) {
+        let (singular, plural) = alike[0];
+        texts.push(capitalised(&count_in_words(alike.len(), singular, plural)) + ".");
     }
-    if !values.is_empty() {
-        let subject = if actors.len() == 1 {
-            "It writes"
-        } else {
-            "They write"
-        };
-        clauses.add_sentence(format!("{subject} {}", list_values(&values)));
-    }
-    if is_turn(kind) && count_of(&|_, fact| fact == Fact::Left) + 1 == count {
-        clauses.add_sentence("One turn is not over yet");
-    }
-    let exclusive_count = count_of(&|id, fact| {
-        matches!((fact, note_at(cx, id)), (Fact::Granted { rival: None, .. }, Some(Note::Lock(lock)))
-            if lock.mode == LockMode::Exclusive && *lock.path == *DEFAULT_LOCK_PATH)
-    });
-    if exclusive_count == count && actors.len() > 1 {
-        clauses.add_sentence("No two hold the lock together");
-    }
-    let details = [
-        (
-            count_of(&|_, fact| matches!(fact, Fact::Granted { rival: Some(_), .. })),
-            "turn overlaps with another",
-            "turns overlap with others",
-        ),
-        (
-            count_of(&|_, fact| {
-                matches!(
-                    fact,
-                    Fact::Accessed {
-                        loses_increment: true,
-                        ..
-                    }
-                )
-            }),
-            "write loses an increment",
-            "writes lose increments",
-        ),
-        (
-            count_of(&|id, _| matches!(note_at(cx, id), Some(Note::Replied(reply)) if !reply.ok)),
-            "request fails",
-            "requests fail",
-        ),
-        (
-            count_of(&|_, fact| matches!(fact, Fact::StillBehind(_))),
-            "notification wakes a client for nothing",
-            "notifications wake a client for nothing",
-        ),
-    ];
-    for (count, singular, plural) in details.into_iter().filter(|(count, ..)| *count > 0) {
-        clauses.add_sentence(capitalised(&count_in_words(count, singular, plural)));
-    }
-    if let Some(&(id, _)) = facts.iter().rfind(|(_, fact)| *fact == Fact::Leading)
-        && let Some(Note::Stands(status)) = note_at(cx, id)
+    if let Some((id, fact)) = facts.iter().rfind(|(_, fact)| *fact == Fact::Leading)
+        && let Some(Note::Stands(status)) = note_at(cx, *id)
     {
-        clauses.add(
-            name_at(cx, id),
-            format!("wins the last, for epoch {}", status.epoch),
-        );
+        let winner = cx.ctx.name(subject_of(cx, *id, fact));
+        texts.push(format!(
+            "{winner} wins the last, for epoch {}.",
+            status.epoch
+        ));
     }
-    add_losses(cx, facts, &mut clauses);
-    Wording::new(capitalised(&more), clauses.finish())
-}
-
-pub(super) fn describe_effect(
-    cx: &Cx<'_>,
-    action: &Record,
-    standings: &[(NodeId, Standing)],
-    has_sequel: bool,
-) -> Option<String> {
-    use RecordKind::{Crash, Drop, Partition, Pause, Restart, Resume};
-    let mut clauses = Clauses::default();
-    for &(node, standing) in standings {
-        let subject = if action.kind == Partition {
-            cx.ctx.name(node)
-        } else {
-            "It"
-        };
-        let predicate = match (standing, action.kind) {
-            (
-                Standing::Server {
-                    has_majority: true, ..
-                },
-                Partition,
-            ) => "still leads a majority",
-            (Standing::Server { .. }, Partition) => "is the leader, but has no majority",
-            (
-                Standing::Server {
-                    is_leader: true,
-                    has_majority: true,
-                },
-                _,
-            ) => "was the leader",
-            (
-                Standing::Server {
-                    is_leader: true, ..
-                },
-                _,
-            ) => "was the leader, and no majority is left",
-            (Standing::Server { has_majority, .. }, _) => {
-                clauses.add_sentence(if has_majority {
-                    "The remaining servers are still a majority"
-                } else {
-                    "No majority is left"
-                });
-                continue;
-            }
-            (Standing::Holder, Crash) => "held the lock, and its node stays for now",
-            (Standing::Holder, _) => "holds the lock",
-            (Standing::FormerHolder, Crash) => "had already lost the lock",
-            (Standing::FormerHolder, _) => "believes that the lock is still its own",
-            (_, Resume) => continue,
-            (Standing::Queued, _) => "keeps its place in the queue for now",
-            (Standing::Interrupted, _) => "abandons its unfinished work",
-            (Standing::Idle, _) => "holds no lock",
-        };
-        clauses.add(subject, predicate);
-    }
-    match (action.kind, cx.history.message(action)) {
-        (Crash | Pause, _) if action.node == cx.ctx.setup.file_node() => {
-            clauses.add_sentence("Reads and writes have to wait")
-        }
-        (Restart, _) if action.node == cx.ctx.setup.file_node() => {
-            clauses.add_sentence("Its contents are intact")
-        }
-        (
-            Drop,
-            Some(
-                Message::ToServer {
-                    says: ToServer::Request { .. },
-                    ..
-                }
-                | Message::Access(_)
-                | Message::Accessed { .. },
-            ),
-        ) => clauses.add_sentence("A client that gets no reply asks again"),
-        (Drop, Some(message)) if !has_sequel => clauses.add_sentence(match message {
-            Message::Zab(Zab::Ping { .. } | Zab::Pong { .. })
-            | Message::ToServer {
-                says: ToServer::Ping { .. },
-                ..
-            }
-            | Message::ToClient {
-                says: ToClient::Pong { .. },
-                ..
-            } => "It is only one of the regular heartbeats",
-            _ => "A later message has to make up for it",
-        }),
-        _ => {}
-    }
-    Some(clauses.finish()).filter(|text| !text.is_empty())
+    Wording::new(capitalised(&more), sentences(&texts))
 }
 
 impl Episodes {
+    /// What the current action means for the processes that it affects.
+    pub(super) fn effect_of(&self, event: &Event<'_, '_>) -> Option<String> {
+        use RecordKind::{Crash, Drop, Partition, Pause, Restart, Resume};
+        let (node, kind, setup) = (event.record.node, event.record.kind, &event.cx.ctx.setup);
+        let text = match kind {
+            Crash | Pause if node == setup.file_node() => "Reads and writes have to wait.",
+            Restart if node == setup.file_node() => "Its contents are intact.",
+            Crash | Pause if setup.servers.has(node) => {
+                let has_majority = setup
+                    .servers
+                    .all()
+                    .any(|server| event.reaches_majority(server));
+                match (self.leader() == Some(node), has_majority) {
+                    (true, true) if kind == Pause => "It is the leader.",
+                    (true, true) => "It was the leader.",
+                    (true, false) => "It was the leader, and no majority is left.",
+                    (false, true) => "The remaining servers are still a majority.",
+                    (false, false) => "No majority is left.",
+                }
+            }
+            Crash | Pause | Resume => return self.client_effect(node, kind),
+            Drop if event.cx.history.message(event.record).is_some() => {
+                "A later message has to make up for it."
+            }
+            Partition => return self.partition_effect(event),
+            _ => return None,
+        };
+        Some(text.into())
+    }
+
+    fn client_effect(&self, node: NodeId, kind: RecordKind) -> Option<String> {
+        let (client, is_crash) = (&self.clients[usize::from(node)], kind == RecordKind::Crash);
+        let held = client
+            .claim(LockStatus::Granted)
+            .map(|claim| (lock_name(&claim.path), self.queues.find(&claim.node)));
+        let is_queued = self.queues.nodes.iter().any(|queued| queued.client == node);
+        let mut text = match held {
+            Some((lock, Some(_))) if is_crash => {
+                format!("It held {lock}, and its node stays for now.")
+            }
+            Some((lock, None)) if is_crash => format!("It had already lost {lock}."),
+            Some((lock, Some(_))) => format!("It holds {lock}."),
+            Some((lock, None)) => format!("It believes that it still holds {lock}."),
+            None if kind == RecordKind::Resume => return None,
+            None if is_queued => "Its node is still in the queue.".into(),
+            None if is_crash => "It held no lock.".into(),
+            None => "It holds no lock.".into(),
+        };
+        if is_crash && client.has_work() {
+            text += " Its unfinished work is abandoned.";
+        }
+        Some(text)
+    }
+
+    fn partition_effect(&self, event: &Event<'_, '_>) -> Option<String> {
+        let (ctx, faults) = (event.cx.ctx, event.log.faults());
+        let splits_servers = ctx
+            .setup
+            .servers
+            .all()
+            .any(|server| !faults.is_connected(0, server));
+        if let Some(leader) = self.leader()
+            && splits_servers
+            && faults.status(leader) == Status::Up
+        {
+            let reach = if event.reaches_majority(leader) {
+                "can still"
+            } else {
+                "cannot"
+            };
+            return Some(format!(
+                "The leader, {}, {reach} reach a majority.",
+                ctx.name(leader)
+            ));
+        }
+        let mut isolated = (0..)
+            .zip(&self.clients)
+            .filter(|(node, _)| event.reachable_servers(*node) == 0);
+        isolated.find_map(|(node, client)| {
+            let (verb, rest) =
+                self.describe_claim(event.cx, node, client.claim(LockStatus::Granted)?);
+            Some(Clause::new(event.id, ctx.name(node), verb, rest).text())
+        })
+    }
+
+    /// A verb and what follows it.
+    fn describe_claim(
+        &self,
+        cx: &Cx<'_>,
+        node: NodeId,
+        claim: &LockNote,
+    ) -> (&'static str, String) {
+        let lock = lock_name(&claim.path);
+        let ahead = match (claim.status, self.queues.find(&claim.node)) {
+            (LockStatus::Waiting, Some(queued)) => self.queues.predecessor(queued),
+            (LockStatus::Waiting, None) => return ("be", "no longer in the queue".into()),
+            (_, None) => return ("wrongly claim", format!("to hold {lock}")),
+            _ if claim.mode == LockMode::Shared => return ("share", lock),
+            _ => return ("hold", lock),
+        };
+        let rest = match ahead.map(|ahead| (ahead, cx.ctx.name(ahead.client))) {
+            Some((ahead, _)) if ahead.client == node => "behind its own node".into(),
+            Some((ahead, name))
+                if self.clients[usize::from(ahead.client)].session != ahead.session =>
+            {
+                format!("behind {name}'s leftover node")
+            }
+            Some((_, name)) => format!("behind {name}"),
+            None => format!("for {lock}"),
+        };
+        ("wait", rest)
+    }
+
     pub(super) fn describe_locks(&self, cx: &Cx<'_>) -> String {
-        let mut states: Vec<(bool, String, &str)> = Vec::new();
+        let (mut holders, mut waiters) = (BTreeSet::new(), BTreeSet::new());
         for (node, client) in (0..).zip(&self.clients) {
-            let name = cx.ctx.name(node);
-            let claims = client.claims.iter().map(|claim| {
-                let (lock, queued) = (lock_name(&claim.path), self.queues.find(&claim.node));
-                let is_waiting = claim.status == LockStatus::Waiting;
-                let predicate = match queued.and_then(|queued| self.queues.predecessor(queued)) {
-                    Some(ahead) if is_waiting && ahead.client == node => {
-                        "waits behind its own node".into()
-                    }
-                    Some(ahead)
-                        if is_waiting
-                            && self.clients[usize::from(ahead.client)].session != ahead.session =>
-                    {
-                        format!("waits behind {}'s leftover node", cx.ctx.name(ahead.client))
-                    }
-                    Some(ahead) if is_waiting => {
-                        format!("waits behind {}", cx.ctx.name(ahead.client))
-                    }
-                    _ if is_waiting && queued.is_none() => "has lost its place in the queue".into(),
-                    _ if is_waiting => format!("waits for {lock}"),
-                    _ if queued.is_none() => format!("believes wrongly that {lock} is its own"),
-                    _ if claim.mode == LockMode::Shared => format!("shares {lock}"),
-                    _ => format!("holds {lock}"),
+            for claim in &client.claims {
+                let state = (self.describe_claim(cx, node, claim), node);
+                match claim.status {
+                    LockStatus::Waiting => waiters.insert(state),
+                    _ => holders.insert(state),
                 };
-                (is_waiting, predicate, name)
-            });
-            states.extend(claims);
-            if client.claims.is_empty() && !(client.jobs.is_empty() && client.tree_ops.is_empty()) {
-                states.push((
-                    true,
-                    if client.is_connected {
-                        "has unfinished work"
-                    } else {
-                        "waits for a connection"
-                    }
-                    .into(),
-                    name,
-                ));
+            }
+            if client.claims.is_empty() && client.has_work() {
+                let state = if client.is_connected {
+                    ("have", "unfinished work".into())
+                } else {
+                    ("wait", "for a connection".into())
+                };
+                waiters.insert((state, node));
             }
         }
-        states.sort();
-        states.dedup();
-        let mut clauses = Clauses::default();
-        if self.has_locks && states.iter().all(|(is_waiting, ..)| *is_waiting) {
-            clauses.add_sentence("Nobody holds a lock");
+        if waiters.len() > WAITERS_DETAILED_MAX {
+            waiters = waiters
+                .iter()
+                .map(|(_, node)| (("be", "waiting".into()), *node))
+                .collect();
         }
-        let has_many_waiters =
-            states.iter().filter(|(is_waiting, ..)| *is_waiting).count() > LISTED_MAX;
-        for (is_waiting, predicate, name) in states {
-            clauses.add(
-                name,
-                if is_waiting && has_many_waiters {
-                    "waits".into()
-                } else {
-                    predicate
-                },
-            );
+        let mut clauses = Vec::new();
+        if self.has_locks && holders.is_empty() {
+            clauses.push(Clause::sentence(self.input, "Nobody holds a lock."));
         }
-        clauses.join("; ")
+        for ((verb, rest), node) in holders.into_iter().chain(waiters) {
+            clauses.push(Clause::new(self.input, cx.ctx.name(node), verb, rest).shared());
+        }
+        let clauses: Vec<_> = clauses.iter().map(|clause| (clause, false)).collect();
+        let texts = write_sentences(&clauses)
+            .into_iter()
+            .map(|sentence| sentence.text);
+        sentences(&texts.collect::<Vec<_>>())
     }
 
     pub(super) fn describe_file_and_leader(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
@@ -290,26 +279,4 @@ impl Episodes {
         ];
         join_with_and(clauses.into_iter().flatten()) + "."
     }
-}
-
-fn actor_names<'a>(cx: &Cx<'a>, kind: &EpisodeKind, facts: &Facts) -> BTreeSet<&'a str> {
-    facts
-        .iter()
-        .filter_map(|&(id, fact)| match (fact, note_at(cx, id)) {
-            (Fact::Granted { .. }, _) => Some(name_at(cx, id)),
-            _ if is_turn(kind) => None,
-            (Fact::Expired { client, .. } | Fact::Queued { client, .. }, _) => {
-                Some(cx.ctx.name(client))
-            }
-            (_, Some(Note::Accessed(access))) => Some(cx.ctx.name(access.client)),
-            (
-                Fact::MessageLost
-                | Fact::Stalled(_)
-                | Fact::NodeDeleted { .. }
-                | Fact::NodeStays(_),
-                _,
-            ) => None,
-            _ => Some(name_at(cx, id)),
-        })
-        .collect()
 }

@@ -1,24 +1,22 @@
-//! The sentences and the heading of one episode.
+//! The clauses and the heading of one episode.
 
-use super::clauses::Clauses;
-use super::{BATCH, Cx, EXPIRY, Fact, Obstacle, REQUEST, SEQUEL, is_turn};
+use super::messages::{op_of, push_of};
+use super::{Cx, Fact, Grant, RECONNECTION, REQUEST, SEARCH, SEQUEL};
+use crate::presentation::queues::QueueNode;
 use crate::protocol::file::FileOp;
-use crate::protocol::note::{AccessNote, ClientReplyNote, LockStatus};
+use crate::protocol::note::{
+    AccessNote, CLOSED_REASON, ClientReplyNote, LockNote, LockStatus, WRONG_SESSION_REASON,
+};
 use crate::protocol::setup::{self, DEFAULT_LOCK_PATH, LockMode};
-use crate::protocol::tree::{Op, WatchEvent};
+use crate::protocol::tree::{Op, TreeChange, WatchEvent};
 use crate::protocol::{Job, Message, Note, OpResult, Push, ToClient, ToServer, Zab};
 use lightcone_base::format::{capitalised, quoted};
 use lightcone_lab_common::labels::{short_name, shorten, shorten_message};
 use lightcone_protocol::episodes::{
-    EpisodeKind, Wording, count_in_words, join_with_and, loss_reason,
+    Clause, EpisodeKind, Wording, count_in_words, loss_reason, short_list,
 };
 use lightcone_spec::Values;
-use lightcone_trace::{NodeId, Record, RecordId};
-
-pub(super) type Facts = [(RecordId, Fact)];
-
-/// Longer lists are only counted.
-pub(super) const LISTED_MAX: usize = 4;
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 
 pub(super) fn lock_name(path: &str) -> String {
     if path == DEFAULT_LOCK_PATH {
@@ -32,79 +30,66 @@ pub(super) fn note_at<'a>(cx: &Cx<'a>, id: RecordId) -> Option<&'a Note> {
     cx.history.note(cx.history.trace.record(id))
 }
 
-pub(super) fn name_at<'a>(cx: &Cx<'a>, id: RecordId) -> &'a str {
-    cx.ctx.name(cx.history.trace.record(id).node)
-}
-
-/// The value that a record writes to the counter.
-pub(super) fn counter_at(cx: &Cx<'_>, id: RecordId) -> Option<u64> {
-    let Note::Accessed(access) = note_at(cx, id)? else {
-        return None;
-    };
-    (access.accepted && matches!(access.request.op, FileOp::SetCounter(_)))
-        .then_some(access.counter)
-}
-
-/// "1 and 2", "4 to 29".
-pub(super) fn list_values(values: &[u64]) -> String {
-    match values {
-        [first, _, .., last] if values.is_sorted_by(|a, b| a + 1 == *b) => {
-            format!("{first} to {last}")
-        }
-        [.., last] if values.len() > LISTED_MAX => {
-            format!("{} values (the last is {last})", values.len())
-        }
-        _ => join_with_and(values.iter().map(u64::to_string)),
+/// The process that a fact is about.
+pub(super) fn subject_of(cx: &Cx<'_>, id: RecordId, fact: &Fact) -> NodeId {
+    match (fact, note_at(cx, id)) {
+        (Fact::Queued(node, ..), _) => node.client,
+        (Fact::Expired(client, _) | Fact::UnusedExpired(client), _) => *client,
+        (_, Some(Note::Accessed(access))) => access.client,
+        _ => cx.history.trace.record(id).node,
     }
-}
-
-fn with_obstacle(name: &str, obstacle: Obstacle) -> String {
-    obstacle.map_or_else(
-        || name.into(),
-        |obstacle| format!("{name}, which is {obstacle}"),
-    )
 }
 
 fn quote(text: &str) -> String {
     quoted(&shorten(text))
 }
 
-pub(super) fn message_noun(message: &Message) -> Option<&'static str> {
-    Some(match message {
+pub(super) fn message_noun(message: &Message) -> &'static str {
+    match message {
         Message::ToServer {
-            says: ToServer::Request { op, .. },
+            says: ToServer::Ping { .. },
             ..
         }
-        | Message::Zab(Zab::Forward { op, .. }) => match op {
-            Op::Create { .. } => "create request",
-            Op::Delete { .. } => "delete request",
-            _ => "request",
+        | Message::Zab(Zab::Ping { .. }) => "heartbeat",
+        Message::ToServer { .. } | Message::Zab(Zab::Forward { .. }) => match op_of(message) {
+            Some(Op::Create { .. }) => "create request",
+            Some(Op::Delete { .. }) => "delete request",
+            Some(Op::List { .. }) => "list request",
+            Some(_) => "request",
+            None => "connection request",
         },
-        Message::ToClient {
-            says:
-                ToClient::Push {
-                    what: Push::Event { .. },
-                    ..
-                },
-            ..
-        } => "watch notification",
-        Message::ToClient {
-            says: ToClient::Push { .. },
-            ..
-        }
-        | Message::Accessed { .. } => "reply",
+        Message::ToClient { says, .. } => match says {
+            ToClient::Push {
+                what: Push::Event { .. },
+                ..
+            } => "watch notification",
+            ToClient::Push { .. } | ToClient::SessionClosed => "reply",
+            ToClient::Connected { .. } => "session confirmation",
+            ToClient::Refused { .. } => "refusal",
+            ToClient::Expired => "notice of expiry",
+            ToClient::Closed => "notice of disconnection",
+            ToClient::Pong { .. } => "heartbeat reply",
+        },
         Message::Access(request) if request.op.is_read() => "read",
         Message::Access(_) => "write",
+        Message::Accessed { .. } => "reply",
         Message::Notification { .. } => "vote",
-        Message::ToServer {
-            says: ToServer::Connect { .. },
-            ..
-        } => "connection request",
-        _ => return None,
-    })
+        Message::Zab(Zab::FollowerInfo { .. }) => "request to follow",
+        Message::Zab(Zab::LeaderInfo { .. }) => "new epoch",
+        Message::Zab(Zab::AckEpoch { .. } | Zab::AckLeader { .. } | Zab::Ack { .. }) => {
+            "acknowledgement"
+        }
+        Message::Zab(Zab::Sync(_)) => "leader's history",
+        Message::Zab(Zab::UpToDate { .. }) => "permission to serve",
+        Message::Zab(Zab::Proposal { .. }) => "proposal",
+        Message::Zab(Zab::Commit { .. }) => "commit",
+        Message::Zab(Zab::Pong { .. }) => "heartbeat reply",
+        Message::Zab(Zab::Validate { .. }) => "session request",
+        Message::Zab(Zab::Answered { .. }) => "verdict on a session",
+    }
 }
 
-fn job_of(cx: &Cx<'_>, record: &Record) -> Option<Job> {
+pub(super) fn job_of(cx: &Cx<'_>, record: &Record) -> Option<Job> {
     let request = cx.history.request(record)?;
     setup::parse_request(
         request.operation.name,
@@ -113,7 +98,7 @@ fn job_of(cx: &Cx<'_>, record: &Record) -> Option<Job> {
     .ok()
 }
 
-/// What follows "asks".
+/// What follows "asks" or "fails".
 fn describe_job(job: &Job) -> String {
     let watching = |watch: bool| if watch { " with a watch" } else { "" };
     match job {
@@ -122,12 +107,14 @@ fn describe_job(job: &Job) -> String {
             mode: LockMode::Shared,
             ..
         } => format!("to share {}", lock_name(path)),
-        Job::Lock { path, .. } => format!("for {}", lock_name(path)),
+        Job::Lock { path, .. } => format!("to get {}", lock_name(path)),
         Job::Cancel(path) => format!("to stop waiting for {}", lock_name(path)),
         Job::Unlock(path, _) => format!("to release {}", lock_name(path)),
+        Job::Increment { times: 1, .. } => "to increment the counter".into(),
+        Job::Increment { times: 2, .. } => "to increment the counter twice".into(),
         Job::Increment { times, .. } => format!(
-            "for {}",
-            count_in_words(*times as usize, "increment", "increments")
+            "to increment the counter {}",
+            count_in_words(*times as usize, "time", "times")
         ),
         Job::Append { text, .. } => format!("to append {}", quote(text)),
         Job::Write { text, .. } => format!("to write {}", quote(text)),
@@ -152,311 +139,313 @@ fn describe_job(job: &Job) -> String {
     }
 }
 
-fn describe_reply(reply: &ClientReplyNote) -> String {
-    let job = describe_job(&reply.job);
-    if !reply.ok {
-        let job = if matches!(reply.job, Job::Increment { .. }) {
-            "to finish counting".into()
-        } else {
-            job
-        };
-        let job = job
-            .strip_prefix("for ")
-            .map_or_else(|| job.clone(), |lock| format!("to get {lock}"));
-        return match reply.result {
-            "unknown" | "ConnectionLoss" => {
-                format!("cannot tell whether the request {job} took effect")
-            }
-            "lost" => format!("fails {job} (lock lost)"),
-            result => format!("fails {job} ({})", result.replace('-', " ")),
-        };
-    }
-    // "to set /a" becomes "sets /a".
-    let done = job.trim_start_matches("to ").replacen(' ', "s ", 1);
-    match &reply.tree_result {
-        Some(OpResult::Created(path, _)) => format!("creates {}", shorten_message(path)),
-        Some(OpResult::Children(names)) => {
-            format!(
-                "{done}, and finds {}",
-                count_in_words(names.len(), "child", "children")
-            )
-        }
-        Some(OpResult::Stat(node)) => {
-            format!(
-                "{done}, and finds {} node",
-                if node.is_some() { "the" } else { "no such" }
-            )
-        }
-        Some(OpResult::Data(data, _)) => format!("{done}, and gets {}", quote(data)),
-        _ => done,
+/// Words for the `result` of a failed request.
+fn failure_reason(result: &str) -> &str {
+    match result {
+        "NoNode" => "a node on that path does not exist",
+        "NodeExists" => "the node already exists",
+        "NotEmpty" => "the node has children",
+        "BadVersion" => "the node has another version",
+        "NoChildrenForEphemerals" => "its parent is ephemeral",
+        "BadArguments" => "the arguments are invalid",
+        "SessionExpired" => "its session has expired",
+        "not-held" => "it has no such lock to release",
+        "not-waiting" => "it has no request to cancel",
+        "held-shared" => "its lock is only shared",
+        "lost" => "it no longer holds the lock",
+        "rejected" => "the file has refused its token",
+        "refused" => "the lock is not available",
+        "cancelled" => "the request is cancelled",
+        "timeout" => "the request times out",
+        "closed" => "the client is closing",
+        other => other,
     }
 }
 
+/// Words the facts of one record.
 struct Writer<'a, 'b> {
     cx: &'b Cx<'a>,
-    facts: &'b Facts,
-    clauses: Clauses<'a>,
+    id: RecordId,
+    record: &'b Record,
+    subject: NodeId,
 }
 
 impl Writer<'_, '_> {
-    /// Whether a later fact about the same process passes a test.
-    fn is_followed_by(&self, id: RecordId, test: impl Fn(Fact) -> bool) -> bool {
-        self.facts.iter().any(|&(later, fact)| {
-            later > id && test(fact) && name_at(self.cx, later) == name_at(self.cx, id)
-        })
+    fn name(&self, node: NodeId) -> &str {
+        if node == self.cx.ctx.setup.file_node() {
+            "the file"
+        } else {
+            self.cx.ctx.name(node)
+        }
     }
 
-    /// What a fact says about the process of its record, unless a later one implies it.
-    fn predicate(&self, id: RecordId, fact: Fact) -> Option<String> {
-        let (cx, record) = (self.cx, self.cx.history.trace.record(id));
-        let name = |node: NodeId| cx.ctx.name(node);
+    fn says(&self, verb: &'static str, rest: impl Into<String>) -> Clause {
+        Clause::new(self.id, self.name(self.subject), verb, rest)
+    }
+
+    fn sentence(&self, text: impl Into<String>) -> Clause {
+        Clause::sentence(self.id, text)
+    }
+
+    fn clause(&self, fact: &Fact) -> Option<Clause> {
+        let (cx, record) = (self.cx, self.record);
         Some(match (fact, cx.history.note(record)) {
-            (Fact::Requested, _) => {
-                let job = job_of(cx, record)?;
-                let is_answered = self.facts.iter().any(|&(reply, fact)| {
-                    fact == Fact::Replied && cx.history.trace.record(reply).cause == id
-                });
-                let is_done = match job {
-                    // The close comes before the deletions that it causes.
-                    Job::Tree(Op::Close) if is_answered => {
-                        return Some("closes its session".into());
-                    }
-                    Job::Unlock(..) => self.is_followed_by(id, |fact| fact == Fact::Left),
-                    Job::Append { .. } | Job::Write { .. } | Job::Read { .. } => {
-                        matches!(self.facts, [_, (_, Fact::Accessed { .. })])
-                    }
-                    _ => false,
-                };
-                (!is_answered && !is_done).then(|| format!("asks {}", describe_job(&job)))?
+            (Fact::Requested, _) => match job_of(cx, record)? {
+                Job::Lock {
+                    path,
+                    mode: LockMode::Exclusive,
+                    ..
+                } => self
+                    .says("ask", format!("for {}", lock_name(&path)))
+                    .shared(),
+                job @ Job::Tree(Op::Close) => self.says("ask", describe_job(&job)),
+                job => self.says("ask", describe_job(&job)).shared(),
+            },
+            (Fact::Resumed, _) => {
+                let job = describe_job(&job_of(cx, record)?);
+                self.says("now handle", format!("the request {job}"))
             }
-            (Fact::Busy, _) => "has to finish its earlier work first".into(),
-            (Fact::Disconnected, _) => "waits for a connection".into(),
-            (Fact::Replied, Some(Note::Replied(reply)))
-                if matches!(reply.job, Job::Tree(Op::Close)) && self.facts[0].0 == record.cause =>
-            {
-                return None;
-            }
-            (Fact::Replied, Some(Note::Replied(reply))) => describe_reply(reply),
+            (Fact::Busy, _) => self.says("have", "to finish its earlier work first"),
+            (Fact::Disconnected, _) => self.says("wait", "for a connection").shared(),
+            (Fact::Replied, Some(Note::Replied(reply))) => self.reply(reply),
             (Fact::Replied, Some(Note::Nested(nested))) => {
-                let verb = if nested.acquired {
-                    "re-enters"
-                } else {
-                    "unlocks but keeps"
+                let verb = if nested.acquired { "re-enter" } else { "keep" };
+                let (lock, count) = (lock_name(&nested.path), nested.hold_count);
+                self.says(verb, format!("{lock}, with a hold count of {count}"))
+            }
+            (Fact::Queued(node, obstacle, ahead), _) => {
+                let place = match *ahead {
+                    Some((ahead, _)) if ahead == node.client => " behind its own node".into(),
+                    Some((ahead, Some(obstacle))) => {
+                        format!(" behind {}, which is {obstacle}", self.name(ahead))
+                    }
+                    Some((ahead, None)) => format!(" behind {}", self.name(ahead)),
+                    None => String::new(),
                 };
-                format!(
-                    "{verb} {}, with a hold count of {}",
-                    lock_name(&nested.path),
-                    nested.hold_count
+                // A client that is out of action did its part earlier.
+                let subject =
+                    self.name(node.client).to_string() + obstacle.map_or("", |_| "'s node");
+                Clause::new(self.id, subject, "join", queue_name(node) + &place).shared()
+            }
+            (Fact::Woken(None), _) => self.says("be", "notified by a watch").shared(),
+            (Fact::Woken(_), _) if cx.ctx.setup.watch_all => self
+                .says("wake", "up out of turn: the herd effect")
+                .shared(),
+            (Fact::Woken(Some(ahead)), _) => {
+                let ahead = self.name(*ahead);
+                self.says(
+                    "be",
+                    format!("notified by a watch, but {ahead} is still ahead"),
                 )
             }
-            (Fact::Notified { is_waiter: true }, _) => "is woken by its watch".into(),
-            (Fact::Notified { .. }, _) => describe_watch_event(cx.history.message(record)?)?,
-            (
-                Fact::Granted {
-                    rival,
-                    is_node_gone,
-                    ..
-                },
-                Some(Note::Lock(lock)),
-            ) => {
-                let (verb, lock) = (
-                    if lock.mode == LockMode::Shared {
-                        "shares"
-                    } else {
-                        "gets"
-                    },
-                    lock_name(&lock.path),
-                );
-                match rival {
-                    _ if is_node_gone => format!("takes {lock}, although its node is gone"),
-                    Some(rival) => format!(
-                        "{verb} {lock}, which {} still believes it holds",
-                        name(rival)
-                    ),
-                    None => format!("{verb} {lock}"),
-                }
-            }
+            (Fact::WatchedInVain, _) => self.says("wait", "for a node that is already gone"),
+            (Fact::Granted(grant), Some(Note::Lock(lock))) => self.grant(*grant, lock),
             (Fact::Left, Some(Note::Lock(lock))) => {
-                match (lock.status == LockStatus::Lost, lock.was_granted) {
-                    (false, true)
-                        if self.is_followed_by(id, |fact| matches!(fact, Fact::Stalled(_))) =>
-                    {
-                        format!("asks to release {}", lock_name(&lock.path))
+                let name = lock_name(&lock.path);
+                match (lock.status, lock.was_granted, lock.mode) {
+                    (LockStatus::Lost, true, _) => self.says("give", format!("up {name}")),
+                    (LockStatus::Lost, false, _) => self.says("lose", "its place in the queue"),
+                    (_, false, _) => self.says("withdraw", "from the queue"),
+                    (_, true, LockMode::Shared) => {
+                        self.says("release", format!("its share of {name}"))
                     }
-                    (false, true) if lock.mode == LockMode::Shared => {
-                        format!("releases its share of {}", lock_name(&lock.path))
-                    }
-                    (false, true) => format!("releases {}", lock_name(&lock.path)),
-                    (false, false) => "leaves the queue".into(),
-                    (true, true) => format!("gives up {}", lock_name(&lock.path)),
-                    (true, false) => "loses its place in the queue".into(),
+                    (_, true, LockMode::Exclusive) => self.says("release", name),
                 }
             }
-            _ => return self.ensemble_predicate(fact, cx.history.note(record)),
+            (Fact::Accessed { is_late }, Some(Note::Accessed(access))) => {
+                self.access(access, *is_late)
+            }
+            (Fact::IncrementLost, _) => self
+                .sentence("The counter had already reached that value, so an increment is lost."),
+            (Fact::Broken(text), _) => self.sentence(*text),
+            (_, note) => match cx.history.message(record) {
+                Some(message) => self.message_clause(fact, message)?,
+                None => self.ensemble_clause(fact, note?)?,
+            },
         })
     }
 
-    /// Like [`Writer::predicate`], for connections and elections.
-    fn ensemble_predicate(&self, fact: Fact, note: Option<&Note>) -> Option<String> {
-        let name = |node: NodeId| self.cx.ctx.name(node);
-        let is_one_of_many = || {
-            self.facts
-                .iter()
-                .filter(|(_, fact)| matches!(fact, Fact::Suspended { .. }))
-                .count()
-                > 2
-        };
-        Some(match (fact, note) {
-            (Fact::Connected { .. }, _) if is_one_of_many() => "reconnects".into(),
-            (Fact::Suspended { .. }, _) if is_one_of_many() => "is disconnected".into(),
-            (Fact::Stalled(node), _) => {
-                format!("waits for {}", with_obstacle(name(node), Some("paused")))
+    fn message_clause(&self, fact: &Fact, message: &Message) -> Option<Clause> {
+        let (trace, noun) = (self.cx.history.trace, message_noun(message));
+        let envelope = trace.message(self.record.message);
+        let (from, to) = (self.name(envelope.from), self.name(envelope.to));
+        Some(match (fact, push_of(message)) {
+            (Fact::MessageLost(_), _) => {
+                let reason = loss_reason(trace, &self.cx.ctx.names, self.record);
+                self.sentence(format!("A {noun} from {from} to {to} is lost {reason}."))
             }
-            (
-                Fact::Connected {
-                    is_new_session: true,
-                    ..
-                },
-                _,
-            ) => "opens a new session".into(),
-            (Fact::Connected { previous, .. }, Some(Note::Connection(connection))) => {
-                match previous {
-                    Some(previous) if previous != connection.server => {
-                        format!("moves its session to {}", name(connection.server))
-                    }
-                    _ => format!("reconnects to {}", name(connection.server)),
-                }
+            (Fact::Stalled(_), _) => {
+                self.says("send", format!("a {noun} to {to}, which is paused"))
             }
+            (Fact::Behind(path), _) => self.sentence(format!(
+                "{from} answers {to} from its own copy, which is behind: it lacks a \
+                 committed change to {}.",
+                short_name(path)
+            )),
             (
-                Fact::Suspended {
-                    obstacle,
-                    has_lost_heartbeat,
-                },
-                Some(Note::Connection(connection)),
+                Fact::Notified,
+                Some(Push::Event {
+                    watch, happened, ..
+                }),
             ) => {
-                // Either of the two may be the one that is cut off.
-                let server = with_obstacle(
-                    name(connection.server),
-                    obstacle.filter(|obstacle| *obstacle != "cut off"),
-                );
-                let reason = if has_lost_heartbeat && obstacle.is_none() {
-                    " after a loss of heartbeats"
-                } else {
-                    ""
+                let change = match happened {
+                    WatchEvent::Created => "was created",
+                    WatchEvent::Deleted => "was deleted",
+                    WatchEvent::Changed => "has changed",
+                    WatchEvent::Children => "has different children",
                 };
-                format!("loses its connection to {server}{reason}")
-            }
-            (Fact::SessionLost { is_told: true }, _) => {
-                "learns that its session has expired".into()
-            }
-            (Fact::SessionLost { .. }, _) => "sees its session time out on its own clock".into(),
-            (
-                Fact::Looking {
-                    was_leader: true,
-                    has_majority: false,
-                },
-                _,
-            ) => "steps down for lack of a majority".into(),
-            (
-                Fact::Looking {
-                    was_leader: true, ..
-                },
-                _,
-            ) => "steps down".into(),
-            (
-                Fact::Looking {
-                    has_majority: false,
-                    ..
-                },
-                _,
-            ) => "looks for a leader, but cannot reach a majority".into(),
-            (Fact::Looking { .. }, _)
-                if self.facts.iter().all(|(_, fact)| *fact != Fact::Leading) =>
-            {
-                "looks for a leader".into()
-            }
-            (Fact::Leading, Some(Note::Stands(status))) => {
-                format!("is elected leader for epoch {}", status.epoch)
-            }
-            (Fact::Following, Some(Note::Stands(status))) => {
-                format!("follows {} in epoch {}", name(status.leader?), status.epoch)
+                let path = short_name(&watch.path);
+                self.says("be", format!("notified that {path} {change}"))
+                    .shared()
             }
             _ => return None,
         })
     }
 
-    fn add_fact(&mut self, id: RecordId, fact: Fact) {
-        let (cx, clauses) = (self.cx, &mut self.clauses);
-        let name = |node: NodeId| cx.ctx.name(node);
-        match fact {
-            Fact::Queued {
-                client,
-                ahead,
-                obstacle,
-                is_first,
-                is_overtaken,
-            } => clauses.add(
-                name(client),
-                match ahead {
-                    Some(ahead) if ahead == client => "queues behind its own node".into(),
-                    Some(ahead) if is_overtaken => {
-                        format!(
-                            "queues behind {}, whose later request overtakes it",
-                            name(ahead)
-                        )
+    /// Words sessions, transactions and elections.
+    fn ensemble_clause(&self, fact: &Fact, note: &Note) -> Option<Clause> {
+        let name = self.name(self.subject);
+        Some(match (fact, note) {
+            (_, Note::Connection(connection)) => {
+                let server = self.name(connection.server);
+                match (fact, connection.reason) {
+                    (Fact::SessionOpened, _) => {
+                        self.says("open", format!("a session at {server}")).shared()
                     }
-                    Some(ahead) => {
-                        format!("queues behind {}", with_obstacle(name(ahead), obstacle))
+                    (Fact::Reconnected, _) => {
+                        self.says("resume", format!("its session at {server}"))
                     }
-                    None => if is_first {
-                        "is first in the queue"
-                    } else {
-                        "joins the queue"
+                    (Fact::Suspended, CLOSED_REASON | WRONG_SESSION_REASON) => {
+                        self.says("lose", format!("its connection to {server}"))
                     }
-                    .to_string(),
-                },
-            ),
-            Fact::Expired {
-                client,
-                obstacle,
-                is_old,
-            } => clauses.add_sentence(match obstacle {
-                _ if is_old => format!("An abandoned session of {} expires", name(client)),
-                Some(obstacle) => {
-                    format!("{}'s session expires while it is {obstacle}", name(client))
+                    (Fact::Suspended, _) => self.says(
+                        "drop",
+                        format!("its connection to {server} after a timeout"),
+                    ),
+                    (Fact::SessionLost { is_told: true }, _) => {
+                        self.says("learn", "of its session's expiry")
+                    }
+                    _ => self.says("see", "its session time out on its own clock"),
                 }
-                None => format!(
-                    "{}'s session expires, as the leader has not heard from it in time",
-                    name(client)
-                ),
-            }),
-            Fact::NodeDeleted { client, seq, next } => {
-                let next = next
-                    .map(|next| format!(", so {} is first in the queue", name(next)))
-                    .unwrap_or_default();
-                clauses.add_sentence(format!("{}'s node #{seq} is deleted{next}", name(client)));
             }
-            Fact::NodeStays(seq) => clauses.add_sentence(format!(
-                "Node #{seq} is not ephemeral, so it stays in the queue"
+            (Fact::Expired(_, Some(obstacle)), _) => {
+                self.sentence(format!("{name}'s session expires while it is {obstacle}."))
+            }
+            (Fact::Expired(..), _) => self.sentence(format!(
+                "{name}'s session expires, as the leader has not heard from it in time."
             )),
-            Fact::Accessed {
-                is_late,
-                loses_increment,
-            } => {
-                if let Some(Note::Accessed(access)) = note_at(cx, id) {
-                    self.add_access(access, is_late, loses_increment);
-                }
+            (Fact::UnusedExpired(_), _) => {
+                self.sentence(format!("A session that {name} is not using expires."))
             }
-            _ => {
-                if let Some(predicate) = self.predicate(id, fact) {
-                    self.clauses.add(name_at(cx, id), predicate);
-                }
+            (Fact::NodesDeleted(nodes, next), _) => {
+                let (owner, queue) = (self.name(nodes[0].client), queue_name(&nodes[0]));
+                let nodes = match &nodes[..] {
+                    [node] => format!("node #{} is", node.seq),
+                    _ => count_in_words(nodes.len(), "", "lock nodes are"),
+                };
+                let next = next.map(|next| format!(", so {} is first in {queue}", self.name(next)));
+                self.sentence(format!(
+                    "{owner}'s {nodes} deleted{}.",
+                    next.unwrap_or_default()
+                ))
             }
+            (Fact::NodeStays, _) => self.sentence("Its node stays until a majority can delete it."),
+            (Fact::Committed | Fact::CaughtUp, Note::Applied(entry)) => {
+                let change = match &entry.txn.change {
+                    TreeChange::Create { path, .. } => {
+                        format!("the creation of {}", shorten_message(path))
+                    }
+                    TreeChange::Delete { path } => format!("the deletion of {}", short_name(path)),
+                    TreeChange::Set { path, data } => {
+                        format!("{} = {}", short_name(path), quote(data))
+                    }
+                    TreeChange::Close { client, .. } => {
+                        format!("the end of {}'s session", self.name(*client))
+                    }
+                    _ => return None,
+                };
+                let verb = if *fact == Fact::Committed {
+                    "commit"
+                } else {
+                    "now apply"
+                };
+                self.says(verb, change)
+            }
+            (Fact::Looking(leader), Note::Stands(status)) if *leader == self.subject => {
+                self.says("step", format!("down because {}", status.reason))
+            }
+            (Fact::Looking(leader), _) => self
+                .says(
+                    "start",
+                    format!("an election to replace {}", self.name(*leader)),
+                )
+                .shared(),
+            (Fact::InMinority, _) => self.says("cannot", "reach a majority").shared(),
+            (Fact::Leading, Note::Stands(status)) => {
+                self.says("be", format!("elected leader for epoch {}", status.epoch))
+            }
+            (Fact::Following, Note::Stands(status)) => {
+                let leader = self.name(status.leader?);
+                self.says("follow", format!("{leader} in epoch {}", status.epoch))
+                    .briefly(leader)
+                    .shared()
+            }
+            _ => return None,
+        })
+    }
+
+    fn reply(&self, reply: &ClientReplyNote) -> Clause {
+        let job = match reply.job {
+            Job::Increment { times: 2.., .. } => "to finish its increments".into(),
+            _ => describe_job(&reply.job),
+        };
+        let is_read = matches!(&reply.job, Job::Tree(op) if op.is_read());
+        let answer = match (reply.result, &reply.tree_result) {
+            ("ConnectionLoss", _) if is_read => "no answer".into(),
+            ("unknown" | "ConnectionLoss", _) => {
+                return self.says(
+                    "cannot",
+                    format!("tell whether its request {job} took effect"),
+                );
+            }
+            (result, _) if !reply.ok => {
+                let reason = failure_reason(result);
+                return self
+                    .says("fail", format!("{job}: {reason}"))
+                    .briefly(format!(": {reason}"));
+            }
+            (_, Some(OpResult::Children(names))) => {
+                count_in_words(names.len(), "child", "children")
+            }
+            (_, Some(OpResult::Stat(Some(_)))) => "word that the node exists".into(),
+            (_, Some(OpResult::Stat(None))) => "word that there is no such node".into(),
+            (_, Some(OpResult::Data(data, _))) => quote(data),
+            _ => "a confirmation".into(),
+        };
+        self.says("get", format!("{answer} for its request {job}"))
+            .briefly(answer)
+    }
+
+    fn grant(&self, grant: Grant, lock: &LockNote) -> Clause {
+        let remark = match grant {
+            Grant::NodeGone => ", although its node is gone".into(),
+            Grant::Rival(rival) => format!(", which {} still believes it holds", self.name(rival)),
+            Grant::AheadOf(0) => String::new(),
+            Grant::AheadOf(bits) => {
+                let waiters =
+                    (0..self.cx.ctx.setup.file_node()).filter(|node| bits >> node & 1 == 1);
+                let names: Vec<_> = waiters.map(|node| self.name(node).into()).collect();
+                format!(" ahead of {}", short_list(&mut names.into_iter()))
+            }
+        };
+        let rest = lock_name(&lock.path) + &remark;
+        match lock.mode {
+            LockMode::Shared => self.says("get", format!("a share of {rest}")).shared(),
+            LockMode::Exclusive => self.says("get", rest),
         }
     }
 
-    fn add_access(&mut self, access: &AccessNote, is_late: bool, loses_increment: bool) {
-        let (client, token) = (self.cx.ctx.name(access.client), access.request.token);
+    fn access(&self, access: &AccessNote, is_late: bool) -> Clause {
         let (verb, object) = match &access.request.op {
             FileOp::Read => ("read", "the file".into()),
             FileOp::SetCounter(value) => ("write", value.to_string()),
@@ -464,238 +453,126 @@ impl Writer<'_, '_> {
             FileOp::Replace(text) => ("write", quote(text)),
         };
         if !access.accepted {
-            let fence = access.fence;
-            return self.clauses.add_sentence(format!(
-                "{client} tries to {verb} {object}, but the file refuses: token {token} is older \
-                 than {fence}"
-            ));
-        }
-        let lateness = if is_late {
-            " without holding the lock, and the file accepts it"
-        } else {
-            ""
-        };
-        self.clauses
-            .add(client, format!("{verb}s {object}{lateness}"));
-        if loses_increment {
-            self.clauses.add_sentence(
-                "The counter had reached that value already, so an increment is lost",
+            let reason = format!(
+                "token {} is older than {}",
+                access.request.token, access.fence
             );
-        }
-    }
-
-    fn add_waiters(&mut self) {
-        let ctx = self.cx.ctx;
-        let woken = self.facts.iter().filter_map(|&(id, fact)| {
-            if let Fact::StillBehind(ahead) = fact {
-                Some((id, ahead))
-            } else {
-                None
-            }
-        });
-        let woken: Vec<_> = woken
-            .filter(|(id, _)| {
-                !self.is_followed_by(*id, |fact| matches!(fact, Fact::Granted { .. }))
-            })
-            .collect();
-        for &(id, ahead) in &woken {
-            let predicate = if ctx.setup.watch_all {
-                "wakes up for nothing: the herd effect".into()
-            } else {
-                format!("has to wait for {}", ctx.name(ahead))
-            };
-            self.clauses.add(name_at(self.cx, id), predicate);
-        }
-        if let Some((_, Fact::Granted { waiters, .. })) = self
-            .facts
-            .iter()
-            .rfind(|(_, fact)| matches!(fact, Fact::Granted { .. }))
-            && woken.is_empty()
-        {
-            let waiters = ctx
-                .names
-                .iter()
-                .enumerate()
-                .filter(|(node, _)| waiters >> node & 1 == 1);
-            waiters.for_each(|(_, name)| self.clauses.add(name, "waits meanwhile"));
+            self.says(
+                "try",
+                format!("to {verb} {object}, but the file refuses: {reason}"),
+            )
+        } else if is_late {
+            self.says(
+                verb,
+                object + " without holding the lock, and the file accepts it",
+            )
+        } else {
+            self.says(verb, object)
         }
     }
 }
 
-/// A sentence for each reason why messages are lost.
-pub(super) fn add_losses(cx: &Cx<'_>, facts: &Facts, clauses: &mut Clauses<'_>) {
-    let mut reasons: Vec<(String, Vec<&Record>)> = Vec::new();
-    for (id, _) in facts.iter().filter(|(_, fact)| *fact == Fact::MessageLost) {
-        let loss = cx.history.trace.record(*id);
-        let reason = loss_reason(cx.history.trace, &cx.ctx.names, loss);
-        match reasons.iter_mut().find(|(known, _)| *known == reason) {
-            Some((_, losses)) => losses.push(loss),
-            None => reasons.push((reason, vec![loss])),
-        }
-    }
-    let identify = |loss: &Record| {
-        let message = cx.history.trace.message(loss.message);
-        (
-            cx.history
-                .message(loss)
-                .and_then(message_noun)
-                .unwrap_or("message"),
-            message.from,
-            message.to,
-        )
-    };
-    for (reason, losses) in reasons {
-        let first @ (noun, from, to) = identify(losses[0]);
-        let name = |node| {
-            if node == cx.ctx.setup.file_node() {
-                "the file"
-            } else {
-                cx.ctx.name(node)
-            }
-        };
-        let message = format!("{noun} from {} to {}", name(from), name(to));
-        let sentence = match losses.len() {
-            1 => format!("a {message} is lost {reason}"),
-            count if losses.iter().all(|loss| identify(loss) == first) => {
-                format!(
-                    "{} of a {message} are lost {reason}",
-                    count_in_words(count, "", "copies")
-                )
-            }
-            count => format!(
-                "{} are lost {reason}",
-                count_in_words(count, "", "requests or replies")
-            ),
-        };
-        // Losses are told last, even if the outcome follows them.
-        let is_overcome = facts
-            .last()
-            .is_some_and(|(_, fact)| *fact != Fact::MessageLost);
-        clauses.add_sentence(if is_overcome {
-            format!("Along the way, {sentence}")
-        } else {
-            capitalised(&sentence)
-        });
+fn queue_name(node: &QueueNode) -> String {
+    match &*node.lock {
+        DEFAULT_LOCK_PATH => "the queue".into(),
+        path => format!("the queue for {}", short_name(path)),
     }
 }
 
-fn heading(cx: &Cx<'_>, kind: &EpisodeKind, facts: &Facts) -> Option<String> {
-    if is_turn(kind) {
-        let mut grants = facts
-            .iter()
-            .filter(|(_, fact)| matches!(fact, Fact::Granted { .. }));
-        let holder = name_at(cx, grants.next()?.0);
-        return Some(if grants.next().is_some() {
-            "Shared turn".into()
-        } else {
-            format!("{holder}'s turn")
-        });
-    }
-    if *kind == REQUEST || *kind == BATCH {
-        return Some(
-            match facts
-                .iter()
-                .filter(|(_, fact)| *fact == Fact::Requested)
-                .count()
-            {
-                1 => match job_of(cx, cx.history.trace.record(facts[0].0))? {
-                    Job::Tree(Op::List { .. }) => "List".into(),
-                    job @ (Job::Unlock(..) | Job::Cancel(_) | Job::Tree(_)) => {
-                        capitalised(job.name())
-                    }
-                    _ => "Request".into(),
-                },
-                count => capitalised(&count_in_words(count, "", "requests")),
-            },
-        );
-    }
-    let heading = match facts
-        .iter()
-        .rfind(|(_, fact)| *fact != Fact::MessageLost)
-        .or(facts.last())?
-        .1
-    {
-        Fact::Following => "Rejoining",
-        Fact::Looking { .. } => "Leader search",
+/// The heading of a part of an episode that ends with this fact.
+fn part_heading(cx: &Cx<'_>, id: RecordId, fact: &Fact) -> Option<String> {
+    let heading = match fact {
+        Fact::Requested | Fact::Resumed => "Request",
+        Fact::Granted(_) | Fact::Accessed { is_late: false } => {
+            return Some(format!("{}'s turn", cx.ctx.name(subject_of(cx, id, fact))));
+        }
+        Fact::Committed => "Commit",
+        Fact::Behind(_) => "Stale read",
+        Fact::Replied => "Result",
+        Fact::Queued(..) => "Queueing",
+        Fact::Notified | Fact::Woken(_) => "Notification",
+        Fact::NodesDeleted(..) => "Deletion",
+        Fact::Stalled(_) | Fact::WatchedInVain => "Waiting",
+        Fact::SessionOpened => "New session",
+        Fact::Reconnected => "Reconnection",
+        Fact::Suspended => "Disconnection",
+        Fact::Looking(_) => "Leader search",
         Fact::Leading => "Election",
-        Fact::Suspended { .. } => "Disconnection",
-        _ if *kind == EXPIRY => "Expiry",
-        _ if *kind != SEQUEL => return None,
-        Fact::Connected { .. } => "New session",
-        Fact::MessageLost | Fact::Stalled(_) => "Delay",
-        Fact::Queued { .. } => "Queueing",
-        _ => "Progress",
+        Fact::Following => "New follower",
+        _ => return None,
     };
     Some(heading.into())
 }
 
-pub(super) fn describe(cx: &Cx<'_>, kind: &EpisodeKind, facts: &Facts) -> Wording {
-    let mut writer = Writer {
-        cx,
-        facts,
-        clauses: Clauses::default(),
-    };
-    let is_herd = |id: RecordId| {
-        cx.ctx.setup.watch_all
-            && facts
-                .iter()
-                .any(|&(same, fact)| same == id && matches!(fact, Fact::StillBehind(_)))
-    };
-    let told = facts.iter().filter(|&&(id, fact)| match fact {
-        Fact::Notified { .. } => !is_herd(id),
-        _ => fact != Fact::MessageLost,
-    });
-    let told: Vec<_> = told.collect();
-    let increment = |&(id, fact): &(RecordId, Fact)| {
-        counter_at(cx, id).filter(|_| {
-            fact == Fact::Accessed {
-                is_late: false,
-                loses_increment: false,
-            }
-        })
-    };
-    for run in told.chunk_by(|a, b| increment(a).is_some() && increment(b).is_some()) {
-        match note_at(cx, run[0].0) {
-            Some(Note::Accessed(access)) if run.len() > 1 => {
-                let values: Vec<u64> = run.iter().filter_map(|fact| increment(fact)).collect();
-                writer.clauses.add(
-                    cx.ctx.name(access.client),
-                    format!("writes {}", list_values(&values)),
-                );
-            }
-            _ => writer.add_fact(run[0].0, run[0].1),
+pub(super) fn describe(cx: &Cx<'_>, kind: &EpisodeKind, facts: &[(RecordId, Fact)]) -> Wording {
+    let mut heading = capitalised(kind.singular);
+    let mut clauses = Vec::new();
+    for (id, fact) in facts {
+        let (id, record) = (*id, cx.history.trace.record(*id));
+        let subject = subject_of(cx, id, fact);
+        let mut clause = Writer {
+            cx,
+            id,
+            record,
+            subject,
         }
+        .clause(fact)
+        .expect("a fact has the record that its clause needs");
+        clause.heading = part_heading(cx, id, fact);
+        match fact {
+            Fact::Left if *kind == REQUEST && clauses.is_empty() => heading = "Unlock".into(),
+            _ if matches!(fact, Fact::Granted(_))
+                || [&SEQUEL, &SEARCH, &RECONNECTION].contains(&kind) =>
+            {
+                heading = clause.heading.clone().unwrap_or(heading)
+            }
+            _ => {}
+        }
+        if let Some(job @ (Job::Tree(_) | Job::Cancel(_))) = job_of(cx, record)
+            && *kind == REQUEST
+        {
+            heading = capitalised(if job.name() == "ls" {
+                "list"
+            } else {
+                job.name()
+            });
+        }
+        clauses.push(clause);
     }
-    writer.add_waiters();
-    add_losses(cx, facts, &mut writer.clauses);
-    Wording::new(
-        heading(cx, kind, facts).unwrap_or_else(|| capitalised(kind.singular)),
-        writer.clauses.finish(),
-    )
+    Wording::of(heading, clauses)
 }
 
-fn describe_watch_event(message: &Message) -> Option<String> {
-    let Message::ToClient {
-        says:
-            ToClient::Push {
-                what: Push::Event {
-                    watch, happened, ..
-                },
-                ..
-            },
-        ..
-    } = message
-    else {
-        return None;
+/// What a process does with a message that leads to no fact.
+pub(super) fn describe_arrival(cx: &Cx<'_>, receive: RecordId) -> Option<Clause> {
+    let trace = cx.history.trace;
+    let record = trace.record(receive);
+    let effects = (receive + 1..trace.len())
+        .map(|id| trace.record(id))
+        .take_while(|effect| effect.cause == receive);
+    let mut earlier = (record.cause..receive).map(|id| trace.record(id));
+    let is_copy =
+        earlier.any(|other| other.kind == RecordKind::Receive && other.message == record.message);
+    let only_sends = effects
+        .clone()
+        .all(|effect| effect.kind == RecordKind::Send);
+    let text = match cx.history.message(record)? {
+        Message::Access(_) if only_sends => {
+            "It has already seen this access, and does not apply it again.".into()
+        }
+        message if is_copy && only_sends && op_of(message).is_some() => {
+            "It does not carry out the request again.".into()
+        }
+        _ if is_copy && only_sends => "The copy brings nothing new.".into(),
+        _ => {
+            let send = effects
+                .filter(|effect| effect.kind == RecordKind::Send)
+                .last()?;
+            let noun = message_noun(cx.history.message(send)?);
+            let messages = send.message..send.message + u32::from(send.count);
+            let receivers =
+                short_list(&mut messages.map(|id| cx.ctx.name(trace.message(id).to).into()));
+            format!("It sends the {noun} to {receivers}.")
+        }
     };
-    let change = match happened {
-        WatchEvent::Created => "was created",
-        WatchEvent::Deleted => "was deleted",
-        WatchEvent::Changed => "has changed",
-        WatchEvent::Children => "has different children",
-    };
-    Some(format!(
-        "learns from its watch that {} {change}",
-        short_name(&watch.path)
-    ))
+    Some(Clause::sentence(receive, text))
 }

@@ -3,7 +3,7 @@
 use super::{
     Client, ConnectionState, JobResult, RequestSource, recipe, reply_to_user, send_request,
 };
-use crate::protocol::note::{ConnectionNote, ConnectionStatus};
+use crate::protocol::note::{ConnectionNote, ConnectionStatus, WRONG_SESSION_REASON};
 use crate::protocol::tree::{Op, SessionId};
 use crate::protocol::{Ctx, Effects, Job, Message, Note, Timer, ToServer, Write};
 use lightcone_trace::RecordId;
@@ -67,7 +67,7 @@ pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, o
         // A delayed duplicate of `Connect` can reach a restarted server, which then opens a second
         // session. Pings on this connection would keep that session alive instead of the client's.
         if session != client.session {
-            disconnect(ctx, client, "the server takes it for another session", out);
+            disconnect(ctx, client, WRONG_SESSION_REASON, out);
         }
         return;
     }
