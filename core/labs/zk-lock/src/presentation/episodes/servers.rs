@@ -3,7 +3,7 @@
 use super::switches::PERSISTENT_NODES;
 use super::{Activity, CATCH_UP, ELECTION, EXPIRY, Episodes, Event, FIRST_ELECTION, Fact, is_turn};
 use crate::presentation::queues::QueueNode;
-use crate::protocol::note::StatusNote;
+use crate::protocol::note::{LockStatus, StatusNote};
 use crate::protocol::tree::{SessionId, TreeChange};
 use crate::protocol::{Entry, ServerState};
 use lightcone_protocol::episodes::EpisodeId;
@@ -98,6 +98,12 @@ impl Episodes {
             && is_turn(event.log.episode(episode).kind)
             && obstacle(node.client).is_none()
             && ahead.is_none_or(|(_, obstacle)| obstacle.is_none());
+        // A node that arrives during a turn for which it competed is told in that turn.
+        let turn = self.last_turn.filter(|&(turn, holder)| {
+            let claim = self.client(holder).claim(LockStatus::Granted);
+            turn > episode && claim.is_some_and(|claim| claim.path == node.lock)
+        });
+        let episode = turn.map_or(episode, |(turn, _)| turn);
         if !is_routine {
             let fact = Fact::Queued(Box::new(node.clone()), obstacle(node.client), ahead);
             self.add_fact(event, episode, fact);
