@@ -21,7 +21,7 @@ fn neighbours_merge_and_cite_their_last_record() {
             deliver(3, "P3", "a"),
             deliver(4, "P3", "b")
         ]),
-        ["2: P1 and P2 deliver a.", "4: P3 delivers a and b."]
+        ["3: P1, P2 and P3 deliver a.", "4: P3 delivers b."]
     );
     let hold = Clause::new(2, "P1", "hold", "a back").briefly("it back");
     assert_eq!(hold.text(), "P1 holds a back.");

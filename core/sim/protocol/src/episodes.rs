@@ -77,8 +77,8 @@ pub trait Narrator<P: Protocol>: DynClone {
     }
 
     /// What follows "S1 receives the vote from S2" for a message that the user held, delayed or
-    /// duplicated, if no episode has a clause about its handler. `None` gives the lab's rule for
-    /// the record.
+    /// duplicated, if no episode has a clause about its handler. `None` gives the lab's
+    /// explanation of the record, if it has one.
     fn arrival_clauses(
         &self,
         _cx: &CheckContext<'_, P>,

@@ -5,11 +5,11 @@ use super::summary::with_article;
 use super::{StepWriter, StoryStep};
 use crate::Run;
 use lightcone_base::format::{capitalised, identifier_to_words, shorten};
-use lightcone_base::json::millis_text;
+use lightcone_base::json::{JsonObject, humanize, millis_text};
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and,
 };
-use lightcone_spec::{Delay, LinkChange, ParamType};
+use lightcone_spec::{Delay, LinkChange};
 use lightcone_trace::{
     Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NO_NODE, NONE, NodeId,
     RecordId, RecordKind, drop_reason,
@@ -87,15 +87,31 @@ impl StepWriter<'_> {
 
     fn describe_alike(&self, records: &[RecordId]) -> Vec<Clause> {
         let count = |plural: &str| capitalised(&count_in_words(records.len(), "", plural));
-        let text = match self
-            .accepted_action(records[0])
-            .filter(|_| records.len() > SETTINGS_TOLD_MAX)
-        {
-            Some(Action::Link { change, .. }) => {
+        let actions: Vec<&Action> = records
+            .iter()
+            .filter_map(|&id| self.accepted_action(id))
+            .collect();
+        let are_many = actions.len() > SETTINGS_TOLD_MAX;
+        let text = match actions[..] {
+            [
+                Action::Link { from, to, change },
+                Action::Link {
+                    from: back,
+                    to: home,
+                    ..
+                },
+            ] if (from, to) == (home, back) => {
+                let ends = self.names(&[*from, *to]);
+                format!(
+                    "The links between {ends} change: {}.",
+                    describe_settings(change)
+                )
+            }
+            [Action::Link { change, .. }, ..] if are_many => {
                 format!("{} change: {}.", count("links"), describe_settings(change))
             }
-            Some(_) => format!("{} are rescheduled.", count("timers")),
-            None => {
+            _ if are_many => format!("{} are rescheduled.", count("timers")),
+            _ => {
                 let describe = |&id: &RecordId| Clause::sentence(id, self.describe_record(id).1);
                 return records.iter().map(describe).collect();
             }
@@ -154,28 +170,30 @@ impl StepWriter<'_> {
     }
 
     fn name_action(&self, action: &Action) -> String {
-        let (noun, label) = match action {
-            Action::Request(request) => {
-                let label = self
-                    .run
-                    .store
-                    .display_request(request)
-                    .plain_label(self.run.display_names());
-                let label = match (request.operation.args, label.split_once(' ')) {
-                    // A lone value needs no name.
-                    ([only], _) if matches!(only.takes, ParamType::Json) => {
-                        label.replacen(&format!(" {}", only.name), "", 1)
-                    }
-                    ([_, _, ..], Some((operation, arguments))) if arguments.contains(", ") => {
-                        format!("{operation} ({arguments})")
-                    }
-                    _ => label,
-                };
-                (format!("{}'s request", self.name(request.node)), label)
-            }
-            _ => ("The action".into(), action.label(self.run.display_names())),
+        let names = self.run.display_names();
+        let Action::Request(request) = action else {
+            return format!(
+                "The action “{}”",
+                shorten(&action.label(names), LABEL_CHARS_MAX)
+            );
         };
-        format!("{noun} “{}”", shorten(&label, LABEL_CHARS_MAX))
+        let (mut arguments, operation) = (JsonObject::new(), request.operation);
+        let displayed = self.run.store.display_request(request);
+        displayed
+            .args
+            .write_plain(operation.args, names, &mut arguments);
+        let noun = format!(
+            "{}'s {} request",
+            self.name(request.node),
+            identifier_to_words(operation.name)
+        );
+        if arguments.is_empty() {
+            return noun;
+        }
+        format!(
+            "{noun} ({})",
+            shorten(&humanize(&arguments.end()), LABEL_CHARS_MAX)
+        )
     }
 
     fn describe_action(&self, action: &Action) -> (&'static str, String) {

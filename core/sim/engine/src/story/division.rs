@@ -144,7 +144,7 @@ impl Divider<'_> {
 
     fn fits(&self, step: &[Entry<'_>], next: &[Entry<'_>]) -> bool {
         let sentences = self.write(&[step, next].concat());
-        sentences.iter().map(word_count).sum::<usize>() <= StoryStep::WORDS_MAX
+        sentences.iter().map(Sentence::word_count).sum::<usize>() <= StoryStep::WORDS_MAX
     }
 
     fn write(&self, entries: &[Entry<'_>]) -> Vec<Sentence> {
@@ -273,22 +273,18 @@ impl Divider<'_> {
     }
 }
 
-fn word_count(sentence: &Sentence) -> usize {
-    sentence.text.split_whitespace().count()
-}
-
 /// What is said about one record cannot be divided, so it is cut if it is too long for a step.
 fn within_limit(mut sentences: Vec<Sentence>) -> Vec<Sentence> {
     let mut room = StoryStep::WORDS_MAX;
-    let is_too_long = sentences.iter().map(word_count).sum::<usize>() > room;
+    let is_too_long = sentences.iter().map(Sentence::word_count).sum::<usize>() > room;
     for i in 0..sentences.len() {
-        if is_too_long && word_count(&sentences[i]) >= room {
+        if is_too_long && sentences[i].word_count() >= room {
             let words: Vec<&str> = sentences[i].text.split_whitespace().take(room).collect();
             sentences[i].text = words.join(" ") + "…";
             sentences.truncate(i + 1);
             break;
         }
-        room -= word_count(&sentences[i]);
+        room -= sentences[i].word_count();
     }
     sentences
 }

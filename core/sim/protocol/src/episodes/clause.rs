@@ -91,19 +91,32 @@ pub struct Sentence {
     pub text: String,
 }
 
-/// Merges neighbouring clauses, and keeps their order. Each comes with whether it may be
-/// [brief](Clause::briefly).
+impl Sentence {
+    pub fn word_count(&self) -> usize {
+        self.text.split_whitespace().count()
+    }
+}
+
+/// Merges neighbouring clauses into few words, and keeps their order. Each comes with whether it
+/// may be [brief](Clause::briefly).
 #[doc(hidden)]
 pub fn write_sentences(clauses: &[(&Clause, bool)]) -> Vec<Sentence> {
-    let mut drafts: Vec<Draft<'_>> = clauses
-        .iter()
-        .map(|&(clause, is_brief)| Draft::new(clause, is_brief))
-        .collect();
-    drafts.dedup_by(|next, draft| draft.take_predicate(next));
-    drafts.dedup_by(|next, draft| draft.take_subjects(next));
-    let mut sentences: Vec<Sentence> = drafts.iter().map(Draft::write).collect();
-    sentences.dedup();
-    sentences
+    let write = |merges_subjects_first: bool| {
+        let drafts = clauses
+            .iter()
+            .map(|&(clause, is_brief)| Draft::new(clause, is_brief));
+        let mut drafts: Vec<Draft<'_>> = drafts.collect();
+        if merges_subjects_first {
+            drafts.dedup_by(|next, draft| draft.take_subjects(next));
+        }
+        drafts.dedup_by(|next, draft| draft.take_predicate(next));
+        drafts.dedup_by(|next, draft| draft.take_subjects(next));
+        let mut sentences: Vec<Sentence> = drafts.iter().map(Draft::write).collect();
+        sentences.dedup();
+        sentences
+    };
+    let word_count = |all: &Vec<Sentence>| all.iter().map(Sentence::word_count).sum::<usize>();
+    std::cmp::min_by_key(write(false), write(true), word_count)
 }
 
 /// A sentence that can still grow.

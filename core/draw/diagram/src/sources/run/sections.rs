@@ -38,7 +38,9 @@ impl RunRow<'_> {
             };
             if section.is_open {
                 let right = (next - 1.0).max(last + OVERHANG);
-                if let Some(frame) = self.clipped_column(x - OVERHANG - 1.0, right, 1.0, bottom) {
+                // Staggered headings reach over their neighbours.
+                let top = if rows > 1 { self.plot.y } else { 1.0 };
+                if let Some(frame) = self.clipped_column(x - OVERHANG - 1.0, right, top, bottom) {
                     self.painter.draw_box(frame, 8.0, Hue::Blue, 0.16);
                 }
             } else if section.detail == StepDetail::Folded
