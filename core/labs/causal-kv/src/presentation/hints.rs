@@ -137,8 +137,9 @@ impl Hints {
 impl DiagramHints<CausalKv> for Hints {
     fn for_run(&self, ctx: &Ctx) -> RunHints {
         let (nodes, all) = (ctx.setup.nodes.count() as NodeId, ctx.processes() as NodeId);
-        // Every other client goes above the nodes, and the rest below.
-        let order = (nodes..all).step_by(2).chain(0..nodes).collect();
+        // The first half of the clients goes above the nodes, and the rest below.
+        let above = nodes..nodes + (all - nodes).div_ceil(2);
+        let order = above.chain(0..nodes).collect();
         RunHints {
             order,
             chip_meaning: "Apply",

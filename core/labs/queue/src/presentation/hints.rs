@@ -395,8 +395,7 @@ impl Hints {
         }
     }
 
-    /// Names the brokers of the first queue that accepts a message, and puts its owner beside the
-    /// clients.
+    /// Names the brokers of the first queue that accepts a message.
     fn assign_roles(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         if cx.record.kind == RecordKind::Boot
             && cx.ctx.roles[usize::from(cx.record.node)] != "store"
@@ -422,9 +421,6 @@ impl Hints {
                     .map(|&replica| Hint::Role(replica, "replica")),
             );
             hints.push(Hint::Role(owner, "owner"));
-            let mut brokers: Vec<NodeId> = (0..cx.ctx.setup.brokers.count() as NodeId).collect();
-            brokers.sort_by_key(|broker| (*broker == owner, request.replicas.contains(broker)));
-            hints.push(Hint::Order(brokers));
         }
         let Roles::Assigned { replicas } = &self.roles else {
             return;
