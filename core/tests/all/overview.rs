@@ -102,7 +102,8 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
     let scene = lay_out_with_caption(&run, &index, view, &run.frame(), &caption_words(&run, None));
     let texts = scene_texts(&scene);
     for text in [
-        "Raft lock manager. A crash and a partition. Seed 4.",
+        "Raft lock manager. A crash and a partition. PreVote: off. \
+         Network: delays of 8 to 16 ms. Seed 4.",
         "23 failed elections",
         "No: term is 25",
         "Leader, term 27",

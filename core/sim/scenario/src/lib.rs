@@ -172,10 +172,27 @@ impl Scenario {
         self.differs_from_namesakes(Some(self.seed))
     }
 
-    /// Like [`Scenario::is_changed`], but another seed counts too, since it may give another
-    /// outcome.
+    /// Whether the title is left over from a built-in scenario that has since been changed. Another
+    /// seed counts too, since it may give another outcome.
+    ///
+    /// A user may choose the same title by chance. It is theirs if their script has it, or if the
+    /// run does not stem from that scenario.
     pub fn has_outdated_title(&self) -> bool {
-        self.differs_from_namesakes(None)
+        let is_origin = |builtin: &BuiltinScenario| {
+            Scenario::parse(&builtin.json(), &[self.lab])
+                .is_ok_and(|found| found.title == self.title && self.stems_from(&found))
+        };
+        self.last_script().is_none()
+            && self.differs_from_namesakes(None)
+            && self.lab.spec().scenarios.iter().any(is_origin)
+    }
+
+    /// Files do not record their origin, so this looks for what editing leaves intact.
+    fn stems_from(&self, original: &Scenario) -> bool {
+        let has_same_settings = self.setup == original.setup && self.network == original.network;
+        self.acts == original.acts
+            || original.acts.iter().any(|act| self.acts.contains(act))
+            || has_same_settings && (original.acts.is_empty() || self.until_us == original.until_us)
     }
 
     /// `seed` replaces those of the built-in scenarios.

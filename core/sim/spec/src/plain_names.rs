@@ -54,11 +54,18 @@ const PARAM_LABELS: &[(&str, &str)] = &[
     ("write_percent", "Writes (%)"),
 ];
 
-/// Rules, and keys of a record's `data`, whose names do not explain themselves.
+/// Rules, variants of a protocol, and keys of a record's `data`, whose names do not explain themselves.
 const PLAIN_NAMES: &[(&str, &str)] = &[
     ("belief", "no conflicting lock holders"),
+    ("firefly", "Firefly"),
     ("fitting-reads", "causally consistent reads"),
     ("life", "incarnation"),
+    ("mesi", "MESI"),
+    ("mesif", "MESIF"),
+    ("moesi", "MOESI"),
+    ("mosi", "MOSI"),
+    ("msi", "MSI"),
+    ("msi-rdx", "MSI (BusRdX only)"),
     ("news", "clients stay informed"),
     ("noop", "no-op"),
     ("resource_id", "lock"),
@@ -90,7 +97,7 @@ impl Param {
 }
 
 impl LabSpec {
-    /// A rule's name, or a key of a record's `data`, as lowercase words.
+    /// The name of a rule or a variant, or a key of a record's `data`, as words within a sentence.
     pub fn plain_name(&self, id: &str) -> String {
         look_up(PLAIN_NAMES, id)
             .filter(|_| self.program.is_none())
