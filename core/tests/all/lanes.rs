@@ -79,14 +79,14 @@ fn the_smaller_side_of_a_partition_and_cut_lines_follow_the_lane_order() {
             .items
             .iter()
             .find(|item| item.ink == ColourRole::tint(Hue::Purple))
-            .expect("an enclosure");
+            .expect("a tint");
         let area = tint.shape.painted_bounds();
-        let is_enclosed: Vec<bool> = scene
+        let is_tinted: Vec<bool> = scene
             .lanes
             .iter()
             .map(|&y| area.contains((area.x, y)))
             .collect();
-        assert_eq!(is_enclosed, [false, false, true], "{order:?}");
+        assert_eq!(is_tinted, [false, false, true], "{order:?}");
     }
     let handles = vec![(20_000.0, 0); 3];
     let cut = scene_with_lane_order(&run, &[2, 0, 1], |view| {

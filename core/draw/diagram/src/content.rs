@@ -93,7 +93,17 @@ impl<'a> Content<'a> {
     ) -> Self {
         let trace = run.trace();
         let pinned = view.pinned_records(trace, index);
-        let pinned_messages = view.pinned_messages(trace, &pinned);
+        let lanes = Lanes::of(run, index, view);
+        let mut pinned_messages = view.pinned_messages(trace, &pinned);
+        // A delayed message is drawn even if it is bookkeeping, but it does not open a group.
+        for &(id, _) in index.delayed() {
+            let message = trace.message(id);
+            let joins_lanes = lanes.of_node(message.from) != lanes.of_node(message.to);
+            if joins_lanes && !view.hidden.contains(&run.message_kind(id)) {
+                pinned_messages.push(id);
+            }
+        }
+        pinned_messages.sort_unstable();
         let plan = view.overview().map(AsRef::as_ref);
         let mut additions = pinned.clone();
         for &id in pinned_messages.iter().filter(|_| plan.is_some()) {
@@ -111,7 +121,7 @@ impl<'a> Content<'a> {
             index,
             view,
             plan,
-            lanes: Lanes::of(run, index, view),
+            lanes,
             records,
             marks: Vec::new(),
             arrows: Vec::new(),

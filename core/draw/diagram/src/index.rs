@@ -2,6 +2,7 @@
 
 mod compat;
 mod compressed_axis;
+mod delays;
 mod hints;
 mod phases;
 mod retransmissions;
@@ -103,6 +104,7 @@ pub struct DiagramIndex {
     indexed_records: u32,
     arrows: IntervalIndex<Arrow>,
     pub(crate) retransmissions: retransmissions::Retransmissions,
+    delays: delays::Delays,
     holds: compat::HoldTracker,
     /// The logical step of each record.
     steps: Vec<u32>,
@@ -244,6 +246,7 @@ impl DiagramIndex {
                 self.compressed_axis.routine.is_routine_message(message)
             });
             self.retransmissions.add_record(run, id);
+            self.delays.add_record(run, id);
             if let Some((from_us, arrow)) = arrow_ending_at(trace, id, record) {
                 self.arrows.push(from_us, record.at_us, arrow);
             }

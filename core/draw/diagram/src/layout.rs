@@ -79,6 +79,8 @@ pub struct Painter {
     pub(crate) owner: Option<ShapeOwner>,
     /// The words in idle bands with their positions, so that the next lane can line up with them.
     idle_words: Vec<(String, f32)>,
+    /// The bands that had no room for their word.
+    narrow_bands: Vec<BandSpan>,
 }
 
 impl Painter {
@@ -109,6 +111,7 @@ impl Painter {
             piles_marks: true,
             owner: None,
             idle_words: Vec::new(),
+            narrow_bands: Vec::new(),
         }
     }
 

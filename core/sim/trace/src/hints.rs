@@ -133,7 +133,7 @@ pub enum BandShape {
 /// A state, written inside a band along the lane.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BandHint {
-    /// Longest first, such as "Leader, term 1", "Leader", "L".
+    /// Longest first, such as "Leader, term 1", "Leader".
     pub wordings: Vec<String>,
     pub hue: Hue,
     pub shape: BandShape,

@@ -17,6 +17,10 @@ const LETTER_FONT: f32 = 15.0;
 /// The cost for a label of covering a band, and a bare lane.
 const BAND_COST: f32 = 4.0;
 const LANE_COST: f32 = 3.0;
+/// An idle band gets a word beside it only if it is this wide.
+const WIDE_PX: f32 = 110.0;
+/// With more bands without a word on a screen, words beside them could not be told apart.
+const NARROW_BANDS_MAX: usize = 40;
 
 /// A stretch of a lane in one state.
 #[derive(Clone, Debug)]
@@ -155,9 +159,12 @@ impl Painter {
                 .filter(is_word)
                 .map(|text| (text, 0.9));
             let crossed = span.hint.wordings.iter().map(|text| (text, FORBIDDEN));
-            let _ = clear
+            let is_written = clear
                 .chain(crossed)
                 .any(|(text, cost_max)| self.write_in_band(span, rect, text, cost_max));
+            if !is_written && (span.hint.hue != Hue::Grey || rect.w >= WIDE_PX) {
+                self.narrow_bands.push(span.clone());
+            }
         }
         self.placer.add_area(
             rect,
@@ -189,6 +196,28 @@ impl Painter {
                     .inspect(|place| self.write(*place, text.into(), Font::MUTED))
                     .is_some()
             });
+        }
+    }
+
+    /// Writes the words that did not fit into their bands in the row above or below.
+    pub(crate) fn label_narrow_bands(&mut self) {
+        let mut spans = std::mem::take(&mut self.narrow_bands);
+        if spans.len() > self.per_screen(NARROW_BANDS_MAX) {
+            spans.retain(|span| span.to - span.from >= WIDE_PX);
+        }
+        for span in spans {
+            let width = span.to - span.from;
+            // A wide band is only full of marks, so it has room beside it for the longest wording.
+            let (word, cost_max) = if width >= WIDE_PX {
+                (span.hint.wordings.first(), FORBIDDEN)
+            } else {
+                (span.hint.wordings.last(), LANE_COST)
+            };
+            let x = span.from.max(self.placer.bounds.x) + width.min(WIDE_PX) / 2.0;
+            let style = Font::SMALL.bold().in_hue(span.hint.hue);
+            if let Some(word) = word {
+                self.write_beside((x, span.y), word, style, cost_max);
+            }
         }
     }
 

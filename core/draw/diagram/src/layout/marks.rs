@@ -62,6 +62,8 @@ impl MarkSpot {
 pub(crate) struct Emphasis {
     pub(crate) is_selected: bool,
     pub(crate) is_wrong: bool,
+    /// Whether it leads up to a violation at another event.
+    pub(crate) is_involved: bool,
     pub(crate) is_found: bool,
 }
 
@@ -292,22 +294,24 @@ impl Painter {
     }
 
     pub(crate) fn draw_rings(&mut self, spot: &MarkSpot, emphasis: Emphasis) {
-        let inks = [
-            emphasis.is_selected.then_some(ColourRole::Accent),
-            emphasis.is_wrong.then_some(ColourRole::Bad),
-            emphasis.is_found.then_some(ColourRole::Future),
+        let rings = [
+            emphasis.is_selected.then_some((ColourRole::Accent, 2.0)),
+            emphasis.is_wrong.then_some((ColourRole::Bad, 2.0)),
+            emphasis.is_involved.then_some((ColourRole::Muted, 0.9)),
+            emphasis.is_found.then_some((ColourRole::Future, 2.0)),
         ];
-        for (n, ink) in inks.into_iter().flatten().enumerate() {
+        for (n, (ink, width)) in rings.into_iter().flatten().enumerate() {
             let distance = 4.0 + 3.5 * n as f32;
             let rect = self.spot_rect(spot).padded(distance, distance);
             if spot.chip.is_some() {
-                self.draw_outline(rect, ink);
+                let points = outline_points(rect, 6.0);
+                self.add(Shape::Path { points, width }, ink, 1.0);
             } else {
                 self.add(
                     Shape::Ring {
                         at: spot.at,
                         r: rect.w / 2.0,
-                        width: 2.0,
+                        width,
                         filled: false,
                     },
                     ink,

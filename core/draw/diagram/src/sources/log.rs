@@ -347,9 +347,8 @@ impl LogRow<'_> {
                 with_text.insert(n);
             }
         }
-        bands
-            .iter()
-            .for_each(|band| bands::label_band(&mut painter, band));
+        bands.iter().for_each(|band| painter.label_band(band));
+        painter.label_narrow_bands();
         // An event's text already names its message.
         for line in &mut lines {
             if self.is_figure
@@ -380,6 +379,7 @@ impl LogRow<'_> {
         let emphasis = Emphasis {
             is_selected: self.viewport.chosen.contains(&Some(n)),
             is_wrong: self.log.wrong.contains_key(&n),
+            is_involved: false,
             is_found: self.viewport.found.binary_search(&n).is_ok(),
         };
         painter.draw_event(n, &spot, emphasis);

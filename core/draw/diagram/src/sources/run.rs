@@ -137,7 +137,9 @@ struct RunRow<'a> {
     /// The place of each of the content's marks.
     spots: Vec<MarkSpot>,
     bands: Vec<BandSpan>,
-    enclosures: Vec<partitions::Enclosure>,
+    side_spans: Vec<partitions::SideSpan>,
+    /// The records that a violation cites, but that do not violate a rule themselves.
+    involved: Vec<RecordId>,
     /// The number of the scene's items that lie behind all arrows, marks and text.
     backdrop_len: usize,
     /// The event whose past and future are shown.
@@ -160,10 +162,16 @@ impl<'a> RunRow<'a> {
         } else {
             (height, RULER_HEIGHT + headings_height(view))
         };
+        // With time downwards, the footer takes its room from the axis.
+        let footer_px = if is_vertical {
+            view.height - height
+        } else {
+            0.0
+        };
         let plot = Rect {
             x: lane_names::names_extent(&lanes, view),
             y: top,
-            w: axis_length(&lanes, view),
+            w: (axis_length(&lanes, view) - footer_px).max(1.0),
             h: (breadth - top - 2.0).max(1.0),
         };
         let is_wrapped = view.rows > 1 && !is_vertical;
@@ -222,7 +230,8 @@ impl<'a> RunRow<'a> {
             is_last_row,
             spots: Vec::new(),
             bands: Vec::new(),
-            enclosures: Vec::new(),
+            side_spans: Vec::new(),
+            involved: events::involved_records(run, &view.lit),
             backdrop_len: 0,
             focus,
         }
@@ -236,6 +245,7 @@ impl<'a> RunRow<'a> {
         self.backdrop_len = self.painter.scene.items.len();
         if self.content.is_dense {
             self.draw_density();
+            self.label_partitions();
             self.draw_hinted_cuts();
             self.label_bands();
         } else {
@@ -247,6 +257,7 @@ impl<'a> RunRow<'a> {
             self.locate_boots();
             self.draw_marks();
             self.draw_messages_in_transit(&lines);
+            self.label_partitions();
             self.reserve_step_lines();
             self.draw_hinted_cuts();
             // Those that can move least choose their places first.
@@ -260,7 +271,7 @@ impl<'a> RunRow<'a> {
             }
             self.draw_selection_letters();
             let shown_callouts = self.draw_steps();
-            self.label_partitions();
+            self.painter.label_narrow_bands();
             self.painter.label_arrows(&lines, &rounds);
             self.label_bars();
             self.draw_notes(&shown_callouts);

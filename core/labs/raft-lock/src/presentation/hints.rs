@@ -208,10 +208,10 @@ fn requested_lock(cx: &Cx<'_>) -> Option<(Rc<str>, bool)> {
 
 fn server_band(band: Band) -> BandHint {
     let (word, term) = (capitalised(band.word), band.number.unwrap_or(0));
-    let (hue, word, letter) = match band.word {
-        "leader" => (Hue::Green, word.as_str(), "L"),
-        "candidate" => (Hue::Amber, word.as_str(), "C"),
-        "precandidate" => (Hue::Purple, "Pre-candidate", "Pre"),
+    let (hue, word) = match band.word {
+        "leader" => (Hue::Green, word.as_str()),
+        "candidate" => (Hue::Amber, word.as_str()),
+        "precandidate" => (Hue::Purple, "Pre-candidate"),
         "follower" if term == 0 => return BandHint::new(Hue::Grey, &["Follower"]),
         "follower" => {
             return BandHint::new(Hue::Grey, &[&format!("Follower, term {term}"), "Follower"]);
@@ -219,7 +219,7 @@ fn server_band(band: Band) -> BandHint {
         "learner" => return BandHint::new(Hue::Blue, &["Learner"]),
         _ => return BandHint::new(Hue::Grey, &[&word]),
     };
-    BandHint::new(hue, &[&format!("{word}, term {term}"), word, letter])
+    BandHint::new(hue, &[&format!("{word}, term {term}"), word])
 }
 
 impl Hints {

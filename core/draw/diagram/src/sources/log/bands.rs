@@ -1,16 +1,13 @@
 //! The bands of a log: roles, terms or whatever word the user chose.
 
 use super::LogRow;
-use crate::layout::{BandSpan, FORBIDDEN, Font, Painter};
-use crate::theme::ColourRole;
+use crate::layout::BandSpan;
 use lightcone_execution::{Band, BandTone};
 use lightcone_trace::hints::{BandHint, Hue};
 use std::sync::Arc;
 
 /// How far a band starts before the mark of its first event.
 const LEAD_PX: f32 = 9.0;
-/// A band this wide has room for words, so a letter is not enough.
-const WIDE_PX: f32 = 110.0;
 
 impl LogRow<'_> {
     /// The visible parts of the bands.
@@ -38,7 +35,9 @@ impl LogRow<'_> {
                 let (from, to) = (start(band).max(left - lead_px), to.min(right + lead_px));
                 let mut wordings = band.wordings.clone();
                 wordings.pop_if(|last| {
-                    to - from >= WIDE_PX && last.len() == 1 && band.wordings.len() > 1
+                    last.len() == 1
+                        && last.starts_with(char::is_alphabetic)
+                        && band.wordings.len() > 1
                 });
                 let hint = BandHint {
                     wordings,
@@ -55,29 +54,6 @@ impl LogRow<'_> {
             }
         }
         spans
-    }
-}
-
-/// Writes a band's words into it or, if a wide band is full of marks, beside it.
-pub(super) fn label_band(painter: &mut Painter, span: &BandSpan) {
-    let count = painter.scene.items.len();
-    painter.label_band(span);
-    if painter.scene.items.len() == count && span.to - span.from >= WIDE_PX {
-        let ink = if span.hint.hue == Hue::Grey {
-            ColourRole::Muted
-        } else {
-            ColourRole::ink(span.hint.hue)
-        };
-        let at = (
-            span.from.max(painter.placer.bounds.x) + WIDE_PX / 2.0,
-            span.y,
-        );
-        painter.write_beside(
-            at,
-            &span.hint.wordings[0],
-            Font::SMALL.bold().in_ink(ink),
-            FORBIDDEN,
-        );
     }
 }
 

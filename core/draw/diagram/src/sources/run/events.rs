@@ -7,6 +7,7 @@ use crate::layout::{Emphasis, Font, MarkSpot, Size};
 use crate::scene::{Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_base::format::shorten;
+use lightcone_engine::Run;
 use lightcone_trace::{RecordId, RecordKind};
 
 /// With more marks than this, there is no room for notes.
@@ -18,6 +19,20 @@ const NOTE_COST_MAX: f32 = 2.3;
 const CALLOUT_COST_MAX: f32 = 0.9;
 /// A note on a track may cover its lane and its band.
 const INLINE_COST_MAX: f32 = 7.5;
+
+/// Those of the `lit` records that only lead up to a violation, which cites the offending one last.
+pub(super) fn involved_records(run: &Run, lit: &[RecordId]) -> Vec<RecordId> {
+    let violations = run.violations();
+    let offends = |id: &RecordId| {
+        violations
+            .iter()
+            .any(|found| found.events.last() == Some(id))
+    };
+    let cited = violations.iter().flat_map(|found| &found.events).copied();
+    cited
+        .filter(|id| lit.contains(id) && !offends(id))
+        .collect()
+}
 
 impl RunRow<'_> {
     pub(super) fn place_marks(&mut self) {
@@ -110,9 +125,14 @@ impl RunRow<'_> {
         let view = self.view;
         let includes = |ids: &[RecordId]| ids.iter().copied().any(represents);
         let mut chosen = view.chosen.into_iter().flatten().chain(view.focus);
+        let is_wrong = view
+            .lit
+            .iter()
+            .any(|id| represents(*id) && !self.involved.contains(id));
         Emphasis {
             is_selected: chosen.any(represents) || includes(&view.ringed),
-            is_wrong: includes(&view.lit),
+            is_wrong,
+            is_involved: !is_wrong && includes(&self.involved),
             is_found: includes(&view.hits),
         }
     }

@@ -2,7 +2,7 @@
 
 use super::RunRow;
 use crate::Axis;
-use crate::content::WITHIN_GROUP;
+use crate::content::{Mark, WITHIN_GROUP};
 use crate::layout::{ArrowEnd, ArrowLine};
 use crate::legend::{DiagramNote, LegendSymbol, explain_vectors};
 use lightcone_base::format::pluralize;
@@ -49,7 +49,7 @@ impl RunRow<'_> {
                 .view
                 .lit
                 .iter()
-                .any(|&id| self.content.mark_of(id).is_some()),
+                .any(|&id| self.content.mark_of(id).is_some() && !self.involved.contains(&id)),
             LegendSymbol::Tear | LegendSymbol::Vote { .. } => false,
         });
         self.painter.scene.legend = legend;
@@ -92,6 +92,14 @@ impl RunRow<'_> {
                 .any(|arrow| arrow.in_flight)
         {
             remarks.push("Dashed arrows that end between lanes are still in transit.".into());
+        }
+        remarks.extend(self.explain_sides());
+        let has_thin_ring = |mark: &Mark| {
+            let represents = |id| id == mark.id || mark.shared.contains(&id);
+            self.emphasis(&represents).is_involved
+        };
+        if !self.content.is_dense && self.content.marks.iter().any(has_thin_ring) {
+            remarks.push("Thin ring: involved in the violation.".into());
         }
         remarks.extend(self.explain_clocks());
         if self.painter.scene.clockless > 0 && !self.content.is_dense {

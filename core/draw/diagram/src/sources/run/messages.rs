@@ -1,12 +1,12 @@
 //! The arrows of messages, from the send to the receive or the loss.
 
 use super::RunRow;
-use crate::LINK_LAYER;
 use crate::content::Transmission;
-use crate::layout::geometry::lerp;
-use crate::layout::{ArrowEnd, ArrowLine};
-use crate::scene::{ArrowHitbox, Point, Shape, ShapeOwner};
+use crate::layout::geometry::{centre, lerp};
+use crate::layout::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer};
+use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
+use crate::{Axis, LINK_LAYER};
 use lightcone_trace::causality::path;
 use lightcone_trace::frame::InFlightFrame;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
@@ -20,6 +20,8 @@ const LABELLED_ARROWS_MAX: usize = 900;
 /// How far the arrow of a held message reaches towards its receiver.
 const HELD_FRACTION: f32 = 0.85;
 const DOT_RADIUS: f32 = 3.6;
+/// The side of the square around a cross that other arrows should stay out of.
+const CROSS_ROOM: f32 = 14.0;
 
 impl RunRow<'_> {
     /// The arrows in view, from left to right.
@@ -38,7 +40,52 @@ impl RunRow<'_> {
         lines.retain(|line| {
             line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot.right() + 8.0
         });
+        self.move_crosses_off_arrows(&mut lines);
         lines
+    }
+
+    /// A cross on another message's arrow would make that message look lost.
+    fn move_crosses_off_arrows(&self, lines: &mut [ArrowLine]) {
+        let (lost, others): (Vec<_>, Vec<_>) = lines
+            .iter_mut()
+            .partition(|line| line.end == ArrowEnd::Lost);
+        if lost.is_empty() {
+            return;
+        }
+        let mut placer = LabelPlacer::new(self.painter.placer.bounds);
+        for line in others {
+            placer.add_line(line.hitbox.from, line.hitbox.to, 1.0, 0);
+        }
+        // On the other axes, the position says exactly when the message was lost.
+        let shifts: &[f32] = match self.view.axis {
+            Axis::Story => &[0.0, 7.0, -7.0, 14.0, -14.0],
+            _ => &[0.0],
+        };
+        for line in lost {
+            let ArrowHitbox { from, to, .. } = line.hitbox;
+            // A cross stays on the band of a crashed receiver, or else between its two lanes.
+            let reach = if self.painter.lane_ys.contains(&to.1) {
+                self.painter.band_half()
+            } else {
+                0.3 * self
+                    .painter
+                    .track_spacing
+                    .unwrap_or(self.painter.lane_spacing)
+            };
+            let place = |dx: f32, dy: f32| {
+                let room = Rect::around((to.0 + dx, to.1 + dy), CROSS_ROOM, CROSS_ROOM);
+                (room, 0.02 * dx.abs() + 0.005 * dy.abs())
+            };
+            let mut places = shifts
+                .iter()
+                .filter(|&dx| to.0 + dx > from.0)
+                .flat_map(|&dx| [0.0, 0.5, -0.5, 1.0, -1.0].map(|share| place(dx, share * reach)));
+            if placer.crossings(&place(0.0, 0.0).0, None) > 0.0
+                && let Some((room, _)) = placer.cheapest(&mut places, FORBIDDEN)
+            {
+                line.hitbox.to = centre(room);
+            }
+        }
     }
 
     fn is_flight_shown(&self, flight: &InFlightFrame) -> bool {
@@ -142,12 +189,24 @@ impl RunRow<'_> {
         let is_labelled = !hitbox.link
             && alpha >= 1.0
             && self.content.arrows.len() <= self.painter.per_screen(LABELLED_ARROWS_MAX);
-        let wordings = match &hint.wordings {
+        let mut wordings = match &hint.wordings {
             _ if !is_labelled => Vec::new(),
             _ if hitbox.copy > 1 => vec!["duplicate".into()],
             Some(wordings) => wordings.clone(),
             None => vec![self.run.display_message_label(hitbox.message)],
         };
+        wordings.retain(|text| !text.is_empty());
+        let is_delayed = !hitbox.link
+            && self
+                .index
+                .delayed()
+                .contains(&(hitbox.message, hitbox.copy));
+        if is_delayed && is_labelled {
+            let marked = wordings.iter().map(|text| format!("{text} (delayed)"));
+            let shortest = wordings.last().map_or("delayed", String::as_str);
+            wordings = marked.chain([shortest.into()]).collect();
+        }
+        let is_heavy = is_backwards || is_delayed;
         ArrowLine {
             hitbox,
             bends: Vec::new(),
@@ -157,7 +216,7 @@ impl RunRow<'_> {
             } else {
                 ColourRole::ink(hint.hue)
             },
-            stroke: if is_backwards {
+            stroke: if is_heavy {
                 Stroke::Strong
             } else {
                 hint.stroke
@@ -172,11 +231,8 @@ impl RunRow<'_> {
             } else {
                 (hitbox.copy > 1).then_some((7.0, 3.0))
             },
-            is_heavy: is_backwards,
-            wordings: wordings
-                .into_iter()
-                .filter(|text| !text.is_empty())
-                .collect(),
+            is_heavy,
+            wordings,
         }
     }
 

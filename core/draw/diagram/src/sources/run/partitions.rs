@@ -1,26 +1,42 @@
-//! Partitions. A dashed outline encloses each side but the largest, so that the processes of a side
-//! look connected.
+//! Partitions. The lanes of each side but the largest get a tint and a letter. There is no wall,
+//! since arrows between other lanes would seem to cross it.
 
 use super::RunRow;
-use crate::layout::{Font, Painter, Size};
-use crate::scene::{Point, Rect, Shape};
+use crate::layout::{FORBIDDEN, Font, Painter, Size};
+use crate::marks::rounded_rect;
+use crate::scene::{Point, Rect};
 use crate::theme::ColourRole;
-use lightcone_protocol::episodes::{FaultState, join_with_and};
+use lightcone_protocol::episodes::FaultState;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::ops::Range;
 
-/// The width of the strip that joins the parts of a side whose lanes are not neighbours.
-const SPINE_PX: f32 = 7.0;
-/// The largest distance between an outline and the lanes in it.
-const PADDING_MAX: f32 = 24.0;
+/// The largest distance between a lane and the edge of its tint.
+const PADDING_MAX: f32 = 21.0;
+/// Pale enough for a band of the same hue to show on it.
+const TINT_ALPHA: f32 = 0.6;
+const CORNER_RADIUS: f32 = 4.0;
+const TAG_HEIGHT: f32 = 16.0;
+/// How far a tag may move along its lane to avoid marks.
+const TAG_SHIFTS: [f32; 7] = [0.0, -8.0, 8.0, -16.0, 16.0, 32.0, 48.0];
+const SIDE_LETTERS: [&str; 6] = ["X", "Y", "Z", "U", "V", "W"];
+const SIDE_HUES: [Hue; 4] = [Hue::Purple, Hue::Blue, Hue::Teal, Hue::Magenta];
 
-/// The outline of one side, and what to write at it.
-pub(super) struct Enclosure {
+/// A stretch of a lane during which its processes, or some of them, are on a marked side.
+pub(super) struct SideSpan {
     /// The partition, and what ends it.
     records: [Option<RecordId>; 2],
-    parts: Vec<Rect>,
-    label: String,
+    area: Rect,
+    hue: Hue,
+    tag: String,
+}
+
+fn side_letter(number: usize) -> String {
+    let letter = SIDE_LETTERS[number % SIDE_LETTERS.len()];
+    match number / SIDE_LETTERS.len() {
+        0 => letter.into(),
+        round => format!("{letter}{}", round + 1),
+    }
 }
 
 impl RunRow<'_> {
@@ -34,35 +50,43 @@ impl RunRow<'_> {
             .position(|group| group.contains(&self.content.lanes.all[lane].node))
     }
 
+    /// The sides of a partition without the largest. Empty for other records.
+    fn marked_sides(&self, id: RecordId) -> Vec<Vec<NodeId>> {
+        let Some(Action::Partition(groups)) = self.run.action_of(id) else {
+            return Vec::new();
+        };
+        let mut sides = FaultState::sides_of(groups, self.run.names().len());
+        sides.pop();
+        sides.sort_by_key(|side| side.iter().min().copied());
+        sides
+    }
+
     pub(super) fn draw_partitions(&mut self) {
         for &id in self.index.changes() {
-            let Some(Action::Partition(groups)) = self.run.action_of(id) else {
+            let sides = self.marked_sides(id);
+            if sides.is_empty() {
                 continue;
-            };
+            }
             let from = self.projection.x_of(id);
             let end = self.end_of_partition(id);
             let to = end.map_or(f32::MAX, |end| self.projection.x_of(end));
             if to <= self.plot.x || from >= self.plot.right() {
                 continue;
             }
-            // An end beyond the row is clipped, and so stays open.
-            let span = from.max(self.plot.x - 20.0)..to.min(self.plot.right() + 20.0);
-            let sides = FaultState::sides_of(groups, self.run.names().len());
-            for side in &sides[..sides.len() - 1] {
-                self.enclose(side, &span, [Some(id), end]);
+            let span = from.max(self.plot.x)..to.min(self.plot.right());
+            for (number, side) in sides.iter().enumerate() {
+                self.tint_side(number, side, &span, [Some(id), end]);
             }
         }
     }
 
-    /// The top of the edge at which an outline begins or ends with a record.
-    pub(super) fn enclosure_corner(&self, id: RecordId) -> Option<Point> {
-        let enclosure = self
-            .enclosures
-            .iter()
-            .rfind(|enclosure| enclosure.records.contains(&Some(id)))?;
+    /// The top of the edge at which a tint begins or ends with a record.
+    pub(super) fn partition_corner(&self, id: RecordId) -> Option<Point> {
+        let mut spans = self.side_spans.iter();
+        let span = spans.find(|span| span.records.contains(&Some(id)))?;
         Some((
             self.projection.x_of(id),
-            enclosure.parts.first()?.y + self.painter.band_half(),
+            span.area.y + self.painter.band_half(),
         ))
     }
 
@@ -76,109 +100,105 @@ impl RunRow<'_> {
         landmarks[next..].iter().copied().find(ends_partition)
     }
 
-    fn enclose(&mut self, side: &[NodeId], span: &Range<f32>, records: [Option<RecordId>; 2]) {
-        let lanes = self.lanes_within(side);
-        let neighbours = lanes.chunk_by(|a, b| a + 1 == *b);
-        let parts: Vec<Rect> = neighbours.map(|lanes| self.area_of(lanes, span)).collect();
-        self.draw_enclosure(&parts, span);
-        let label = if parts.len() > 1 {
-            let name = |&node: &NodeId| &self.run.display_names()[usize::from(node)];
-            format!("{}, cut off together", join_with_and(side.iter().map(name)))
-        } else {
-            "Cut off from the others".into()
-        };
-        self.enclosures.push(Enclosure {
-            records,
-            parts,
-            label,
-        });
+    fn tint_side(
+        &mut self,
+        number: usize,
+        side: &[NodeId],
+        span: &Range<f32>,
+        records: [Option<RecordId>; 2],
+    ) {
+        let (lanes, names) = (&self.content.lanes, self.run.display_names());
+        let hue = SIDE_HUES[number % SIDE_HUES.len()];
+        for lane in 0..lanes.all.len() {
+            let (inside, outside): (Vec<NodeId>, Vec<NodeId>) = (0..names.len() as NodeId)
+                .filter(|&node| lanes.of_node(node) == Some(lane))
+                .partition(|node| side.contains(node));
+            if inside.is_empty() {
+                continue;
+            }
+            let mut area = self.area_of(lanes.tracks_from(lane), span);
+            let mut tag = side_letter(number);
+            // A group that is split is tinted only in part, and its tag says who is meant.
+            if !outside.is_empty() {
+                let members = inside.iter().map(|&node| names[usize::from(node)].as_str());
+                tag = format!("{tag}: {}", Vec::from_iter(members).join(", "));
+                area.h /= 2.0;
+                area.y += (number % 2) as f32 * area.h;
+            }
+            let shape = rounded_rect(area, CORNER_RADIUS);
+            self.painter.add(shape, ColourRole::tint(hue), TINT_ALPHA);
+            self.side_spans.push(SideSpan {
+                records,
+                area,
+                hue,
+                tag,
+            });
+        }
     }
 
-    /// A group's lane counts only if all its members are on the side.
-    fn lanes_within(&self, side: &[NodeId]) -> Vec<usize> {
-        let lanes = &self.content.lanes;
-        let is_within = |&lane: &usize| {
-            let first_track = lanes.of_node(lanes.all[lane].node);
-            let nodes = 0..self.run.names().len() as NodeId;
-            let mut members = nodes.filter(|&node| lanes.of_node(node) == first_track);
-            members.all(|node| side.contains(&node))
-        };
-        (0..lanes.all.len()).filter(is_within).collect()
-    }
-
-    fn area_of(&self, lanes: &[usize], span: &Range<f32>) -> Rect {
-        let padding = (self.painter.lane_spacing * 0.36)
+    fn area_of(&self, tracks: Range<usize>, span: &Range<f32>) -> Rect {
+        let padding = (self.painter.lane_spacing * 0.38)
             .min(PADDING_MAX)
             .max(self.painter.band_half() + 2.0);
-        let top = self.lane_y(lanes[0]);
-        let bottom = self.lane_y(lanes[lanes.len() - 1]);
+        let top = self.lane_y(tracks.start);
         let area = Rect {
             x: span.start,
             y: top,
             w: span.end - span.start,
-            h: bottom - top,
+            h: self.lane_y(tracks.end - 1) - top,
         };
         area.padded(0.0, padding)
     }
 
-    /// The outline is a comb: a spine at the left, with a tooth for each part.
-    fn draw_enclosure(&mut self, parts: &[Rect], span: &Range<f32>) {
-        let spine = (span.start + SPINE_PX).max(self.plot.x).min(span.end);
-        let mut outline = Vec::new();
-        for &Rect { y, h, .. } in parts {
-            outline.extend([(spine, y), (span.end, y), (span.end, y + h), (spine, y + h)]);
-        }
-        let [first, .., last] = &mut outline[..] else {
-            return;
-        };
-        (first.0, last.0) = (span.start, span.start);
-        let area = Shape::Polygon(outline.clone());
-        self.painter.add(area, ColourRole::tint(Hue::Purple), 0.45);
-        outline.push(outline[0]);
-        for &[from, to] in outline.array_windows() {
-            self.painter
-                .line([from, to], 1.2, Some((5.0, 3.5)), ColourRole::Muted, 1.0);
-            self.painter.placer.add_line(from, to, 0.3, usize::MAX);
-        }
-    }
-
     pub(super) fn label_partitions(&mut self) {
-        for enclosure in &self.enclosures {
-            enclosure.write_label(&mut self.painter);
+        for span in &self.side_spans {
+            span.draw_tag(&mut self.painter);
         }
+    }
+
+    /// Says what the letters mean, if this row has any.
+    pub(super) fn explain_sides(&self) -> Option<String> {
+        self.side_spans.first()?;
+        // All partitions count, so that the rows of a figure agree on one sentence.
+        let changes = self.index.changes().iter();
+        let count = changes.map(|&id| self.marked_sides(id).len()).max()?;
+        let letters = Vec::from_iter((0..count).map(side_letter)).join(", ");
+        Some(if count == 1 {
+            format!("{letters}: one side of the partition. Unmarked lanes form the other.")
+        } else {
+            format!("{letters}: sides of the partition. Unmarked lanes form the remaining side.")
+        })
     }
 }
 
-impl Enclosure {
-    /// Writes the longest wording that has room at one of the parts.
-    fn write_label(&self, painter: &mut Painter) {
-        let style = Font::MUTED.with_halo();
-        for text in [&self.label, "Cut off"] {
-            for &part in &self.parts {
-                let places = places_along(part, painter.text_size(text, style));
-                if painter.write_cheapest(places, 1.6, text, style) {
-                    return;
-                }
-            }
+impl SideSpan {
+    /// Draws the letter where the tint begins: on the lane or, if marks are in the way, at an edge.
+    fn draw_tag(&self, painter: &mut Painter) {
+        let (area, font) = (self.area, Font::SMALL.bold().in_ink(ColourRole::Paper));
+        let Size { w, h } = painter.upright(font.width(&self.tag) + 9.0, TAG_HEIGHT);
+        let start = (area.x - TAG_HEIGHT / 2.0).max(painter.placer.bounds.x) + w / 2.0 + 0.1;
+        // The edges must cost more than covering the lane does.
+        let rows = [
+            (area.y + area.h / 2.0, 0.0),
+            (area.y + 3.0, 4.5),
+            (area.bottom() - 3.0, 4.6),
+        ];
+        let shifts = TAG_SHIFTS.into_iter().filter(|&shift| shift <= area.w);
+        let mut places = shifts.flat_map(|shift| {
+            rows.map(|(y, cost)| {
+                (
+                    Rect::around((start + shift, y), w, h),
+                    cost + 0.03 * shift.abs(),
+                )
+            })
+        });
+        if let Some(rect) = painter.placer.place(&mut places, FORBIDDEN) {
+            painter.add(
+                rounded_rect(rect, CORNER_RADIUS),
+                ColourRole::ink(self.hue),
+                1.0,
+            );
+            painter.write(rect, self.tag.clone(), font);
         }
     }
-}
-
-/// Places for a label at the upper and lower edge of a part. They cost least in the middle.
-fn places_along(part: Rect, Size { w, h }: Size) -> Vec<(Rect, f32)> {
-    let slack = (part.w - w) / 2.0;
-    let reach = slack + 12.0;
-    let rows = [
-        (part.y - h - 1.5, 0.0),
-        (part.bottom() + 1.5, 0.1),
-        (part.y - h / 2.0, 0.2),
-    ];
-    let mut places = Vec::new();
-    if reach >= 0.0 {
-        for shift in (-10..=10).map(|tenths| tenths as f32 / 10.0) {
-            let x = part.x + slack + shift * reach;
-            places.extend(rows.map(|(y, cost)| (Rect { x, y, w, h }, cost + 0.05 * shift.abs())));
-        }
-    }
-    places
 }

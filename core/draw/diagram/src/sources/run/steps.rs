@@ -14,6 +14,8 @@ const SHIFTS: [f32; 11] = [
     0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0,
 ];
 const LEADER_PX: f32 = 20.0;
+/// A violation's label should rather cross two arrows than seem to belong to another violation.
+const CONFUSION_COST: f32 = 2.5;
 
 /// Where a step's number goes.
 struct PlacedNumber {
@@ -35,7 +37,7 @@ impl RunRow<'_> {
     pub(super) fn reserve_step_lines(&mut self) {
         for id in self.view.excerpt.events.iter().map(|event| event.id) {
             if !self.starts_section(id)
-                && self.enclosure_corner(id).is_none()
+                && self.partition_corner(id).is_none()
                 && self.content.records.contains(&id)
                 && self.content.mark_of(id).is_none()
                 && self.trace.record(id).kind != RecordKind::Drop
@@ -117,6 +119,7 @@ impl RunRow<'_> {
         let spec = self.run.scenario().lab.spec();
         let mut violations = self.run.violations();
         violations.retain(|violation| self.content.records.contains(&violation.id));
+        let mut labels = Vec::new();
         for (n, violation) in violations.iter().enumerate() {
             let x = if self.view.excerpt.has(violation.id) {
                 self.projection.x_of(violation.id)
@@ -129,13 +132,19 @@ impl RunRow<'_> {
                 continue;
             };
             let rule = spec.plain_name(violation.rule);
-            self.write_violation(x, format!("rule “{rule}” violated"));
+            labels.push((x, format!("rule “{rule}” violated")));
         }
         if self.is_last_row
             && let Some(rule) = self.view.excerpt.eventual_violation
         {
             let text = format!("rule “{}” violated in the end", spec.plain_name(rule));
-            self.write_violation(self.plot.right(), text);
+            labels.push((self.plot.right(), text));
+        }
+        labels.retain(|(x, _)| self.is_in_row(*x));
+        let lines = Vec::from_iter(labels.iter().map(|(x, _)| *x));
+        let mut previous = None;
+        for (x, text) in labels {
+            previous = self.write_violation(x, text, &lines, previous).or(previous);
         }
     }
 
@@ -166,7 +175,7 @@ impl RunRow<'_> {
             _ => None,
         };
         let local = self
-            .enclosure_corner(id)
+            .partition_corner(id)
             .or(requester.map(|lane| (x, self.lane_y(lane))));
         let at = cross
             .or(local)
@@ -311,36 +320,41 @@ impl RunRow<'_> {
         self.painter.write_cheapest(places, 1.2, text, style)
     }
 
-    /// A violation concerns all lanes, so its text may go anywhere across them.
-    fn write_violation(&mut self, x: f32, text: String) {
+    /// Labels the one of the violations' `lines` that is at `x`, and returns the place. A violation
+    /// concerns all lanes, so its text may go anywhere across them.
+    fn write_violation(
+        &mut self,
+        x: f32,
+        text: String,
+        lines: &[f32],
+        previous: Option<Rect>,
+    ) -> Option<Rect> {
         let style = Font::ERROR.with_halo();
         let (Size { w, h }, plot) = (self.painter.text_size(&text, style), self.plot);
-        if !self.is_in_row(x) {
-            return;
-        }
-        let inside = |left: f32| left.min(plot.right() - w).max(plot.x);
         let xs = [
-            (x + 5.0, 0.0),
             (x - 5.0 - w, 0.0),
-            (x + 16.0, 0.1),
+            (x + 5.0, 0.0),
             (x - 16.0 - w, 0.1),
+            (x + 16.0, 0.1),
             (x - 60.0 - w, 0.9),
             (x - 140.0 - w, 1.5),
         ];
-        let rows = (0..(plot.h / 4.0) as u32).map(|row| 4.0 * row as f32);
-        let places = rows.flat_map(|dy| {
-            xs.map(|(left, cost)| {
-                (
-                    Rect {
-                        x: inside(left),
-                        y: plot.y + dy,
-                        w,
-                        h,
-                    },
-                    cost + dy * 0.000_5,
-                )
-            })
+        let xs = xs.map(|(left, cost)| {
+            let left = left.min(plot.right() - w).max(plot.x);
+            let reach = left.min(x)..(left + w).max(x);
+            let passes_line = lines.iter().any(|line| *line != x && reach.contains(line));
+            let is_swapped =
+                previous.is_some_and(|label| left < label.x && left + w < label.right() - 1.0);
+            let confusion = f32::from(passes_line) + 2.0 * f32::from(is_swapped);
+            (left, cost + CONFUSION_COST * confusion)
         });
-        self.painter.write_cheapest(places, FORBIDDEN, &text, style);
+        let rows = (0..(plot.h / 4.0) as u32).map(|row| 4.0 * row as f32);
+        let mut places = rows.flat_map(|dy| {
+            let y = plot.y + dy;
+            xs.map(|(x, cost)| (Rect { x, y, w, h }, cost + dy * 0.000_5))
+        });
+        let place = self.painter.placer.place(&mut places, FORBIDDEN)?;
+        self.painter.write(place, text, style);
+        Some(place)
     }
 }

@@ -1,0 +1,58 @@
+//! The messages that an action has delayed.
+
+use super::{DiagramIndex, sent_messages};
+use lightcone_engine::Run;
+use lightcone_trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind};
+
+/// With more delays than this, they are the run's schedule, and none of them stands out.
+const DELAYS_MAX: usize = 8;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Delays {
+    /// Each with the number of its copy.
+    messages: Vec<(MessageId, u16)>,
+    sent_count: MessageId,
+}
+
+impl Delays {
+    pub(super) fn add_record(&mut self, run: &Run, id: RecordId) {
+        let (trace, record) = (run.trace(), run.trace().record(id));
+        self.sent_count = self.sent_count.max(sent_messages(record).end);
+        if record.kind != RecordKind::Act || self.messages.len() > DELAYS_MAX {
+            return;
+        }
+        let Some(&Action::Message {
+            which,
+            surgery: MessageChange::DeliverIn(us),
+        }) = run.action_of(id)
+        else {
+            return;
+        };
+        let (message, copy) = match which {
+            MessageSelector::Id(message) => (message, 1),
+            MessageSelector::Copy(message, copy) => (message, copy),
+            MessageSelector::OnLink { from, to, n } => {
+                let found = (0..self.sent_count).rfind(|&message| {
+                    let sent = trace.message(message);
+                    (sent.from, sent.to, sent.n) == (from, to, n)
+                });
+                (found.expect("a rescheduled message has been sent"), 1)
+            }
+        };
+        // The last action decides, and it may also bring the arrival forward.
+        self.messages.retain(|known| *known != (message, copy));
+        if message < self.sent_count && record.at_us + us > trace.message(message).due_us {
+            self.messages.push((message, copy));
+        }
+    }
+}
+
+impl DiagramIndex {
+    /// The delayed messages that stand out, each with the number of its copy.
+    pub(crate) fn delayed(&self) -> &[(MessageId, u16)] {
+        match &self.delays.messages {
+            messages if messages.len() > DELAYS_MAX => &[],
+            messages => messages,
+        }
+    }
+}
