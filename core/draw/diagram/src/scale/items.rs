@@ -446,7 +446,7 @@ impl Collector<'_> {
                 (BAND_PX_MIN, 0.4 * delays)
             }
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
-            // A partition's outline must not touch the bar of its consequence.
+            // A partition's letter must not touch the bar of its consequence.
             _ if self.run.trace().record(before.id).kind == RecordKind::Partition => {
                 (BAR_WIDTH + MARK_SPACING / 2.0, delays)
             }
