@@ -10,6 +10,7 @@
 mod reference_model;
 mod requests;
 mod sharing;
+mod stories;
 
 use crate::common::{
     TestRng, assert_same_trace, format_ms, parse_scenario, run_in_parallel, scaled_cases,

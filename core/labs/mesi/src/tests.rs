@@ -6,7 +6,6 @@ mod golden;
 mod model_check;
 mod scenarios;
 mod sharing;
-mod stories;
 mod variants;
 mod walkthrough;
 

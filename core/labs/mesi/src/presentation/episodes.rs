@@ -1,61 +1,51 @@
 //! Finds an episode for each access.
-//!
-//! Steps are read in order, so whatever an access does after a later fault or repair is a further
-//! episode: a sequel. So is the rest of an access that a later one to the same line has overtaken.
 
 mod wording;
 
 use crate::protocol::note::{ChangeCause, LineChange};
 use crate::protocol::{Mesi, Message, Note};
-use lightcone_coherence::{CacheEvent, LineState};
+use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+    Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
 use lightcone_trace::frame::Status;
-use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 type Cx<'a> = CheckContext<'a, Mesi>;
-/// A position in [`Episodes::accesses`].
-type AccessId = usize;
 
 static ACCESS: EpisodeKind = EpisodeKind::new("access", "accesses");
-static CRASH: EpisodeKind = EpisodeKind::new("emptied cache", "emptied caches");
-static SEQUEL: EpisodeKind = EpisodeKind::new("delayed access", "delayed accesses");
+static RESCUE: EpisodeKind = EpisodeKind::new("rescue", "rescues");
+static REPORT: EpisodeKind = EpisodeKind::new("report", "reports");
 
-/// A read or a write, or the bus's rescue of a line whose owner has crashed.
-#[derive(Clone)]
-struct AccessState {
-    /// The request, or the start of the rescue.
-    first: RecordId,
-    /// Its latest episode. `None` if its next record begins a sequel.
-    episode: Option<EpisodeId>,
-    /// Whether a processor still waits for it.
-    is_pending: bool,
-    /// The serial number of its latest request that has reached the bus.
-    arrived_serial: u32,
+const HAS_PROGRESS: &str = "every access and rescue has its progress";
+
+/// What is said about a record. The details are in its note or its message.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fact {
+    Started,
+    Queued,
+    Issued,
+    /// The request arrives while this process has the bus.
+    Behind(NodeId),
+    Noted,
+    /// A message to or from this cache is lost.
+    Lost(NodeId),
+    Resent(NodeId),
+    SentToPaused(NodeId),
+    /// What a cache does in response to a snoop, if the protocol is broken on purpose.
+    KeptCopy(NodeId),
+    WithheldData(NodeId),
 }
 
-/// What an access does in one episode.
+/// A read or a write, or the bus's rescue of a line whose owner has crashed.
 #[derive(Clone, Default)]
 struct Progress {
-    access: AccessId,
-    /// Whether the processor was waiting when the episode began.
-    was_pending: bool,
-    /// Whether the cache has not turned to it yet.
-    is_queued: bool,
-    /// Changes of state and commits.
-    changes: Vec<RecordId>,
-    reply: Option<RecordId>,
-    /// The process whose transaction had the bus when the request arrived.
-    behind: Option<NodeId>,
-    /// A paused process that was sent a message.
-    paused: Option<NodeId>,
-    first_loss: Option<RecordId>,
-    loss_count: usize,
-    first_retry: Option<RecordId>,
+    facts: Vec<(RecordId, Fact)>,
+    /// The serial number of its latest request that has reached the bus.
+    arrived_serial: u32,
 }
 
 /// What a cache loses in a crash.
@@ -66,33 +56,30 @@ struct CrashLosses {
 }
 
 #[derive(Clone, Default)]
-struct CacheQueue {
+struct CacheView {
     /// The unanswered accesses, oldest first.
-    pending: VecDeque<AccessId>,
+    pending: VecDeque<EpisodeId>,
     /// The access that sent the latest request to the bus.
-    requester: Option<AccessId>,
+    requester: Option<EpisodeId>,
+    hit_count: usize,
+    miss_count: usize,
 }
 
 #[derive(Clone, Default)]
 pub(crate) struct Episodes {
-    accesses: Vec<AccessState>,
     progress: EpisodeMap<Progress>,
     crashes: BTreeMap<EpisodeId, CrashLosses>,
-    caches: Vec<CacheQueue>,
-    /// The access whose transaction has the bus.
-    on_bus: Option<AccessId>,
+    /// The answers to `status` and `metrics`.
+    reports: BTreeMap<EpisodeId, Wording>,
+    caches: Vec<CacheView>,
+    /// The access whose transaction has the bus, and its process.
+    on_bus: Option<(EpisodeId, NodeId)>,
     /// Whether the latest message of that transaction was a grant or a snoop.
     bus_sent_grant: Option<bool>,
-    /// The episode of the latest fault or repair.
-    last_fault: EpisodeId,
+    /// The record of the latest fault or repair.
+    last_fault: RecordId,
     /// The valid copies.
     copies: BTreeMap<(Rc<str>, NodeId), LineState>,
-    /// Where the step of the latest completed access to each line begins.
-    last_served: BTreeMap<Rc<str>, RecordId>,
-    /// Whether a load has started. Its accesses are only counted, so their order does not matter.
-    has_load: bool,
-    hit_count: usize,
-    miss_count: usize,
 }
 
 fn is_snooped(change: &LineChange) -> bool {
@@ -106,67 +93,47 @@ fn is_snooped(change: &LineChange) -> bool {
 impl Episodes {
     pub(crate) fn new(caches: usize) -> Episodes {
         Episodes {
-            caches: vec![CacheQueue::default(); caches],
+            caches: vec![CacheView::default(); caches],
             ..Episodes::default()
         }
     }
 
     fn on_request(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        if cx
-            .history
-            .request(record)
-            .is_none_or(|request| matches!(request.operation.name, "status" | "metrics"))
-        {
-            return;
+        if let Some(report) = self.describe_report(cx, id) {
+            self.reports.insert(log.begin(&REPORT, id), report);
+            return log.feature(id);
         }
-        let (access, episode) = (self.accesses.len(), log.begin(&ACCESS, id));
+        let episode = log.begin(&ACCESS, id);
         let pending = &mut self.caches[usize::from(record.node)].pending;
-        let is_queued = !pending.is_empty();
-        pending.push_back(access);
-        self.accesses.push(AccessState {
-            first: id,
-            episode: Some(episode),
-            is_pending: true,
-            arrived_serial: 0,
-        });
-        self.progress.insert(
-            episode,
-            Progress {
-                access,
-                was_pending: true,
-                is_queued,
-                ..Progress::default()
-            },
-        );
+        let fact = if pending.is_empty() {
+            Fact::Started
+        } else {
+            Fact::Queued
+        };
+        pending.push_back(episode);
+        self.progress.insert(episode, Progress::default());
+        self.tell(episode, id, fact, log);
     }
 
-    fn on_action(
-        &mut self,
-        cx: &Cx<'_>,
-        id: RecordId,
-        record: &Record,
-        action: EpisodeId,
-        log: &mut EpisodeLog,
-    ) {
-        self.has_load |= matches!(cx.history.action(record), Some(Action::Workload(_)));
-        if !matches!(
-            cx.history.action(record),
-            Some(Action::Request(_) | Action::Workload(_))
-        ) {
-            self.last_fault = action;
-        }
-        if record.kind == RecordKind::Crash
-            && let Some(cache) = self.caches.get_mut(usize::from(record.node))
-        {
-            self.crashes
-                .entry(log.begin(&CRASH, id))
-                .or_default()
-                .access_count = cache.pending.len();
-            log.assign(id, Some(action));
-            cache
-                .pending
-                .drain(..)
-                .for_each(|access| self.accesses[access].is_pending = false);
+    /// Retries may continue for ever, so their facts are told again only after a fault or a repair.
+    fn tell(&mut self, episode: EpisodeId, id: RecordId, fact: Fact, log: &mut EpisodeLog) {
+        let facts = &mut self.progress.get_mut(episode).expect(HAS_PROGRESS).facts;
+        let limit = match fact {
+            Fact::Issued | Fact::Noted => usize::MAX,
+            // The second loss shows that a retry has failed too.
+            Fact::Lost(_) => 2,
+            _ => 1,
+        };
+        let earlier = facts
+            .iter()
+            .filter(|(record, told)| *record > self.last_fault && *told == fact);
+        if earlier.count() < limit {
+            facts.push((id, fact));
+            log.episode_mut(episode).end = id;
+            match fact {
+                Fact::Lost(_) => log.feature(id),
+                _ => log.cite(id),
+            }
         }
     }
 
@@ -195,29 +162,23 @@ impl Episodes {
             Some(Note::Bus(bus)) if bus.started.is_some() || bus.ended.is_some() => {
                 self.bus_sent_grant = None;
                 self.on_bus = bus.started.as_ref().and_then(|start| {
-                    match self.caches.get(usize::from(start.requester)) {
-                        Some(cache) => cache.requester,
-                        // A rescue follows a crash, so its next record begins a sequel.
-                        None => {
-                            self.accesses.push(AccessState {
-                                first: id,
-                                episode: None,
-                                is_pending: false,
-                                arrived_serial: 0,
-                            });
-                            Some(self.accesses.len() - 1)
-                        }
-                    }
+                    let episode = match self.caches.get(usize::from(start.requester)) {
+                        Some(cache) => cache.requester?,
+                        None => self.begin_rescue(id, log),
+                    };
+                    Some((episode, start.requester))
                 });
-                if let (Some(access), Some(start)) = (self.on_bus, &bus.started) {
-                    let last_served = self.last_served.get(&start.line.name).copied();
-                    self.accesses[access]
-                        .episode
-                        .take_if(|episode| Some(log.episode(*episode).first) < last_served);
-                }
             }
             _ => {}
         }
+    }
+
+    fn begin_rescue(&mut self, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
+        let episode = log.begin(&RESCUE, id);
+        log.episode_mut(episode).joined_to = self.crashes.keys().next_back().copied();
+        self.progress.insert(episode, Progress::default());
+        self.tell(episode, id, Fact::Noted, log);
+        episode
     }
 
     /// The access that a record serves. One step may finish an access and start the next, so its
@@ -228,7 +189,7 @@ impl Episodes {
         record: &Record,
         note: Option<&Note>,
         log: &EpisodeLog,
-    ) -> Option<AccessId> {
+    ) -> Option<EpisodeId> {
         let cache = self.caches.get(usize::from(record.node));
         let serves_current = match (record.kind, note) {
             (RecordKind::Timeout, _) | (_, Some(Note::Served(_) | Note::Committed(_))) => true,
@@ -239,146 +200,113 @@ impl Episodes {
             _ => false,
         };
         if serves_current {
-            return cache.map_or(self.on_bus, |cache| cache.pending.front().copied());
+            let on_bus = self.on_bus.map(|(episode, _)| episode);
+            return cache.map_or(on_bus, |cache| cache.pending.front().copied());
         }
-        Some(self.progress.get(log.owner(record.cause)?)?.access)
+        log.owner(record.cause)
+            .filter(|&episode| self.progress.get(episode).is_some())
     }
 
-    /// Puts a record into the latest episode of its access, or into a new sequel.
-    fn extend(&mut self, access: AccessId, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
-        let state = &mut self.accesses[access];
-        let episode = state
-            .episode
-            .filter(|&episode| episode >= self.last_fault)
-            .unwrap_or_else(|| {
-                let sequel = log.begin(&SEQUEL, id);
-                log.join(sequel, self.last_fault);
-                log.episode_mut(sequel).is_trivial = true;
-                self.progress.insert(
-                    sequel,
-                    Progress {
-                        access,
-                        was_pending: state.is_pending,
-                        ..Progress::default()
-                    },
-                );
-                sequel
-            });
-        state.episode = Some(episode);
-        log.assign(id, state.episode);
-        episode
-    }
-
-    fn on_send(
-        &mut self,
-        cx: &Cx<'_>,
-        id: RecordId,
-        record: &Record,
-        episode: EpisodeId,
-        log: &EpisodeLog,
-    ) {
-        let Some(progress) = self.progress.get_mut(episode) else {
-            return;
-        };
+    fn on_send(&mut self, cx: &Cx<'_>, id: RecordId, episode: EpisodeId, log: &mut EpisodeLog) {
+        let (trace, broken) = (cx.history.trace, cx.ctx.setup.broken);
+        let record = trace.record(id);
         let is_retry = match cx.history.message(record) {
-            Some(Message::Request { .. }) => {
-                self.caches[usize::from(record.node)].requester = Some(progress.access);
-                cx.history.trace.record(record.cause).kind == RecordKind::Timeout
+            Some(Message::Request { serial, .. }) => {
+                self.caches[usize::from(record.node)].requester = Some(episode);
+                let is_retry = trace.record(record.cause).kind == RecordKind::Timeout;
+                if !is_retry {
+                    self.tell(episode, id, Fact::Issued, log);
+                }
+                // A request that is already queued at the bus gains nothing from a retry.
+                is_retry
+                    && *serial
+                        > self
+                            .progress
+                            .get(episode)
+                            .expect(HAS_PROGRESS)
+                            .arrived_serial
             }
             Some(Message::Grant { .. }) => self.bus_sent_grant.replace(true) == Some(true),
             Some(Message::Snoop { .. } | Message::Update { .. }) => {
                 self.bus_sent_grant.replace(false) == Some(false)
             }
+            Some(Message::Answer { answer, .. }) => {
+                let is_read = matches!(
+                    cx.history.message(trace.record(record.cause)),
+                    Some(Message::Snoop {
+                        transaction: Transaction::BusRd | Transaction::Rescue,
+                        ..
+                    })
+                );
+                if broken.no_invalidate && !is_read && answer.previous_state.is_valid() {
+                    self.tell(episode, id, Fact::KeptCopy(record.node), log);
+                }
+                if broken.no_flush && answer.previous_state.is_dirty() {
+                    self.tell(episode, id, Fact::WithheldData(record.node), log);
+                }
+                false
+            }
             _ => false,
         };
-        // A request that is already queued at the bus gains nothing from a retry.
-        let is_needless = matches!(cx.history.message(record),
-            Some(Message::Request { serial, .. }) if *serial <= self.accesses[progress.access].arrived_serial);
-        if is_retry && !is_needless {
-            progress.first_retry.get_or_insert(id);
-        }
         let mut receivers =
-            (0..record.count.into()).map(|i: u32| cx.history.trace.message(record.message + i).to);
-        progress.paused = progress
-            .paused
-            .or_else(|| receivers.find(|&to| log.faults().status(to) == Status::Paused));
+            (0..record.count.into()).map(|i: u32| trace.message(record.message + i).to);
+        if let Some(paused) = receivers.find(|&to| log.faults().status(to) == Status::Paused) {
+            self.tell(episode, id, Fact::SentToPaused(paused), log);
+        } else if is_retry {
+            self.tell(episode, id, Fact::Resent(record.node), log);
+        }
     }
 
-    fn on_progress(
-        &mut self,
-        cx: &Cx<'_>,
-        id: RecordId,
-        record: &Record,
-        episode: EpisodeId,
-        log: &mut EpisodeLog,
-    ) {
-        let Some(progress) = self.progress.get_mut(episode) else {
-            return;
-        };
-        if std::mem::take(&mut progress.is_queued) {
-            // Otherwise the step would stand in the middle of the previous access.
-            log.episode_mut(episode).first = id;
-            log.decide(episode, id);
-        }
-        let state = &mut self.accesses[progress.access];
-        match (
-            record.kind,
-            cx.history.note(record),
-            cx.history.message(record),
-        ) {
+    fn on_progress(&mut self, cx: &Cx<'_>, id: RecordId, episode: EpisodeId, log: &mut EpisodeLog) {
+        let (history, record) = (&cx.history, cx.history.trace.record(id));
+        let progress = self.progress.get_mut(episode).expect(HAS_PROGRESS);
+        let is_pending =
+            |cache: NodeId| self.caches[usize::from(cache)].pending.front() == Some(&episode);
+        match (record.kind, history.note(record), history.message(record)) {
+            (RecordKind::Send, ..) => self.on_send(cx, id, episode, log),
             (RecordKind::Receive, _, Some(Message::Request { serial, .. }))
-                if *serial > state.arrived_serial =>
+                if *serial > progress.arrived_serial =>
             {
-                state.arrived_serial = *serial;
+                progress.arrived_serial = *serial;
                 log.feature(id);
-                let requester =
-                    |access: AccessId| cx.history.trace.record(self.accesses[access].first).node;
-                let other = self
-                    .on_bus
-                    .map(requester)
-                    .filter(|other| *other != requester(progress.access));
-                progress.behind = progress.behind.or(other);
+                let cache = history.trace.message(record.message).from;
+                if let Some((_, other)) = self.on_bus
+                    && other != cache
+                    && is_pending(cache)
+                {
+                    self.tell(episode, id, Fact::Behind(other), log);
+                }
             }
-            (RecordKind::Receive, _, Some(Message::Grant { .. })) if state.is_pending => {
+            (RecordKind::Receive, _, Some(Message::Grant { .. })) if is_pending(record.node) => {
                 log.feature(id)
             }
             (RecordKind::Drop, _, Some(_)) => {
-                progress.loss_count += 1;
-                log.feature(*progress.first_loss.get_or_insert(id));
+                let message = history.trace.message(record.message);
+                // The bus comes after all caches.
+                self.tell(episode, id, Fact::Lost(message.from.min(message.to)), log);
             }
             (_, Some(note @ (Note::Changed(_) | Note::Committed(_))), _) => {
-                progress.changes.push(id);
+                self.tell(episode, id, Fact::Noted, log);
                 log.decide(episode, id);
                 if matches!(note, Note::Changed(change) if is_snooped(change)) {
                     log.feature(record.cause);
                 }
             }
             (_, Some(Note::Served(served)), _) => {
-                (progress.reply, state.is_pending) = (Some(id), false);
-                self.caches[usize::from(record.node)].pending.pop_front();
-                if !self.has_load {
-                    self.last_served
-                        .insert(Rc::clone(&served.line.name), log.episode(episode).first);
-                }
-                *(if served.hit {
-                    &mut self.hit_count
-                } else {
-                    &mut self.miss_count
-                }) += 1;
-                log.decide(episode, id);
-                if state.arrived_serial == 0 {
+                let cache = &mut self.caches[usize::from(record.node)];
+                cache.pending.pop_front();
+                cache.hit_count += usize::from(served.hit);
+                cache.miss_count += usize::from(!served.hit);
+                if progress.facts.iter().all(|(_, fact)| *fact != Fact::Issued) {
+                    // An access that is served at once needs no introduction.
+                    progress.facts.retain(|(_, fact)| *fact != Fact::Started);
                     log.feature(id);
                 }
+                self.tell(episode, id, Fact::Noted, log);
+                log.decide(episode, id);
             }
             _ => {}
         }
-        log.episode_mut(episode).is_trivial &= progress.changes.is_empty()
-            && progress.paused.is_none()
-            && progress
-                .reply
-                .or(progress.first_loss)
-                .or(progress.first_retry)
-                .is_none();
     }
 }
 
@@ -387,45 +315,32 @@ impl Narrator<Mesi> for Episodes {
         if record.kind == RecordKind::Request {
             return self.on_request(cx, id, record, log);
         }
+        let action = log
+            .owner(id)
+            .filter(|&episode| log.episode(episode).first == id);
         let note = cx.history.note(record);
         self.apply_note(id, record, note, log);
-        if log
-            .episodes()
-            .last()
-            .is_some_and(|action| action.first == id)
-        {
-            if let Some(action) = log
-                .current_action()
-                .filter(|action| log.owner(id) == Some(*action))
+        if let Some(action) = action {
+            if !matches!(record.kind, RecordKind::Act | RecordKind::Refused) {
+                self.last_fault = id;
+            }
+            if record.kind == RecordKind::Crash
+                && let Some(cache) = self.caches.get_mut(usize::from(record.node))
             {
-                self.on_action(cx, id, record, action, log);
+                self.crashes.entry(action).or_default().access_count = cache.pending.len();
+                cache.pending.clear();
             }
-        } else if let Some(access) = self.access_of(cx, record, note, log) {
-            let episode = self.extend(access, id, log);
-            if record.kind == RecordKind::Send {
-                self.on_send(cx, id, record, episode, log);
-            }
-            self.on_progress(cx, id, record, episode, log);
+        } else if let Some(episode) = self.access_of(cx, record, note, log) {
+            log.assign(id, Some(episode));
+            self.on_progress(cx, id, episode, log);
         }
     }
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
-        let Some(progress) = self.progress.get(episode) else {
-            return Wording::new(
-                "",
-                self.crashes
-                    .get(&episode)
-                    .map(|losses| wording::describe_crash(cx, losses))
-                    .unwrap_or_default(),
-            );
-        };
-        let is_sequel = *log.episode(episode).kind == SEQUEL;
-        wording::describe_access(
-            cx,
-            self.accesses[progress.access].first,
-            progress,
-            is_sequel,
-        )
+        match self.progress.get(episode) {
+            Some(progress) => wording::describe_access(cx, log.episode(episode).first, progress),
+            None => self.reports[&episode].clone(),
+        }
     }
 
     fn describe_repetition(
@@ -434,30 +349,27 @@ impl Narrator<Mesi> for Episodes {
         log: &EpisodeLog,
         episodes: &[EpisodeId],
     ) -> Option<Wording> {
-        let parts: Vec<&Progress> = episodes
-            .iter()
-            .filter_map(|&episode| self.progress.get(episode))
-            .collect();
-        Some(wording::describe_accesses(
-            cx,
-            log.episode(episodes[0]).kind,
-            &parts,
-        ))
+        let parts = episodes.iter().filter_map(|&id| self.progress.get(id));
+        (*log.episode(episodes[0]).kind == ACCESS)
+            .then(|| wording::describe_accesses(cx, &parts.collect::<Vec<_>>()))
     }
 
-    fn describe_effect(
+    fn effect_clauses(
         &self,
         cx: &Cx<'_>,
         log: &EpisodeLog,
         action: EpisodeId,
-        has_sequel: bool,
-    ) -> Option<String> {
-        wording::describe_effect(
-            cx,
-            cx.history.trace.record(log.episode(action).first),
-            has_sequel,
-        )
-        .map(String::from)
+        _has_sequel: bool,
+    ) -> Option<Vec<Clause>> {
+        let id = log.episode(action).first;
+        Some(match self.crashes.get(&action) {
+            Some(losses) => wording::describe_crash(cx, id, losses),
+            None => vec![Clause::sentence(id, wording::describe_effect(cx, id)?)],
+        })
+    }
+
+    fn arrival_clauses(&self, cx: &Cx<'_>, _log: &EpisodeLog, id: RecordId) -> Option<Vec<Clause>> {
+        Some(Vec::from_iter(wording::describe_arrival(cx, id)))
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
@@ -465,8 +377,6 @@ impl Narrator<Mesi> for Episodes {
     }
 
     fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {
-        format!("{} {}", self.describe_copies(cx), self.describe_totals(cx))
-            .trim_end()
-            .into()
+        self.describe_outcome(cx)
     }
 }

@@ -1,64 +1,51 @@
 //! The sentences about accesses, faults and the end of a run.
 
-use super::{CrashLosses, Cx, Episodes, Progress};
+use super::{CrashLosses, Cx, Episodes, Fact, Progress, is_snooped};
 use crate::presentation::labels;
 use crate::protocol::note::{ChangeCause, CommitNote, LineChange, ServedAccess};
-use crate::protocol::{Access, Message, Note, setup};
+use crate::protocol::{Line, Message, Note, setup};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::Payload;
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_lab_common::labels::{Quoting, short_name, shorten};
 use lightcone_protocol::episodes::{
-    EpisodeKind, Wording, count_in_words, join_with_and, loss_reason,
+    Clause, Wording, agree, count_in_words, join_with_and, loss_reason, sentences, short_list,
 };
-use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 
 /// More lines than this are only counted.
 const LINES_NAMED_MAX: usize = 4;
-
-fn process<'a>(cx: &Cx<'a>, node: NodeId) -> &'a str {
-    if is_unnamed_bus(cx, node) {
-        "the bus"
-    } else {
-        cx.ctx.name(node)
-    }
-}
+const BROKEN: &str = "(broken on purpose)";
 
 /// A process at the start of a sentence.
 fn subject<'a>(cx: &Cx<'a>, node: NodeId) -> &'a str {
-    if is_unnamed_bus(cx, node) {
-        "The bus"
-    } else {
-        cx.ctx.name(node)
+    match cx.ctx.name(node) {
+        "bus" if node == cx.ctx.setup.bus() => "The bus",
+        name => name,
     }
 }
 
-fn is_unnamed_bus(cx: &Cx<'_>, node: NodeId) -> bool {
-    node == cx.ctx.setup.bus() && cx.ctx.name(node) == "bus"
+/// What the process of a record does.
+fn clause(cx: &Cx<'_>, id: RecordId, verb: &'static str, rest: impl Into<String>) -> Clause {
+    Clause::new(
+        id,
+        subject(cx, cx.history.trace.record(id).node),
+        verb,
+        rest,
+    )
 }
 
-fn process_at<'a>(cx: &Cx<'a>, id: RecordId) -> &'a str {
-    process(cx, cx.history.trace.record(id).node)
+fn line_name(cx: &Cx<'_>, line: &Line) -> String {
+    let noun = if cx.ctx.setup.by_address() {
+        "line "
+    } else {
+        ""
+    };
+    format!("{noun}{}", short_name(&line.name))
 }
 
 fn note_at<'a>(cx: &Cx<'a>, id: RecordId) -> Option<&'a Note> {
     cx.history.note(cx.history.trace.record(id))
-}
-
-fn change_at<'a>(cx: &Cx<'a>, id: RecordId) -> Option<&'a LineChange> {
-    if let Note::Changed(change) = note_at(cx, id)? {
-        Some(change)
-    } else {
-        None
-    }
-}
-
-fn served<'a>(cx: &Cx<'a>, progress: &Progress) -> Option<&'a ServedAccess> {
-    if let Note::Served(served) = note_at(cx, progress.reply?)? {
-        Some(served)
-    } else {
-        None
-    }
 }
 
 fn is_eviction(change: &LineChange) -> bool {
@@ -85,365 +72,321 @@ fn hits_and_misses(hits: usize, misses: usize) -> String {
     )
 }
 
-fn verb(access: &Access) -> &'static str {
-    if access.value.is_some() {
-        "write"
-    } else {
-        "read"
-    }
-}
-
 pub(super) fn name_message(cx: &Cx<'_>, id: MessageId) -> String {
-    match cx.history.messages.at(id as usize) {
-        Message::Request { transaction, .. } => {
-            return format!("the {} request", transaction.name());
-        }
-        Message::Snoop { .. } | Message::Update { .. } => "the snoop",
-        Message::Answer { .. } => "the snoop response",
-        Message::Grant { .. } => "the grant",
-        Message::Done { .. } => "the confirmation",
-    }
-    .into()
+    let (noun, line) = match cx.history.messages.at(id as usize) {
+        Message::Request {
+            transaction, line, ..
+        } => (transaction.name(), line),
+        Message::Snoop { line, .. } | Message::Update { line, .. } => ("snoop", line),
+        Message::Grant { line, .. } => ("grant", line),
+        Message::Answer { .. } => return "the snoop response".into(),
+        Message::Done { .. } => return "the confirmation".into(),
+    };
+    format!("the {noun} for {}", line_name(cx, line))
 }
 
-pub(super) fn describe_access(
-    cx: &Cx<'_>,
-    first: RecordId,
-    progress: &Progress,
-    is_sequel: bool,
-) -> Wording {
-    let request = cx.history.request(cx.history.trace.record(first));
-    let access = request.and_then(|request| setup::requested_access(cx.ctx, request));
-    let (cache, served) = (process_at(cx, first), served(cx, progress));
-    let mut sentences = describe_delays(cx, progress, is_sequel);
-    let (heading, opening) = match &access {
+pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress) -> Wording {
+    let (history, trace) = (&cx.history, cx.history.trace);
+    let cache = subject(cx, trace.record(first).node);
+    let request = history.request(trace.record(first));
+    let (heading, task) = match request.and_then(|request| setup::requested_access(cx.ctx, request))
+    {
         Some(access) => {
-            let (verb, key) = (verb(access), short_name(&access.key));
-            let word = with_value(
-                &access.key,
-                served
-                    .map_or(&access.value, |served| &served.value)
-                    .as_ref(),
-            );
-            let opening = match (
-                served.map(|served| if served.hit { "hit" } else { "miss" }),
-                is_sequel,
-            ) {
-                (Some(result), false) if served.is_some_and(|served| served.value.is_none()) => {
-                    format!("{cache} reads {key} (empty): a {result}.")
-                }
-                (Some(result), false) => format!("{cache} {verb}s {word}: a {result}."),
-                (Some(result), true) => {
-                    format!("{cache}'s {verb} of {word} completes: a {result}.")
-                }
-                _ if progress.is_queued => {
-                    format!("{cache}'s {verb} of {word} waits behind its previous access.")
-                }
-                (None, false) => format!("{cache} starts to {verb} {word}, and waits for the bus."),
-                _ if progress.was_pending => format!("{cache}'s {verb} of {key} still waits."),
-                _ => format!("The bus is still busy with {cache}'s {verb} of {key}."),
-            };
-            (format!("{cache} {verb}s {key}"), opening)
+            let verb = access.value.as_ref().map_or("read", |_| "write");
+            let word = with_value(&access.key, access.value.as_ref());
+            let heading = format!("{cache} {verb}s {}", short_name(&access.key));
+            (heading, format!("to {verb} {word}"))
         }
-        None => (
-            "Rescue".into(),
-            "The bus looks for a copy of the line that has lost its owner.".into(),
-        ),
+        None => ("Rescue".into(), String::new()),
     };
-    sentences.insert(
-        if is_sequel && served.is_some() {
-            sentences.len()
-        } else {
-            0
-        },
-        opening,
-    );
-    sentences.extend(describe_changes(cx, &progress.changes));
-    if let Some(miss) = served
-        .and_then(|served| served.coherence_miss.as_ref())
-        .filter(|miss| miss.is_false_sharing())
-    {
-        let writes = labels::format_writes(cx.ctx, &miss.written_words);
-        sentences.push(format!(
-            "This is false sharing: {writes}, in the same line."
-        ));
-    }
-    Wording::new(heading, sentences.join(" "))
-}
-
-fn describe_delays(cx: &Cx<'_>, progress: &Progress, is_sequel: bool) -> Vec<String> {
-    let (trace, mut sentences) = (cx.history.trace, Vec::new());
-    if let Some(loss) = progress.first_loss.map(|id| trace.record(id)) {
-        let (message, reason) = (
-            trace.message(loss.message),
-            loss_reason(trace, &cx.ctx.names, loss),
-        );
-        let (direction, cache) = if message.to == cx.ctx.setup.bus() {
-            ("from", message.from)
-        } else {
-            ("to", message.to)
-        };
-        let others = match progress.loss_count - 1 {
-            0 => String::new(),
-            count => format!(
-                "; {} lost too",
-                count_in_words(count, "more message is", "more messages are")
+    let mut clauses = Vec::new();
+    for &(id, fact) in &progress.facts {
+        let record = trace.record(id);
+        let message = || name_message(cx, record.message);
+        let does = |verb, rest: String| clause(cx, id, verb, rest);
+        clauses.push(match fact {
+            Fact::Started => does("want", task.clone()),
+            Fact::Queued => does("want", format!("{task}, but must finish an earlier access")),
+            Fact::Issued => describe_request(cx, id, id == first + 1),
+            Fact::Behind(other) if other == cx.ctx.setup.bus() => {
+                Clause::new(id, cache, "wait", "while a rescue has the bus").shared()
+            }
+            Fact::Behind(other) => {
+                let rest = format!("while {} has the bus", cx.ctx.name(other));
+                Clause::new(id, cache, "wait", rest).shared()
+            }
+            Fact::Lost(peer) => {
+                let is_sender = trace.message(record.message).from == peer;
+                let direction = if is_sender { "from" } else { "to" };
+                let lost = format!("{} {direction} {}", message(), cx.ctx.name(peer));
+                let reason = loss_reason(trace, &cx.ctx.names, record);
+                Clause::sentence(id, format!("{} is lost {reason}.", capitalised(&lost)))
+                    .headed("Loss")
+            }
+            Fact::Resent(_) => does("resend", message()),
+            Fact::SentToPaused(node) => {
+                let rest = format!("handle {} while it is paused", message());
+                Clause::new(id, subject(cx, node), "cannot", rest)
+            }
+            Fact::KeptCopy(_) => does(
+                "keep",
+                format!("its old copy despite {cache}'s write {BROKEN}"),
             ),
-        };
-        let noun = capitalised(&name_message(cx, loss.message));
-        sentences.push(format!(
-            "{noun} {direction} {} is lost {reason}{others}.",
-            process(cx, cache)
-        ));
+            Fact::WithheldData(_) => does("withhold", format!("its modified data {BROKEN}")),
+            Fact::Noted => {
+                clauses.extend(describe_note(cx, id));
+                continue;
+            }
+        });
     }
-    if let Some(paused) = progress.paused {
-        sentences.push(format!(
-            "{} cannot answer while it is paused.",
-            subject(cx, paused)
-        ));
-    } else if let Some(retry) = progress
-        .first_retry
-        .filter(|_| progress.loss_count == usize::from(!is_sequel))
-    {
-        sentences.push(format!(
-            "{} resends {}.",
-            subject(cx, trace.record(retry).node),
-            name_message(cx, trace.record(retry).message)
-        ));
-    }
-    sentences.extend(progress.behind.map(|other| match other {
-        _ if other == cx.ctx.setup.bus() => "A rescue has the bus first.".into(),
-        _ => format!("{} has the bus first.", process(cx, other)),
-    }));
-    sentences
+    Wording::of(heading, clauses)
 }
 
-/// The eviction, the transactions, and then the new states.
-fn describe_changes(cx: &Cx<'_>, changes: &[RecordId]) -> Vec<String> {
-    let (mut sentences, mut races) = (Vec::new(), Vec::new());
-    let mut transitions: Vec<(String, Vec<&str>)> = Vec::new();
-    let has_eviction = changes
-        .iter()
-        .any(|&id| change_at(cx, id).is_some_and(is_eviction));
-    for &id in changes {
-        let cache = process_at(cx, id);
-        match note_at(cx, id) {
-            Some(Note::Committed(commit))
-                if commit.transaction != Transaction::WriteBack || !has_eviction =>
-            {
-                sentences.push(describe_commit(cx, commit));
-            }
-            Some(Note::Changed(change)) if is_eviction(change) => {
-                let fate = if change.transaction.is_some() {
-                    "dirty and is written back"
-                } else {
-                    "clean"
-                };
-                let line = short_name(&change.line.name);
-                sentences.push(format!(
-                    "{cache} evicts {line} ({}), which is {fate}.",
-                    transition(change)
-                ));
-            }
-            Some(Note::Changed(change)) if change.from == change.to => {
-                races.push(format!("{cache} updates its copy."))
-            }
-            Some(Note::Changed(change)) => {
-                let transition = transition(change);
-                match transitions
-                    .last_mut()
-                    .filter(|(previous, _)| *previous == transition)
-                {
-                    Some((_, caches)) => caches.push(cache),
-                    None => transitions.push((transition, vec![cache])),
-                }
-                races.extend(
-                    change
-                        .write_back_cancelled
-                        .then(|| format!("{cache}'s write-back is cancelled.")),
-                );
-                races.extend(
-                    change
-                        .upgrade_replaced
-                        .then(|| format!("{cache}'s BusUpgr becomes a BusRdX.")),
-                );
-            }
-            _ => {}
+fn describe_request(cx: &Cx<'_>, id: RecordId, follows_access: bool) -> Clause {
+    let message = cx.history.message(cx.history.trace.record(id));
+    let Some(Message::Request {
+        transaction, line, ..
+    }) = message
+    else {
+        unreachable!("only requests are issued")
+    };
+    let (name, line) = (transaction.name(), line_name(cx, line));
+    match transaction {
+        Transaction::WriteBack => clause(cx, id, "must", format!("write {line} back to make room")),
+        _ if follows_access => clause(cx, id, "issue", format!("a {name}")),
+        _ => clause(cx, id, "issue", format!("a {name} for {line}")),
+    }
+}
+
+fn describe_note(cx: &Cx<'_>, id: RecordId) -> Vec<Clause> {
+    let (main, remark) = match note_at(cx, id) {
+        Some(Note::Changed(change)) => describe_change(cx, id, change),
+        Some(Note::Served(served)) => describe_result(cx, id, served),
+        Some(Note::Committed(commit)) => (describe_commit(cx, id, commit), None),
+        Some(Note::Bus(bus)) if let Some(rescue) = &bus.started => {
+            let line = line_name(cx, &rescue.line);
+            let rest = format!("for a copy of {line}, which has lost its owner");
+            (clause(cx, id, "look", rest), None)
         }
-    }
-    let clauses = transitions.iter().map(|(transition, caches)| {
-        format!(
-            "{} {} {transition}",
-            join_with_and(caches),
-            if caches.len() == 1 { "goes" } else { "go" }
-        )
-    });
-    sentences
-        .extend((!transitions.is_empty()).then(|| clauses.collect::<Vec<_>>().join("; ") + "."));
-    sentences.extend(races);
-    sentences
+        _ => unreachable!("no other note is told"),
+    };
+    let remark = remark.map(|text| Clause::sentence(id, text));
+    [main].into_iter().chain(remark).collect()
 }
 
-fn describe_commit(cx: &Cx<'_>, commit: &CommitNote) -> String {
-    let (name, line) = (commit.transaction.name(), short_name(&commit.line.name));
-    let line = if cx.ctx.setup.by_address() {
-        format!("line {line}")
+/// A change of state, and a sentence about any race.
+fn describe_change(cx: &Cx<'_>, id: RecordId, change: &LineChange) -> (Clause, Option<String>) {
+    let (line, transition) = (line_name(cx, &change.line), transition(change));
+    let main = if is_eviction(change) {
+        let state = change.transaction.map_or("clean", |_| "dirty");
+        clause(
+            cx,
+            id,
+            "evict",
+            format!("its {state} copy of {line} ({transition})"),
+        )
+    } else if change.from == change.to {
+        clause(cx, id, "update", format!("its copy of {line}")).shared()
     } else {
-        line
+        let mut rest = format!("{transition} for {line}");
+        if is_snooped(change) {
+            rest += &format!(" on snooping a {}", change.cause.name());
+        }
+        let goes = clause(cx, id, "go", rest);
+        goes.briefly(transition).shared()
     };
+    let cache = cx.ctx.name(cx.history.trace.record(id).node);
+    let remark = if change.write_back_cancelled {
+        Some(format!("{cache}'s write-back is cancelled."))
+    } else if change.upgrade_replaced {
+        Some(format!("{cache}'s BusUpgr becomes a BusRdX."))
+    } else {
+        let is_stale = change.transaction == Some(Transaction::BusUpgr) && !change.from.is_valid();
+        is_stale.then(|| format!("{cache} upgrades an invalid copy {BROKEN}."))
+    };
+    (main, remark)
+}
+
+/// The answer to the processor, and a sentence about anything unusual.
+fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause, Option<String>) {
+    let verb = if served.is_write { "write" } else { "read" };
+    let result = if served.hit { "hit" } else { "miss" };
+    let word = with_value(&served.key, served.value.as_ref());
+    let empty = served.value.as_ref().map_or(" (empty)", |_| "");
+    let ignores_sharers = cx.ctx.setup.broken.exclusive_without_snoop
+        && !served.is_write
+        && served.source.is_some_and(|source| source.shared);
+    let remark = match &served.coherence_miss {
+        Some(miss) if miss.is_false_sharing() => {
+            let writes = labels::format_writes(cx.ctx, &miss.written_words);
+            Some(format!(
+                "This is false sharing: {writes}, in the same line."
+            ))
+        }
+        _ => ignores_sharers.then(|| format!("It ignores the other copies {BROKEN}.")),
+    };
+    (
+        clause(cx, id, verb, format!("{word}{empty}: a {result}")),
+        remark,
+    )
+}
+
+fn describe_commit(cx: &Cx<'_>, id: RecordId, commit: &CommitNote) -> Clause {
+    let (name, line) = (commit.transaction.name(), line_name(cx, &commit.line));
     let source = commit.supplier.map_or("memory", |cache| cx.ctx.name(cache));
-    let flush = if commit.flushed_by.is_some() {
-        " and updates memory"
-    } else {
-        ""
-    };
-    match commit.transaction {
+    let flush = commit.flushed_by.map_or("", |_| " and updates memory");
+    let text = match commit.transaction {
         Transaction::BusRd | Transaction::BusRdX => {
             format!("{name} fetches {line} from {source}{flush}.")
         }
         Transaction::BusUpgr => format!("{name} claims {line} for writing{flush}."),
-        Transaction::BusWr | Transaction::BusUpd => format!("{name} writes the value to memory."),
-        Transaction::WriteBack => format!("The write-back of {line} reaches memory."),
+        Transaction::BusWr | Transaction::BusUpd => format!("{name} updates {line} in memory."),
+        Transaction::WriteBack => format!("write-back of {line} reaches memory."),
         Transaction::Rescue if commit.supplier.is_some() => {
-            format!("Memory takes {line} from {source}.")
+            return Clause::sentence(id, format!("Memory takes {line} from {source}."));
         }
-        Transaction::Rescue => format!("No cache supplies {line}, so memory keeps its old value."),
-    }
+        Transaction::Rescue => {
+            let text = format!("No cache supplies {line}, so memory keeps its old value.");
+            return Clause::sentence(id, text);
+        }
+    };
+    Clause::sentence(id, format!("{}'s {text}", cx.ctx.name(commit.requester)))
 }
 
-pub(super) fn describe_accesses(cx: &Cx<'_>, kind: &EpisodeKind, parts: &[&Progress]) -> Wording {
-    let (mut hits, mut misses, mut evictions, mut write_backs, mut false_sharing) = (0, 0, 0, 0, 0);
-    for progress in parts {
-        if let Some(served) = served(cx, progress) {
-            *(if served.hit { &mut hits } else { &mut misses }) += 1;
-            false_sharing += usize::from(
-                served
-                    .coherence_miss
-                    .as_ref()
-                    .is_some_and(|miss| miss.is_false_sharing()),
-            );
+/// What comes of a message that changes no line.
+pub(super) fn describe_arrival(cx: &Cx<'_>, id: RecordId) -> Option<Clause> {
+    let (trace, record) = (cx.history.trace, cx.history.trace.record(id));
+    let mut earlier = (record.cause..id).map(|id| trace.record(id));
+    let is_duplicate =
+        earlier.any(|other| other.kind == RecordKind::Receive && other.message == record.message);
+    let (verb, rest) = match (cx.history.message(record)?, cx.history.note(record)) {
+        (_, Some(Note::Bus(bus))) if let Some(start) = &bus.started => {
+            let cache = cx.ctx.name(start.requester);
+            ("start", format!("{cache}'s {}", start.transaction.name()))
         }
-        for change in progress
-            .changes
-            .iter()
-            .filter_map(|&id| change_at(cx, id))
-            .filter(|change| is_eviction(change))
-        {
-            evictions += 1;
-            write_backs += usize::from(change.transaction.is_some());
+        (_, Some(Note::Bus(bus))) if bus.ended.is_some() => ("end", "the transaction".into()),
+        (Message::Snoop { .. } | Message::Update { .. }, _) => ("change", "no line".into()),
+        (Message::Grant { .. }, _) => ("only confirm", "the outdated grant".into()),
+        _ if is_duplicate => ("ignore", "the duplicate".into()),
+        _ => return None,
+    };
+    Some(Clause::new(id, cx.ctx.name(record.node), verb, rest))
+}
+
+pub(super) fn describe_accesses(cx: &Cx<'_>, parts: &[&Progress]) -> Wording {
+    let (mut hits, mut misses, mut evictions, mut write_backs, mut false_sharing) = (0, 0, 0, 0, 0);
+    for &(id, _) in parts.iter().flat_map(|progress| &progress.facts) {
+        match note_at(cx, id) {
+            Some(Note::Served(served)) => {
+                *(if served.hit { &mut hits } else { &mut misses }) += 1;
+                let miss = served.coherence_miss.as_ref();
+                false_sharing += usize::from(miss.is_some_and(|miss| miss.is_false_sharing()));
+            }
+            Some(Note::Changed(change)) if is_eviction(change) => {
+                evictions += 1;
+                write_backs += usize::from(change.transaction.is_some());
+            }
+            _ => {}
         }
     }
-    let waiting = parts
-        .iter()
-        .filter(|progress| progress.was_pending && progress.reply.is_none())
-        .count();
+    let unfinished = parts.len() - hits - misses;
     let details = [
         (
             false_sharing,
-            "miss is due to false sharing",
-            "misses are due to false sharing",
+            "miss is",
+            "misses are",
+            "due to false sharing",
         ),
-        (evictions, "line is evicted", "lines are evicted"),
-        (write_backs, "is written back", "are written back"),
-        (
-            parts.iter().map(|progress| progress.loss_count).sum(),
-            "message is lost",
-            "messages are lost",
-        ),
-        (
-            if waiting == parts.len() { 0 } else { waiting },
-            "access has to wait",
-            "accesses have to wait",
-        ),
+        (evictions, "line is", "lines are", "evicted"),
+        (write_backs, "is", "are", "written back"),
+        (unfinished, "access is", "accesses are", "unfinished"),
     ];
-    let details = details.iter().filter(|(count, ..)| *count > 0);
-    let details = join_with_and(
-        details.map(|(count, singular, plural)| count_in_words(*count, singular, plural)),
-    );
-    let heading = capitalised(&count_in_words(
-        parts.len(),
-        "",
-        &format!("more {}", kind.plural),
-    ));
-    let result = if hits + misses > 0 {
-        format!(": {}", hits_and_misses(hits, misses))
-    } else if waiting == parts.len() {
-        ", and all have to wait".into()
-    } else {
-        String::new()
-    };
-    let details = if details.is_empty() {
-        details
-    } else {
-        format!(" {}.", capitalised(&details))
-    };
-    Wording::new(&heading, format!("{heading} follow{result}.{details}"))
+    let heading = capitalised(&count_in_words(parts.len(), "", "more accesses"));
+    let mut text = format!("{heading} follow: {}.", hits_and_misses(hits, misses));
+    for (count, singular, plural, rest) in details.into_iter().filter(|(count, ..)| *count > 0) {
+        let subject = capitalised(&count_in_words(count, singular, plural));
+        text += &format!(" {subject} {rest}.");
+    }
+    Wording::new(heading, text)
 }
 
-pub(super) fn describe_crash(cx: &Cx<'_>, losses: &CrashLosses) -> String {
-    let changes: Vec<&LineChange> = losses
-        .changes
-        .iter()
-        .filter_map(|&id| change_at(cx, id))
-        .collect();
-    let list = |items: Vec<String>| match items.len() {
-        1..=LINES_NAMED_MAX => join_with_and(items),
-        count => count_in_words(count, "line", "lines"),
-    };
-    let lines = changes
-        .iter()
-        .map(|change| format!("{} ({})", short_name(&change.line.name), transition(change)));
-    let mut text = format!("It loses {}", list(lines.collect()));
+pub(super) fn describe_crash(cx: &Cx<'_>, crash: RecordId, losses: &CrashLosses) -> Vec<Clause> {
+    let mut clauses = Vec::new();
     if losses.access_count > 0 {
-        text += &format!(
-            ", and abandons {}",
-            count_in_words(losses.access_count, "access", "accesses")
-        );
+        let accesses = count_in_words(losses.access_count, "access", "accesses");
+        clauses.push(clause(cx, crash, "abandon", accesses));
     }
-    for (in_doubt, fate) in [
-        (false, "is lost"),
-        (true, "survives only if its write-back completes"),
-    ] {
-        let modified = changes
-            .iter()
-            .filter(|change| change.from == LineState::M && change.in_doubt == in_doubt);
-        let value = |change: &LineChange| {
-            change
-                .before
-                .get(&change.line.name)
-                .filter(|_| !cx.ctx.setup.by_address())
-                .cloned()
+    let (mut lines, mut modified) = (Vec::new(), [Vec::new(), Vec::new()]);
+    for &id in &losses.changes {
+        let Some(Note::Changed(change)) = note_at(cx, id) else {
+            continue;
         };
-        let words: Vec<String> = modified
-            .map(|change| with_value(&change.line.name, value(change).as_ref()))
-            .collect();
-        if !words.is_empty() {
-            text += &format!(". The modified data ({}) {fate}", list(words));
+        let name = &change.line.name;
+        lines.push(format!("{} ({})", short_name(name), transition(change)));
+        if change.from == LineState::M {
+            let value = change
+                .before
+                .get(name)
+                .filter(|_| !cx.ctx.setup.by_address());
+            modified[usize::from(change.in_doubt)].push(with_value(name, value));
         }
     }
-    text + "."
+    let last = *losses.changes.last().unwrap_or(&crash);
+    clauses.push(clause(cx, last, "lose", list_lines(lines)));
+    let fates = ["is lost", "survives only if its write-back completes"];
+    for (words, fate) in modified.into_iter().zip(fates) {
+        if !words.is_empty() {
+            let text = format!("The modified data ({}) {fate}.", list_lines(words));
+            clauses.push(Clause::sentence(last, text));
+        }
+    }
+    clauses
 }
 
-pub(super) fn describe_effect(
-    cx: &Cx<'_>,
-    action: &Record,
-    has_sequel: bool,
-) -> Option<&'static str> {
+fn list_lines(lines: Vec<String>) -> String {
+    if lines.is_empty() {
+        return "no lines".into();
+    }
+    short_list(&mut lines.into_iter())
+}
+
+pub(super) fn describe_effect(cx: &Cx<'_>, id: RecordId) -> Option<&'static str> {
+    let action = cx.history.trace.record(id);
     Some(match (action.kind, action.node == cx.ctx.setup.bus()) {
         (RecordKind::Crash, true) => "Memory keeps its data, but no transaction can run.",
         (RecordKind::Restart, false) => "Its cache is empty.",
-        (RecordKind::Drop, _) if cx.ctx.setup.broken.no_retry => "Nobody resends it.",
-        _ if has_sequel => return None,
+        (RecordKind::Drop, _) if cx.ctx.setup.broken.no_retry => "Retries are switched off.",
         (RecordKind::Restart, true) => "It continues where it stopped.",
         (RecordKind::Pause, true) => "No transaction can run.",
         (RecordKind::Pause, false) => "Any transaction that it must snoop now stalls the bus.",
-        (RecordKind::Drop, _) => "Whatever stays unanswered is resent after a timeout.",
         _ => return None,
     })
 }
 
 impl Episodes {
-    pub(super) fn describe_copies(&self, cx: &Cx<'_>) -> String {
+    /// The answer to a request that is no access.
+    pub(super) fn describe_report(&self, cx: &Cx<'_>, id: RecordId) -> Option<Wording> {
+        let request = cx.history.request(cx.history.trace.record(id))?;
+        let cache = &self.caches[usize::from(request.node)];
+        let rest = match request.operation.name {
+            "metrics" => hits_and_misses(cache.hit_count, cache.miss_count),
+            "status" => {
+                let own = self
+                    .copies
+                    .iter()
+                    .filter(|((_, node), _)| *node == request.node);
+                let lines = own.map(|((line, _), state)| {
+                    format!("{} in {}", short_name(line), state.letter())
+                });
+                format!("that it holds {}", list_lines(lines.collect()))
+            }
+            _ => return None,
+        };
+        let heading = capitalised(request.operation.name);
+        Some(Wording::of(heading, vec![clause(cx, id, "report", rest)]))
+    }
+
+    fn describe_copies(&self, cx: &Cx<'_>) -> String {
         let mut copies: Vec<_> = self
             .copies
             .iter()
@@ -475,23 +418,22 @@ impl Episodes {
         format!("Line {}.", clauses.collect::<Vec<_>>().join("; "))
     }
 
-    pub(super) fn describe_totals(&self, cx: &Cx<'_>) -> String {
+    pub(super) fn describe_outcome(&self, cx: &Cx<'_>) -> String {
+        let mut texts = vec![self.describe_copies(cx)];
+        let hits = self.caches.iter().map(|cache| cache.hit_count).sum();
+        let misses = self.caches.iter().map(|cache| cache.miss_count).sum();
+        if (hits, misses) != (0, 0) {
+            texts.push(format!("The run has {}.", hits_and_misses(hits, misses)));
+        }
         let waiting = (0..)
             .zip(&self.caches)
             .filter(|(_, cache)| !cache.pending.is_empty());
         let waiting: Vec<&str> = waiting.map(|(cache, _)| cx.ctx.name(cache)).collect();
-        let verb = if waiting.len() == 1 { "waits" } else { "wait" };
-        let clauses = [
-            (self.hit_count + self.miss_count > 0).then(|| {
-                format!(
-                    "The run has {}",
-                    hits_and_misses(self.hit_count, self.miss_count)
-                )
-            }),
-            (!waiting.is_empty())
-                .then(|| format!("{} still {verb} for the bus", join_with_and(&waiting))),
-        ];
-        let text = clauses.into_iter().flatten().collect::<Vec<_>>().join("; ");
-        if text.is_empty() { text } else { text + "." }
+        if !waiting.is_empty() {
+            let verb = agree(waiting.len(), "waits", "wait");
+            let caches = join_with_and(waiting);
+            texts.push(format!("{caches} still {verb} for the bus."));
+        }
+        sentences(&texts)
     }
 }
