@@ -2,17 +2,17 @@
 
 use super::random::busy_scenario;
 use super::scenarios::scenario;
+use crate::common::{assert_told_in_order, with_single_requests};
 use lightcone_core::protocol::Lab;
 use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_labs::queue::LAB;
 use lightcone_spec::Setup;
-use lightcone_test_support::stories::{checked_story, story_text};
-use lightcone_test_support::{scaled_cases, valid_scenario};
-use lightcone_trace::RecordKind;
+use lightcone_test_support::stories::{checked_story, overlapping_runs, story_text};
+use lightcone_test_support::{json_string, valid_scenario};
 use lightcone_trace::frame::Panel;
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[test]
 fn stories_of_faults_and_ring_changes() {
@@ -96,39 +96,116 @@ fn the_ring_view_calls_a_crashed_owner_down_until_the_takeover() {
     assert_eq!(holders(after.panels()), ["b2 down", "b3 member"]);
 }
 
+#[test]
+fn a_duplicate_request_is_not_what_is_stored() {
+    assert_told_in_order(
+        "lab queue\np1 produce orders tea\nduplicate p1->b1#1",
+        &[
+            "b2 is already writing “tea”, so it ignores the repeated request.",
+            "b2 stores “tea”. b3 stores “tea”.",
+        ],
+    );
+}
+
+#[test]
+fn an_ack_for_a_dead_letter_is_refused_for_that_reason() {
+    assert_told_in_order(
+        "lab queue\nset process_ms=400 max_receives=1\np1 produce orders tea\nw1 consume orders",
+        &[
+            "b2 moves “tea” to the dead-letter queue",
+            "b2 refuses w1's ack for “tea”, because the message is already a dead letter.",
+        ],
+    );
+}
+
+#[test]
+fn a_message_that_the_owner_lacks_is_not_called_waiting() {
+    assert_told_in_order(
+        "lab queue\nbreak no-replication\ncrash b2\np1 produce orders rice\nrestart b2\n\
+         w1 consume orders\nb2 status",
+        &[
+            "b3 confirms “rice” without a replica (broken on purpose).",
+            "b2 lacks “rice”, which is on b3.",
+            "b2 reports that it holds no open messages",
+            "“rice” is only on b3, not on the queue's owner.",
+        ],
+    );
+}
+
+#[test]
+fn a_takeover_names_an_owner_that_never_handled_a_request() {
+    assert_told_in_order(
+        "lab queue\npause b2 & p1 produce orders tea\nwait 1000",
+        &["b3 no longer hears from b2. b3 takes over orders."],
+    );
+}
+
+/// The messages that a record sends.
+fn sent_messages(line: &Value) -> impl Iterator<Item = &Value> {
+    line["messages"].as_array().into_iter().flatten()
+}
+
+/// Compares a clause with its record. `bodies` has the quoted text of each message by its id.
+fn check_clause(text: &str, line: &Value, bodies: &BTreeMap<String, String>) {
+    let (data, node) = (&line["data"], json_string(&line["node"]));
+    let names = |item: &Value| {
+        bodies
+            .get(&json_string(&item["message_id"]))
+            .is_none_or(|body| text.contains(body))
+    };
+    let mut sent = sent_messages(line);
+    let (subject, rest) = text.split_once(' ').expect("a clause has a verb");
+    let agrees = match rest.split(' ').next().unwrap_or_default() {
+        "stores" => data["stored"]
+            .as_array()
+            .is_some_and(|items| items.iter().any(names)),
+        "delivers" | "redelivers" => sent.any(|message| {
+            names(&message["data"])
+                && text.contains(&format!(" to {}", json_string(&message["to"])))
+        }),
+        "polls" => sent.any(|message| text.contains(&json_string(&message["data"]["queue"]))),
+        "sends" | "resends" | "confirms" => line["kind"] == "send",
+        "processes" => names(data),
+        "records" => data["because"] == "acknowledged" && names(data),
+        "moves" if text.contains("dead-letter") => data["to"] == "dead" && names(data),
+        "takes" if line["kind"] == "state" => json_string(&line["label"]).starts_with("serves"),
+        "visibility" => {
+            let is_expiry = data["because"] == "expired" && text.contains(&format!("at {node}"));
+            return assert!(is_expiry && names(data), "{line}: {text}");
+        }
+        _ => return,
+    };
+    assert!(agrees && subject == node, "{line}: {text}");
+}
+
 fn check_facts(run: &Run) {
     let story = checked_story(run);
-    let mut acknowledged = BTreeSet::new();
-    for id in
-        (0..story.log.record_count()).filter(|&id| run.trace().record(id).kind == RecordKind::State)
-    {
+    let is_complete = story.steps.iter().all(|step| !step.is_folded);
+    let (mut bodies, mut acknowledged) = (BTreeMap::new(), BTreeSet::new());
+    for id in 0..story.log.record_count() {
         let line: Value = serde_json::from_str(&run.json_line(id)).expect("a trace line is JSON");
-        let (data, node) = (
-            &line["data"],
-            line["node"].as_str().expect("a state belongs to a process"),
-        );
-        let expected = match data["because"].as_str() {
-            Some("expired") => format!("expires at {node}"),
-            Some("delivered too often") if data["to"] == "dead" => format!("{node} moves"),
-            Some("delivered") => data["consumer"]
-                .as_str()
-                .expect("a delivery has a consumer")
-                .into(),
-            Some("acknowledged") => {
-                acknowledged.insert(data["message_id"].to_string());
-                " ack".into()
+        for data in sent_messages(&line).map(|message| &message["data"]) {
+            let body = &data["message"];
+            if data["ask"] == "produce" && (body.is_string() || body.is_number()) {
+                let id = format!("{}-{}", json_string(&line["node"]), data["n"]);
+                bodies.insert(id, format!("“{}”", body.to_string().trim_matches('"')));
             }
-            _ if run.label(id).starts_with("serves") => node.into(),
-            _ => continue,
-        };
-        let step = &story.steps[story
-            .step_of(id)
-            .unwrap_or_else(|| panic!("{line} has no step"))];
-        assert!(
-            step.is_folded || step.text.contains(&expected),
-            "{line}: {}",
-            step.text
-        );
+        }
+        let step = story.step_at(id).map(|step| &story.steps[step]);
+        let clauses = step
+            .filter(|step| !step.is_folded)
+            .map_or(&[][..], |step| &step.clauses);
+        let cited: Vec<_> = clauses.iter().filter(|told| told.record == id).collect();
+        for clause in &cited {
+            check_clause(&clause.text(), &line, &bodies);
+        }
+        let reason = &line["data"]["because"];
+        if is_complete && (reason == "expired" || reason == "acknowledged") {
+            assert!(!cited.is_empty(), "{line} is not told");
+        }
+        if reason == "acknowledged" {
+            acknowledged.insert(line["data"]["message_id"].to_string());
+        }
     }
     assert_eq!(
         story.outcome.contains(" acknowledged"),
@@ -149,10 +226,26 @@ fn check_facts(run: &Run) {
 
 #[test]
 fn stories_of_random_runs_agree_with_their_traces() {
-    for seed in 0..scaled_cases(12).max(10) {
-        let mut setup = Setup::default();
-        setup.toggle_switch(LAB.spec().switches[seed as usize % LAB.spec().switches.len()].name);
-        check_facts(&run(random_scenario(&LAB, &setup, seed)));
-        check_facts(&run(busy_scenario(seed)));
-    }
+    let lines = [
+        "p1 produce orders tea#",
+        "p1 produce orders rice#",
+        "w1 consume orders",
+        "w2 consume orders",
+        "w2 drain orders",
+        "w1 ack",
+        "w1 nack",
+        "w2 redrive orders",
+        "b2 leave",
+    ];
+    let runs = overlapping_runs(|seed| {
+        let (mut setup, switches) = (Setup::default(), &LAB.spec().switches);
+        if seed % 2 == 0 {
+            setup = busy_scenario(seed / 2).setup;
+        } else {
+            setup.toggle_switch(switches[seed as usize / 2 % switches.len()].name);
+        }
+        with_single_requests(random_scenario(&LAB, &setup, seed), &lines)
+    });
+    runs.for_each(|run| check_facts(&run));
+    check_facts(&run(busy_scenario(0)));
 }

@@ -1,7 +1,4 @@
 //! The queue's episodes: clients' requests, expired deliveries, and changes of owners and replicas.
-//!
-//! A request that a fault, a repair or a takeover interrupts continues in a new episode, so steps
-//! stay in order of time.
 
 mod facts;
 mod rebalancing;
@@ -13,7 +10,7 @@ use crate::protocol::{Ctx, Id, Message, Note, Queue, Receipt};
 use facts::{Client, Job, JobFacts, JobId};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+    Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
 use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind};
 use rebalancing::{BrokerView, Ownership, Rebalancing};
@@ -29,6 +26,7 @@ static REDELIVERY: EpisodeKind = EpisodeKind::new("redelivery", "redeliveries").
 static ACK: EpisodeKind = EpisodeKind::new("ack", "acks").folded_after(2);
 static CONTROL: EpisodeKind =
     EpisodeKind::new("control request", "control requests").folded_after(2);
+static STATUS: EpisodeKind = EpisodeKind::new("status report", "status reports");
 static EXPIRY: EpisodeKind = EpisodeKind::new("timeout", "timeouts").folded_after(2);
 static DELAY: EpisodeKind = EpisodeKind::new("delay", "delays").folded_after(2);
 static DEAD_LETTER: EpisodeKind = EpisodeKind::new("dead letter", "dead letters").headline();
@@ -51,12 +49,12 @@ pub(crate) struct QueueNarrator {
     unsent: BTreeSet<Receipt>,
     job_facts: EpisodeMap<JobFacts>,
     rebalancings: BTreeMap<EpisodeId, Rebalancing>,
-    effects: BTreeMap<EpisodeId, summary::Effect>,
+    /// What each fault or repair means. It is worded at once, since it depends on all messages.
+    effects: BTreeMap<EpisodeId, Option<String>>,
+    /// The arrivals of answers for which the client was no longer waiting.
+    stale_answers: BTreeSet<RecordId>,
     /// The record of the latest fault, repair or similar action.
     last_fault: RecordId,
-    /// The number of jobs that have continued since then.
-    continued_jobs: usize,
-    last_takeover: RecordId,
 }
 
 /// The record being observed.
@@ -88,6 +86,11 @@ impl Event<'_> {
         })
     }
 
+    /// What the record's process does.
+    fn clause(&self, verb: &'static str, rest: impl Into<String>) -> Clause {
+        Clause::new(self.id, self.cx.ctx.name(self.record.node), verb, rest)
+    }
+
     fn sent(&self) -> std::ops::Range<MessageId> {
         self.record.message..self.record.message + u32::from(self.record.count)
     }
@@ -102,13 +105,7 @@ impl QueueNarrator {
         );
         let with_owner = |queue: Rc<str>| {
             let owner = ring.owner(ring.position(&queue))?;
-            Some((
-                queue,
-                Ownership {
-                    serving: vec![owner],
-                    latest: owner,
-                },
-            ))
+            Some((queue, Ownership::new(owner)))
         };
         let queues = ctx.setup.given_queues().filter_map(with_owner).collect();
         let members = (0..ctx.setup.initial_members as NodeId).collect();
@@ -131,22 +128,6 @@ impl QueueNarrator {
         self.job_of_request(id.producer, id.n)
     }
 
-    /// Begins an episode that is told as an effect of the latest fault, if no request has come
-    /// between them.
-    fn begin_sequel(&self, event: &mut Event<'_>, kind: &'static EpisodeKind) -> EpisodeId {
-        let episode = event
-            .log
-            .begin(kind, event.unassigned_timeout().unwrap_or(event.id));
-        if let Some(action) = event
-            .log
-            .current_action()
-            .filter(|action| self.effects.contains_key(action))
-        {
-            event.log.join(episode, action);
-        }
-        episode
-    }
-
     fn observe_action(&mut self, event: &mut Event<'_>) {
         let (record, Some(episode)) = (event.record, event.log.owner(event.id)) else {
             return;
@@ -159,7 +140,7 @@ impl QueueNarrator {
         {
             return;
         }
-        (self.last_fault, self.continued_jobs) = (event.id, 0);
+        self.last_fault = event.id;
         self.effects.insert(episode, self.effect_of(event));
         if record.kind == RecordKind::Crash {
             self.forget_jobs(record.node, event.id);
@@ -206,10 +187,8 @@ impl Narrator<Queue> for QueueNarrator {
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
         match (self.job_facts.get(episode), self.rebalancings.get(&episode)) {
             (Some(facts), _) => self.describe_job(cx, log.episode(episode), facts),
-            (_, Some(rebalancing)) => {
-                self.describe_rebalancing(cx, log.episode(episode), rebalancing)
-            }
-            _ => Wording::default(),
+            (_, Some(rebalancing)) => rebalancing.describe(cx, log.episode(episode)),
+            _ => wording::describe_status(cx, log.episode(episode).end),
         }
     }
 
@@ -227,16 +206,17 @@ impl Narrator<Queue> for QueueNarrator {
         _cx: &Cx<'_>,
         _log: &EpisodeLog,
         action: EpisodeId,
-        has_sequel: bool,
+        _has_sequel: bool,
     ) -> Option<String> {
-        self.effects.get(&action)?.text(has_sequel)
+        self.effects.get(&action)?.clone()
+    }
+
+    fn arrival_clauses(&self, cx: &Cx<'_>, _log: &EpisodeLog, id: RecordId) -> Option<Vec<Clause>> {
+        Some(Vec::from_iter(self.describe_arrival(cx, id)))
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
-        Some(format!(
-            "the {}",
-            wording::message_noun(cx.history.messages.at(message as usize))
-        ))
+        Some(self.transmission(cx, message))
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {

@@ -1,53 +1,26 @@
 //! What the narrator remembers about requests and messages.
 
 use crate::protocol::note::{DeliveryState, MoveReason};
-use crate::protocol::{Delivery, Id, RefusalReason};
-use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
+use crate::protocol::{Delivery, Id, Receipt};
+use lightcone_protocol::episodes::EpisodeId;
 use lightcone_trace::{MessageId, NodeId, RecordId};
 use std::collections::VecDeque;
 
 pub(super) type JobId = usize;
 
 /// A client's request with its retries and its automatic ack. A drain has a job for each message.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct Job {
     pub(super) client: NodeId,
     pub(super) request: RecordId,
-    /// Its latest episode, and the kind of its next one.
     pub(super) episode: EpisodeId,
-    pub(super) kind: &'static EpisodeKind,
     /// The number of the request whose answer the client awaits.
     pub(super) awaited: Option<u32>,
     pub(super) is_started: bool,
-    /// The latest expiry or extension of its message, which must be told before the rest of the
-    /// job.
-    pub(super) interruption: RecordId,
-    /// The message that it returns or extends.
-    pub(super) target: Option<Id>,
+    /// The job that produced the message which this one sends, returns or extends.
+    pub(super) target: Option<JobId>,
     /// The message that it produces.
     pub(super) message: MessageHistory,
-}
-
-impl Job {
-    pub(super) fn new(
-        client: NodeId,
-        request: RecordId,
-        episode: EpisodeId,
-        kind: &'static EpisodeKind,
-    ) -> Job {
-        let message = MessageHistory::default();
-        Job {
-            client,
-            request,
-            episode,
-            kind,
-            awaited: None,
-            is_started: false,
-            interruption: 0,
-            target: None,
-            message,
-        }
-    }
 }
 
 #[derive(Clone, Default)]
@@ -60,7 +33,17 @@ pub(super) struct MessageHistory {
     pub(super) last_delivery: Option<SentDelivery>,
     /// Who has made it visible again since then, and why.
     pub(super) requeued: Option<(NodeId, MoveReason)>,
-    pub(super) last_expiry: RecordId,
+    /// Its latest transition, with the broker and the receipt. It explains a refusal.
+    pub(super) last_move: Option<(NodeId, DeliveryState, MoveReason, Option<Receipt>)>,
+}
+
+impl MessageHistory {
+    pub(super) fn is_finished(&self) -> bool {
+        matches!(
+            self.state,
+            Some((DeliveryState::Acked | DeliveryState::Dead, _))
+        )
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -103,35 +86,49 @@ pub(super) enum RedeliveryCause {
     Unknown,
 }
 
-/// Something that a step says about a job. The process that acts is in its [`Entry`].
+/// Something that a step says about a job.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fact {
+    /// The user's request, if the client does not send it at once.
+    Requested,
     Queued,
-    Retried,
-    AckResent,
-    /// A kind of message is lost on its way to the process. The drop's code keeps different reasons
-    /// apart.
-    Lost(&'static str, u8),
-    SentToPaused(&'static str),
+    Sent {
+        has_waited: bool,
+    },
+    /// The client resends the request with this number, for the first time or a later one.
+    Retried(u32),
+    KeepsRetrying(u32),
+    /// A kind of message is on its way to this process.
+    Lost(&'static str, NodeId),
+    SentToPaused(&'static str, NodeId),
+    /// An answer arrives after a loss, a pause or a retry.
+    Answered,
     Unroutable,
     TooFewReplicas,
-    Duplicate,
+    Duplicate {
+        is_stored: bool,
+    },
     Stored,
-    Confirmed,
+    /// It comes with what a switch has made the owner skip.
+    Confirmed(Option<&'static str>),
     Delayed,
     Empty,
-    Reserved(Id),
-    Delivered(Id, Option<RedeliveryCause>),
-    Received(Id),
-    Ignored(Id),
-    Processed(Id),
-    Abandoned(Id),
-    AckSent(Id),
-    Acked(Id),
-    Deleted(Id),
-    AckRefused(Id, RefusalReason),
+    /// The broker lacks a message of the queue, which this other broker has.
+    Missing(NodeId),
+    Reserved,
+    Delivered(Option<RedeliveryCause>),
+    Corrupted,
+    Ignored,
+    Processed,
+    Abandoned,
+    AckSent,
+    Acked,
+    Deleted,
+    StaleReceipt,
+    /// An ack or a control call is refused, for this reason.
+    Refused(&'static str),
     /// The owner answers a control call.
-    Called,
+    Called(MessageId),
     /// The consumer has no delivery to which the request could refer.
     NoDelivery,
     Expired(Option<(NodeId, Progress)>),
@@ -139,54 +136,30 @@ pub(super) enum Fact {
     Dead(u32),
 }
 
-#[derive(Clone, Copy)]
-pub(super) struct Entry {
-    pub(super) node: NodeId,
-    pub(super) fact: Fact,
-    /// Its first occurrence.
-    pub(super) record: RecordId,
-    pub(super) count: u32,
+impl Fact {
+    /// Whether it is about a transmission that has not simply arrived.
+    pub(super) fn is_setback(self) -> bool {
+        use Fact::{Duplicate, KeepsRetrying, Lost, Retried, SentToPaused};
+        matches!(
+            self,
+            Retried(_) | KeepsRetrying(_) | Lost(..) | SentToPaused(..) | Duplicate { .. }
+        )
+    }
 }
 
-/// The part of a job that one episode tells. For an expiry or a dead letter, the job is the one
-/// that produced the message.
+#[derive(Clone, Copy)]
+pub(super) struct Entry {
+    pub(super) record: RecordId,
+    pub(super) node: NodeId,
+    pub(super) fact: Fact,
+    /// The job that produced the message concerned.
+    pub(super) message: Option<JobId>,
+}
+
+/// What an episode tells. For an expiry or a dead letter, the job is the one that produced the
+/// message.
 #[derive(Clone)]
 pub(super) struct JobFacts {
     pub(super) job: JobId,
     pub(super) entries: Vec<Entry>,
-    /// The answer to a control call.
-    pub(super) answer: Option<MessageId>,
-}
-
-impl JobFacts {
-    pub(super) fn new(job: JobId) -> JobFacts {
-        JobFacts {
-            job,
-            entries: Vec::new(),
-            answer: None,
-        }
-    }
-
-    /// Returns whether the fact is new.
-    pub(super) fn add(&mut self, node: NodeId, fact: Fact, record: RecordId) -> bool {
-        let known = self
-            .entries
-            .iter_mut()
-            .find(|entry| entry.node == node && entry.fact == fact);
-        if let Some(entry) = known {
-            entry.count += 1;
-            return false;
-        }
-        self.entries.push(Entry {
-            node,
-            fact,
-            record,
-            count: 1,
-        });
-        true
-    }
-
-    pub(super) fn has(&self, is_wanted: fn(Fact) -> bool) -> bool {
-        self.entries.iter().any(|entry| is_wanted(entry.fact))
-    }
 }

@@ -1,18 +1,21 @@
 //! Takeovers, joins, departures and catching up: which queues and copies move between brokers.
 
 use super::facts::JobId;
-use super::wording::{Sentences, list_names, list_queues};
-use super::{Cx, Event, FAILED_CHANGE, HANDOVER, QueueNarrator, TAKEOVER};
+use super::wording::list_queues;
+use super::{Cx, Event, FAILED_CHANGE, HANDOVER, JOIN, QueueNarrator, TAKEOVER};
 use crate::protocol::note::{ReplyNote, StatusNote};
 use crate::protocol::{Id, MemberStatus, Message, Note};
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
-    Episode, EpisodeId, EpisodeKind, Wording, count_in_words, join_with_and,
+    Clause, Episode, EpisodeId, EpisodeKind, Wording, agree, short_list,
 };
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{NodeId, RecordId};
+use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+
+/// A rebalancing names this many of the copies that a broker stores.
+const COPIES_TOLD_MAX: usize = 3;
 
 #[derive(Clone, Default)]
 pub(super) struct BrokerView {
@@ -31,35 +34,49 @@ pub(super) struct Ownership {
     pub(super) serving: Vec<NodeId>,
     /// The broker that has taken the queue, or been given it, most recently.
     pub(super) latest: NodeId,
+    /// The messages that brokers have stored. Finished ones are removed from time to time.
+    pub(super) messages: Vec<JobId>,
 }
 
+impl Ownership {
+    pub(super) fn new(owner: NodeId) -> Ownership {
+        Ownership {
+            serving: vec![owner],
+            latest: owner,
+            messages: Vec::new(),
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MoveKind {
+    /// The new owner starts to serve. If `is_contested`, the old one is running and still serves.
+    Start { is_contested: bool },
+    /// The old owner stops before the new one starts.
+    HandOver,
+    /// The old owner stops after the new one has started.
+    StepDown,
+}
+
+/// The queues that one handler moves between two brokers.
 #[derive(Clone)]
 pub(super) struct Move {
     pub(super) queues: BTreeSet<Rc<str>>,
     from: NodeId,
     pub(super) to: NodeId,
-    /// The input on which the new owner took the queues. `None` if the old one gave them up first.
-    input: Option<RecordId>,
+    kind: MoveKind,
+    input: RecordId,
+    last: RecordId,
     is_takeover: bool,
-    /// Both brokers act as the owner: from now on after a takeover, and until now otherwise.
-    is_contested: bool,
-    /// No fault separates the two brokers.
-    is_reachable: bool,
 }
 
 #[derive(Clone, Default)]
 pub(super) struct Rebalancing {
     pub(super) moves: Vec<Move>,
-    /// The messages that each broker stores.
-    copies: BTreeMap<NodeId, Vec<JobId>>,
-    /// The sender of the first copy, and the brokers that it suspects.
-    suspicion: Option<(NodeId, Vec<NodeId>)>,
-    caught_up: BTreeSet<NodeId>,
+    /// All but the moves. They are few, so they are worded at once.
+    clauses: Vec<Clause>,
+    copy_counts: BTreeMap<NodeId, usize>,
     deleting: BTreeSet<NodeId>,
-    /// The replies to `join` and `leave`.
-    pub(super) replies: Vec<RecordId>,
-    /// The previous members, for each of these replies that changes the ring.
-    previous_members: BTreeMap<RecordId, Vec<NodeId>>,
 }
 
 impl QueueNarrator {
@@ -68,8 +85,11 @@ impl QueueNarrator {
         event: &mut Event<'_>,
         kind: &'static EpisodeKind,
     ) {
-        self.rebalancings
-            .insert(event.log.begin(kind, event.id), Rebalancing::default());
+        let verb = if *kind == JOIN { "join" } else { "leave" };
+        let clause = event.clause("ask", format!("to {verb} the ring"));
+        let episode = event.log.begin(kind, event.id);
+        let clauses = &mut self.rebalancings.entry(episode).or_default().clauses;
+        clauses.push(clause.headed(capitalised(verb)));
         event.log.feature(event.id);
     }
 
@@ -98,9 +118,26 @@ impl QueueNarrator {
 
     /// Adds the record to the current rebalancing, or to a new one.
     fn rebalancing(&mut self, event: &mut Event<'_>) -> &mut Rebalancing {
-        let episode = self
-            .current_rebalancing(event)
-            .unwrap_or_else(|| self.begin_sequel(event, &HANDOVER));
+        let episode = self.current_rebalancing(event).unwrap_or_else(|| {
+            let first = event.unassigned_timeout().unwrap_or(event.id);
+            let episode = event.log.begin(&HANDOVER, first);
+            // Only a fault or a repair of a broker or the network moves queues.
+            event.log.episode_mut(episode).joined_to =
+                event.log.current_action().filter(|&action| {
+                    let record = event
+                        .cx
+                        .history
+                        .trace
+                        .record(event.log.episode(action).first);
+                    let is_broker = usize::from(record.node) < event.cx.ctx.setup.brokers.count();
+                    match record.kind {
+                        RecordKind::Partition | RecordKind::Heal => true,
+                        RecordKind::Drop | RecordKind::Act => false,
+                        _ => is_broker,
+                    }
+                });
+            episode
+        });
         event.assign(episode);
         event.log.episode_mut(episode).end = event.id;
         self.rebalancings.entry(episode).or_default()
@@ -123,10 +160,11 @@ impl QueueNarrator {
                 let remaining = ownership.serving.last().copied();
                 if let Some(to) = remaining.or(*instead) {
                     ownership.latest = to;
-                    let moved = self.add_move(event, queue, node, to);
-                    moved.is_contested = moved.input.is_none() && remaining.is_some();
+                    let kind = remaining.map_or(MoveKind::HandOver, |_| MoveKind::StepDown);
+                    self.add_move(event, queue, (node, to), kind);
                 }
             }
+            Note::Asked(asked) => self.observe_deferred(event, asked),
             Note::Stands(status) => self.observe_status(event, status),
             Note::Dropped(_, ids) => {
                 for id in ids.iter() {
@@ -139,24 +177,33 @@ impl QueueNarrator {
                         .retain(|holder| *holder != node);
                 }
                 // Cleaning up is not worth a step of its own.
-                if self.current_rebalancing(event).is_some() {
-                    self.rebalancing(event).deleting.insert(node);
+                if self.current_rebalancing(event).is_some()
+                    && self.rebalancing(event).deleting.insert(node)
+                {
+                    let clause = event.clause("delete", "spare copies").shared();
+                    self.rebalancing(event).clauses.push(clause);
                 }
             }
-            Note::Replied(reply) if let ReplyNote::Moved { ok, joins, .. } = **reply => {
+            Note::Replied(reply)
+                if let ReplyNote::Moved {
+                    ok,
+                    joins,
+                    standing,
+                    ..
+                } = **reply =>
+            {
+                let mut clauses = vec![describe_reply(event, joins, ok, standing)];
                 if ok && joins != self.members.contains(&node) {
-                    let members = self.members.clone();
-                    self.rebalancing(event)
-                        .previous_members
-                        .insert(event.id, members);
+                    clauses.extend(describe_ranges(event, &self.members));
                 }
-                self.rebalancing(event).replies.push(event.id);
+                self.rebalancing(event).clauses.extend(clauses);
                 event.log.feature(event.id);
                 // The title must not announce a join or a departure that fails.
                 if let Some(episode) = event.log.owner(event.record.cause).filter(|_| !ok) {
                     event.log.episode_mut(episode).kind = &FAILED_CHANGE;
                 }
             }
+            Note::Replied(_) => event.log.feature(event.id),
             _ => {}
         }
     }
@@ -168,30 +215,27 @@ impl QueueNarrator {
             Some(ownership) if ownership.serving.contains(&node) => {}
             Some(ownership) if ownership.latest == node => ownership.serving.push(node),
             Some(_) => self.add_owner(event, queue),
-            None => drop(self.queues.insert(
-                Rc::clone(queue),
-                Ownership {
-                    serving: vec![node],
-                    latest: node,
-                },
-            )),
+            None if unreachable_first_owner(event, queue).is_some() => self.add_owner(event, queue),
+            None => drop(self.queues.insert(Rc::clone(queue), Ownership::new(node))),
         }
     }
 
     fn add_owner(&mut self, event: &mut Event<'_>, queue: &Rc<str>) {
         let node = event.record.node;
-        let ownership = self.queues.entry(Rc::clone(queue)).or_insert(Ownership {
-            serving: Vec::new(),
-            latest: node,
-        });
+        let ownership = self
+            .queues
+            .entry(Rc::clone(queue))
+            .or_insert_with(|| Ownership {
+                latest: unreachable_first_owner(event, queue).unwrap_or(node),
+                ..Ownership::new(node)
+            });
         ownership.serving.retain(|broker| *broker != node);
         let rival = ownership.serving.last().copied();
         let from = rival.unwrap_or(ownership.latest);
         ownership.serving.push(node);
         ownership.latest = node;
         let is_contested = rival.is_some() && event.log.faults().obstacle(from, from).is_none();
-        let added = self.add_move(event, queue, from, node);
-        (added.input, added.is_contested) = (Some(event.record.cause), is_contested);
+        self.add_move(event, queue, (from, node), MoveKind::Start { is_contested });
         self.detect_takeover(event);
     }
 
@@ -199,37 +243,33 @@ impl QueueNarrator {
         &mut self,
         event: &mut Event<'_>,
         queue: &Rc<str>,
-        from: NodeId,
-        to: NodeId,
-    ) -> &mut Move {
+        (from, to): (NodeId, NodeId),
+        kind: MoveKind,
+    ) {
         let moves = &mut self.rebalancing(event).moves;
         if let Some(episode) = event.log.owner(event.id).filter(|_| moves.is_empty()) {
             event.log.decide(episode, event.id);
             event.log.episode_mut(episode).round = Some(Hue::Purple);
         }
         event.log.feature(event.id);
-        // Both brokers note a handover. A queue that moves on or back in the meantime needs a new
-        // entry.
-        let last = moves.iter().rposition(|known| known.queues.contains(queue));
-        let is_same = |i: &usize| {
-            moves[*i].to == to && (moves[*i].from == from || from == to && Some(*i) == last)
+        let input = event.record.cause;
+        let is_same = |known: &&mut Move| {
+            (known.input, known.from, known.to, known.kind) == (input, from, to, kind)
         };
-        let position = (last.unwrap_or(0)..moves.len())
-            .find(is_same)
-            .unwrap_or(moves.len());
-        if position == moves.len() {
+        if let Some(known) = moves.iter_mut().find(is_same) {
+            known.queues.insert(Rc::clone(queue));
+            known.last = event.id;
+        } else {
             moves.push(Move {
-                queues: BTreeSet::new(),
+                queues: BTreeSet::from([Rc::clone(queue)]),
                 from,
                 to,
-                input: None,
+                kind,
+                input,
+                last: event.id,
                 is_takeover: false,
-                is_contested: false,
-                is_reachable: event.log.faults().obstacle(from, to).is_none(),
             });
         }
-        moves[position].queues.insert(Rc::clone(queue));
-        &mut moves[position]
     }
 
     /// A move is a takeover if the new owner suspects the old one. It notes that only at the end of
@@ -241,7 +281,7 @@ impl QueueNarrator {
         for moved in rebalancing
             .moves
             .iter_mut()
-            .filter(|moved| moved.input == Some(event.record.cause))
+            .filter(|moved| moved.input == event.record.cause && moved.to == event.record.node)
         {
             moved.is_takeover = self.brokers[usize::from(moved.to)]
                 .suspects
@@ -249,7 +289,6 @@ impl QueueNarrator {
             let episode = event.log.episode_mut(episode);
             if moved.is_takeover && episode.request.is_none() {
                 (episode.kind, episode.round) = (&TAKEOVER, Some(Hue::Amber));
-                self.last_takeover = episode.first;
             }
         }
     }
@@ -264,7 +303,18 @@ impl QueueNarrator {
             && std::mem::take(&mut broker.is_catching_up)
             && status.status.is_on_ring()
         {
-            self.rebalancing(event).caught_up.insert(event.record.node);
+            let clause = event
+                .clause("be", "ready to serve again")
+                .headed("Recovery");
+            let rebalancing = self.rebalancing(event);
+            // Taking a queue says the same.
+            if rebalancing
+                .moves
+                .last()
+                .is_none_or(|moved| moved.input != event.record.cause)
+            {
+                rebalancing.clauses.push(clause);
+            }
         }
         self.detect_takeover(event);
     }
@@ -281,211 +331,111 @@ impl QueueNarrator {
                     .iter()
                     .any(|item| self.producing_job(item.id) == Some(producer))
         });
-        let sender = arrival.map(|id| history.trace.message(history.trace.record(id).message).from);
-        let suspicion =
-            sender.map(|sender| (sender, self.brokers[usize::from(sender)].suspects.clone()));
+        let message = self.list_messages(event.cx, &[producer]);
         let rebalancing = self.rebalancing(event);
-        if rebalancing.copies.is_empty() {
-            rebalancing.suspicion = suspicion.filter(|(_, suspects)| !suspects.is_empty());
+        let count = rebalancing.copy_counts.entry(node).or_default();
+        if *count <= COPIES_TOLD_MAX {
+            let is_named = *count < COPIES_TOLD_MAX;
+            let rest = if is_named { &message } else { "further data" };
+            rebalancing
+                .clauses
+                .push(event.clause("now also store", rest).shared());
         }
-        let copies = rebalancing.copies.entry(node).or_default();
-        copies.push(producer);
-        let (Some(arrival), Some(episode), 1) = (arrival, event.log.owner(event.id), copies.len())
-        else {
+        *count += 1;
+        let (Some(arrival), Some(episode), 1) = (arrival, event.log.owner(event.id), *count) else {
             return;
         };
         // Only the write shows that the copy was needed, so its arrow is added afterwards.
         for id in [arrival, history.trace.record(arrival).cause] {
-            if id > self.last_fault
-                && event
-                    .log
-                    .owner(id)
-                    .is_none_or(|owner| self.effects.contains_key(&owner))
-            {
+            let owner = event.log.owner(id);
+            if id > self.last_fault && owner.is_none_or(|owner| self.effects.contains_key(&owner)) {
                 event.log.assign(id, Some(episode));
                 let first = &mut event.log.episode_mut(episode).first;
-                *first = if *first == event.record.cause || *first == arrival {
-                    id.min(*first)
-                } else {
-                    *first
-                };
+                if *first == event.record.cause || *first == arrival {
+                    *first = id.min(*first);
+                }
             }
         }
         if event.log.owner(arrival) == Some(episode) {
             event.log.feature(arrival);
         }
     }
+}
 
-    pub(super) fn describe_rebalancing(
-        &self,
-        cx: &Cx<'_>,
-        episode: &Episode,
-        facts: &Rebalancing,
-    ) -> Wording {
-        let mut text = Sentences::default();
-        let request = episode
-            .request
-            .and_then(|id| cx.history.request(cx.history.trace.record(id)));
-        let is_answered = facts
-            .replies
-            .iter()
-            .any(|&id| Some(cx.history.trace.record(id).cause) == episode.request);
-        if let Some(request) = request.filter(|_| !is_answered) {
-            text.add(
-                cx.ctx.name(request.node),
-                format!("starts to {} the ring", request.operation.name),
-            );
-        }
-        for &reply in &facts.replies {
-            describe_reply(cx, reply, &mut text);
-            if let Some(members) = facts.previous_members.get(&reply) {
-                describe_ranges(cx, cx.history.trace.record(reply).node, members, &mut text);
-            }
-        }
-        if let Some((sender, suspects)) =
-            facts.suspicion.as_ref().filter(|_| facts.moves.is_empty())
-        {
-            text.add(
-                cx.ctx.name(*sender),
-                format!(
-                    "does not hear from {}",
-                    list_names(cx, suspects.iter().copied())
-                ),
-            );
-        }
-        let add_copies = |text: &mut Sentences| {
-            if facts.copies.len() > 1 {
-                let count =
-                    count_in_words(facts.copies.values().map(Vec::len).sum(), "", "new copies");
-                return text.add(
-                    &list_names(cx, facts.copies.keys().copied()),
-                    format!("store {count}"),
-                );
-            }
-            for (&node, jobs) in &facts.copies {
-                let copies = if jobs.len() == 1 { "a copy" } else { "copies" };
-                text.add(
-                    cx.ctx.name(node),
-                    format!("stores {copies} of {}", self.list_messages(cx, jobs)),
-                );
-            }
+impl Rebalancing {
+    pub(super) fn describe(&self, cx: &Cx<'_>, episode: &Episode) -> Wording {
+        let mut headings = self.clauses.iter().filter_map(|told| told.heading.clone());
+        let heading = if episode.request.is_some() || self.moves.is_empty() {
+            headings.next().unwrap_or("Copies".into())
+        } else {
+            capitalised(episode.kind.singular)
         };
-        let moves_first = facts.caught_up.is_empty();
-        if !moves_first {
-            add_copies(&mut text);
-        }
-        for &node in facts
-            .caught_up
-            .iter()
-            .filter(|&&node| facts.moves.iter().all(|moved| moved.to != node))
-        {
-            text.add(cx.ctx.name(node), "is ready to serve again");
-        }
-        facts
-            .moves
-            .iter()
-            .for_each(|moved| describe_move(cx, moved, &mut text));
-        if moves_first {
-            add_copies(&mut text);
-        }
-        if !facts.deleting.is_empty() {
-            let verb = if facts.deleting.len() == 1 {
-                "later deletes its"
-            } else {
-                "later delete their"
-            };
-            text.add(
-                &list_names(cx, facts.deleting.iter().copied()),
-                format!("{verb} spare copies"),
-            );
-        }
-        let heading = match request {
-            Some(request) => request.operation.name,
-            None if !facts.moves.is_empty() || !facts.replies.is_empty() => episode.kind.singular,
-            None if !facts.caught_up.is_empty() => "recovery",
-            None => "copies",
-        };
-        Wording::new(capitalised(heading), text.finish())
+        let moves = self.moves.iter().flat_map(|moved| describe_move(cx, moved));
+        Wording::of(heading, moves.chain(self.clauses.clone()).collect())
     }
 }
 
-fn describe_reply(cx: &Cx<'_>, reply: RecordId, text: &mut Sentences) {
-    let record = cx.history.trace.record(reply);
-    let Some(Note::Replied(reply)) = cx.history.note(record) else {
-        return;
+/// A queue can be taken over before its first owner has handled any request.
+fn unreachable_first_owner(event: &Event<'_>, queue: &str) -> Option<NodeId> {
+    let ring = event.cx.ctx.setup.initial_ring();
+    let owner = ring.owner(ring.position(queue))?;
+    let obstacle = event.log.faults().obstacle(owner, event.record.node);
+    obstacle.map(|_| owner)
+}
+
+fn describe_reply(event: &Event<'_>, joins: bool, ok: bool, status: MemberStatus) -> Clause {
+    let (verb, rest) = match (joins, status) {
+        (true, _) if ok && let Some(positions) = &event.cx.ctx.setup.positions => {
+            let points = positions.describe_broker(event.record.node);
+            ("join", &*format!("the ring at {points}"))
+        }
+        (true, _) if ok => ("become", "a member"),
+        (false, _) if ok => ("complete", "its departure"),
+        (true, MemberStatus::Member) => ("cannot", "join, because it is on the ring already"),
+        (false, MemberStatus::Member) => ("cannot", "leave, because too few brokers would remain"),
+        (false, MemberStatus::Out) => ("cannot", "leave, because it is not on the ring"),
+        (true, _) => ("drop", "a request to join"),
+        (false, _) => ("drop", "a request to leave"),
     };
-    let ReplyNote::Moved {
-        joins,
-        ok,
-        standing,
-        ..
-    } = **reply
-    else {
-        return;
-    };
-    let predicate = match (joins, standing) {
-        (true, _) if ok && let Some(positions) = &cx.ctx.setup.positions => &format!(
-            "joins the ring at {}",
-            positions.describe_broker(record.node)
-        ),
-        (true, _) if ok => "joins the ring",
-        (false, _) if ok => "leaves the ring",
-        (true, MemberStatus::Member) => "cannot join, because it is on the ring already",
-        (false, MemberStatus::Member) => "cannot leave, because too few brokers would remain",
-        (false, MemberStatus::Out) => "cannot leave, because it is not on the ring",
-        (true, _) => "drops a request to join",
-        (false, _) => "drops a request to leave",
-    };
-    text.add(cx.ctx.name(record.node), predicate);
+    let heading = if joins { "Join" } else { "Leave" };
+    event.clause(verb, rest).headed(heading)
 }
 
 /// Says which positions a join or a departure moves, on a ring of a given size.
-fn describe_ranges(cx: &Cx<'_>, broker: NodeId, previous_members: &[NodeId], text: &mut Sentences) {
-    let Some(positions) = &cx.ctx.setup.positions else {
-        return;
-    };
+fn describe_ranges(event: &Event<'_>, previous_members: &[NodeId]) -> Option<Clause> {
+    let (ctx, broker) = (event.cx.ctx, event.record.node);
     let (verb, preposition) = if previous_members.contains(&broker) {
-        ("hands", "to")
+        ("hand", "to")
     } else {
-        ("takes", "from")
+        ("take", "from")
     };
-    let ranges = positions.ranges(broker, previous_members);
-    let noun = match ranges.len() {
-        0 => return,
-        1 => "range",
-        _ => "ranges",
-    };
-    let ranges = ranges
+    let ranges = ctx
+        .setup
+        .positions
+        .as_ref()?
+        .ranges(broker, previous_members);
+    let noun = agree(ranges.len(), "range", "ranges");
+    let mut texts = ranges
         .iter()
-        .map(|(range, other)| format!("{range} {preposition} {}", cx.ctx.name(*other)));
-    text.add("It", format!("{verb} the {noun} {}", join_with_and(ranges)));
+        .map(|(range, other)| format!("{range} {preposition} {}", ctx.name(*other)));
+    (!ranges.is_empty())
+        .then(|| event.clause(verb, format!("the {noun} {}", short_list(&mut texts))))
 }
 
-fn describe_move(cx: &Cx<'_>, moved: &Move, text: &mut Sentences) {
-    let (from, to, queues) = (
-        cx.ctx.name(moved.from),
-        cx.ctx.name(moved.to),
-        list_queues(cx, &moved.queues),
-    );
-    if moved.from == moved.to {
-        text.add(to, format!("now owns {queues}"));
-    } else if moved.is_takeover {
-        let verb = if moved.is_reachable && moved.is_contested {
-            "wrongly suspects"
-        } else {
-            "no longer hears from"
-        };
-        text.add(to, format!("{verb} {from}"));
-        text.add(to, format!("takes over {queues}"));
-        if moved.is_contested {
-            text.add("Both", "now act as the owner");
+fn describe_move(cx: &Cx<'_>, moved: &Move) -> Vec<Clause> {
+    let (from, to) = (cx.ctx.name(moved.from), cx.ctx.name(moved.to));
+    let queues = list_queues(cx, &moved.queues);
+    let clause = |subject: &str, verb, rest: String| Clause::new(moved.last, subject, verb, rest);
+    match moved.kind {
+        MoveKind::HandOver => vec![clause(from, "hand", format!("{queues} over to {to}"))],
+        MoveKind::StepDown => vec![clause(from, "leave", format!("{queues} to {to}"))],
+        MoveKind::Start { is_contested } if moved.is_takeover => {
+            let rival = is_contested.then(|| clause(from, "still act", "as the owner too".into()));
+            let suspicion = clause(to, "no longer hear", format!("from {from}"));
+            let takeover = clause(to, "take", format!("over {queues}"));
+            [suspicion, takeover].into_iter().chain(rival).collect()
         }
-    } else if moved.input.is_none() && moved.is_contested {
-        text.add(from, format!("steps down, leaving {queues} to {to}"));
-    } else {
-        text.add(
-            &format!("Ownership of {queues}"),
-            format!("moves from {from} to {to}"),
-        );
+        _ if moved.from == moved.to => vec![clause(to, "now own", queues)],
+        _ => vec![clause(to, "take", format!("{queues} from {from}")).shared()],
     }
 }

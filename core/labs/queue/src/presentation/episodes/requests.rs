@@ -1,23 +1,22 @@
 //! Follows clients' requests, and each message from its producer to its acknowledgement.
 
-use super::facts::{Fact, Job, JobFacts, JobId, Progress, RedeliveryCause, SentDelivery};
-use super::wording::message_noun;
+use super::facts::{Entry, Fact, Job, JobFacts, JobId, Progress, RedeliveryCause, SentDelivery};
 use super::{
     ACK, CONSUME, CONTROL, DEAD_LETTER, DELAY, DELIVERY, EXPIRY, Event, JOIN, LEAVE, PRODUCE,
-    QueueNarrator, REDELIVERY,
+    QueueNarrator, REDELIVERY, STATUS,
 };
-use crate::protocol::note::{DeliveryState, MoveReason, RequestResult, TransitionNote};
+use crate::protocol::note::{
+    DeliveryState, MoveReason, RequestNote, RequestResult, TransitionNote,
+};
 use crate::protocol::{
     BrokerReply, ClientRequest, ControlKind, Delivery, Id, Message, MessagePhase, Note, Receipt,
-    StoredMessage,
+    RefusalReason, StoredMessage,
 };
-use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
+use crate::spec::script::message_name;
+use lightcone_protocol::episodes::EpisodeKind;
 use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NONE, NodeId, RecordId};
-
-/// Further jobs that a fault interrupts get their own steps.
-const JOBS_TOLD_WITH_FAULT_MAX: usize = 1;
 
 impl QueueNarrator {
     pub(super) fn observe_request(&mut self, event: &mut Event<'_>) {
@@ -25,7 +24,10 @@ impl QueueNarrator {
             return;
         };
         let kind = match request.operation.name {
-            "status" => return,
+            "status" => {
+                event.log.begin(&STATUS, event.id);
+                return;
+            }
             "join" => return self.begin_membership_change(event, &JOIN),
             "leave" => return self.begin_membership_change(event, &LEAVE),
             "produce" => &PRODUCE,
@@ -35,12 +37,19 @@ impl QueueNarrator {
         };
         let job = self.begin_job(event, event.id, kind);
         event.log.feature(event.id);
-        let unanswered =
-            &mut self.clients[usize::from(request.node)].unanswered[usize::from(*kind == CONTROL)];
+        let client = &mut self.clients[usize::from(request.node)];
+        let latest = client.jobs_by_number.last().copied().flatten();
+        let is_working = client.processing.is_some()
+            || latest.is_some_and(|job| self.jobs[job].awaited.is_some());
+        let unanswered = &mut client.unanswered[usize::from(*kind == CONTROL)];
+        let is_busy = !unanswered.is_empty() || is_working && *kind != CONTROL;
         unanswered.push_back(job);
-        if unanswered.len() > 1 {
-            self.tell(event, job, Fact::Queued);
-        }
+        let fact = if is_busy {
+            Fact::Queued
+        } else {
+            Fact::Requested
+        };
+        self.tell(event, job, fact);
     }
 
     fn begin_job(
@@ -50,9 +59,15 @@ impl QueueNarrator {
         kind: &'static EpisodeKind,
     ) -> JobId {
         let (job, episode) = (self.jobs.len(), event.log.begin(kind, event.id));
-        self.jobs
-            .push(Job::new(event.record.node, request, episode, kind));
-        self.job_facts.insert(episode, JobFacts::new(job));
+        self.jobs.push(Job {
+            client: event.record.node,
+            request,
+            episode,
+            target: (*kind == PRODUCE).then_some(job),
+            ..Job::default()
+        });
+        let entries = Vec::new();
+        self.job_facts.insert(episode, JobFacts { job, entries });
         job
     }
 
@@ -64,54 +79,44 @@ impl QueueNarrator {
         (client.processing, client.last_crash) = (None, crash);
     }
 
-    fn is_interrupted(&self, event: &Event<'_>, job: JobId) -> bool {
-        let job = &self.jobs[job];
-        event.log.episode(job.episode).first
-            < self
-                .last_fault
-                .max(self.last_takeover)
-                .max(job.interruption)
-    }
-
-    /// Adds the record to a job's current episode. A continuation stays trivial until it has a
-    /// fact.
-    fn attach(&mut self, event: &mut Event<'_>, job: JobId) -> EpisodeId {
-        if self.is_interrupted(event, job) {
-            let episode = self.begin_sequel(event, self.jobs[job].kind);
-            event.log.episode_mut(episode).is_trivial = true;
-            // A takeover keeps its step and its heading to itself.
-            event
-                .log
-                .episode_mut(episode)
-                .joined_to
-                .take_if(|_| self.last_takeover > self.last_fault);
-            self.job_facts.insert(episode, JobFacts::new(job));
-            self.jobs[job].episode = episode;
-        }
-        event.assign(self.jobs[job].episode);
-        self.jobs[job].episode
+    fn entries(&mut self, job: JobId) -> &mut Vec<Entry> {
+        let facts = self.job_facts.get_mut(self.jobs[job].episode);
+        &mut facts.expect("a job has an episode").entries
     }
 
     fn tell(&mut self, event: &mut Event<'_>, job: JobId, fact: Fact) -> bool {
-        self.tell_about(event, job, event.record.node, fact)
+        self.tell_about(event, job, self.jobs[job].target, fact)
     }
 
-    /// Returns whether the fact is new to the episode.
-    fn tell_about(&mut self, event: &mut Event<'_>, job: JobId, node: NodeId, fact: Fact) -> bool {
-        let id = self.attach(event, job);
-        let is_new = self
-            .job_facts
-            .get_mut(id)
-            .is_some_and(|facts| facts.add(node, fact, event.id));
-        let episode = event.log.episode_mut(id);
-        if std::mem::take(&mut episode.is_trivial) {
-            self.continued_jobs += 1;
-            episode
-                .joined_to
-                .take_if(|_| self.continued_jobs > JOBS_TOLD_WITH_FAULT_MAX);
-        }
+    /// Returns whether the fact is new. Retries may continue for ever, so a fact is told again only
+    /// after a fault or a repair.
+    fn tell_about(
+        &mut self,
+        event: &mut Event<'_>,
+        job: JobId,
+        message: Option<JobId>,
+        fact: Fact,
+    ) -> bool {
+        let (record, episode) = (event.id, self.jobs[job].episode);
+        let node = match fact {
+            Fact::SentToPaused(_, to) => to,
+            _ => event.record.node,
+        };
+        event.assign(episode);
+        let last_fault = self.last_fault;
+        let entries = self.entries(job);
+        let mut recent = entries.iter().filter(|told| told.record > last_fault);
+        let is_new = matches!(fact, Fact::Delivered(_) | Fact::Reserved | Fact::Answered)
+            || recent.all(|told| (told.node, told.message, told.fact) != (node, message, fact));
         if is_new {
-            episode.end = event.id;
+            entries.push(Entry {
+                record,
+                node,
+                fact,
+                message,
+            });
+            event.log.episode_mut(episode).end = record;
+            event.log.cite(record);
         }
         is_new
     }
@@ -161,7 +166,7 @@ impl QueueNarrator {
                 awaited, message, ..
             } = &self.jobs[job];
             let is_incomplete =
-                || message.holders.len() < copies && !self.is_interrupted(event, job);
+                || message.holders.len() < copies && self.jobs[job].request > self.last_fault;
             phase == MessagePhase::Live
                 && (awaited.is_some() || message.holders.is_empty() || is_incomplete())
         })
@@ -181,7 +186,7 @@ impl QueueNarrator {
             let Some((job, is_needed)) = self.job_of_message(event, id) else {
                 continue;
             };
-            self.attach(event, job);
+            event.assign(self.jobs[job].episode);
             match message {
                 Message::Answer {
                     answer: BrokerReply::Delivered { item, delivery, .. },
@@ -196,23 +201,16 @@ impl QueueNarrator {
             }
             let to = history.trace.message(id).to;
             if is_needed && event.log.faults().status(to) == Status::Paused {
-                self.tell_about(event, job, to, Fact::SentToPaused(message_noun(message)));
+                self.tell(event, job, Fact::SentToPaused(message_name(message), to));
             }
         }
     }
 
     fn observe_ask(&mut self, event: &mut Event<'_>, number: u32, ask: &ClientRequest) {
         if let Some(job) = self.job_of_request(event.record.node, number) {
-            let is_ack = matches!(ask, ClientRequest::Ack { .. });
-            self.tell(
-                event,
-                job,
-                if is_ack {
-                    Fact::AckResent
-                } else {
-                    Fact::Retried
-                },
-            );
+            if !self.tell(event, job, Fact::Retried(number)) {
+                self.tell(event, job, Fact::KeepsRetrying(number));
+            }
             return;
         }
         let (node, lane) = (
@@ -236,16 +234,19 @@ impl QueueNarrator {
         let jobs = &mut self.clients[node].jobs_by_number;
         jobs.resize(jobs.len().max(number as usize + 1), None);
         jobs[number as usize] = Some(job);
+        if event.record.cause == self.jobs[job].request {
+            // A request that is sent at once needs no introduction.
+            self.entries(job).clear();
+        }
+        if let ClientRequest::Call { call, .. } = ask {
+            self.jobs[job].target = call.delivery.and_then(|(id, _)| self.producing_job(id));
+        }
         if let ClientRequest::Ack { id, receipt, .. } = *ask {
             self.set_progress(id, receipt, Progress::AckSent);
-            self.tell(event, job, Fact::AckSent(id));
-        } else if let ClientRequest::Call { call, .. } = ask {
-            self.jobs[job].target = call.delivery.map(|(id, _)| id);
-            if let (ControlKind::Extend, Some((extended, ..))) =
-                (call.verb, self.clients[node].processing)
-            {
-                self.jobs[extended].interruption = event.id;
-            }
+            self.tell_about(event, job, self.producing_job(id), Fact::AckSent);
+        } else {
+            let has_waited = !self.entries(job).is_empty();
+            self.tell(event, job, Fact::Sent { has_waited });
         }
     }
 
@@ -256,33 +257,49 @@ impl QueueNarrator {
         message: MessageId,
         answer: &BrokerReply,
     ) {
+        let (node, episode) = (event.record.node, self.jobs[job].episode);
+        let is_answer = |told: &Entry| {
+            told.node == node && matches!(told.fact, Fact::Called(_) | Fact::Refused(_))
+        };
         let fact = match answer {
-            BrokerReply::Produced => Fact::Confirmed,
+            BrokerReply::Produced => {
+                let message = &mut self.jobs[job].message;
+                message.is_confirmed = true;
+                if message.holders.iter().any(|holder| *holder != node) {
+                    event.log.episode_mut(episode).round = Some(Hue::Green);
+                    event.log.cite(event.record.cause);
+                }
+                Fact::Confirmed(skipped_safeguard(event, message.holders.len()))
+            }
             BrokerReply::Empty => Fact::Empty,
-            BrokerReply::Called(..) => Fact::Called,
+            // After a fetch from the shared store, only the answer shows whose call is refused.
+            BrokerReply::Called(_, Err(reason)) if !self.entries(job).iter().any(is_answer) => {
+                Fact::Refused(refusal_reason(*reason, None, false))
+            }
+            BrokerReply::Called(_, Ok(_)) if !self.entries(job).iter().any(is_answer) => {
+                Fact::Called(message)
+            }
             _ => return,
         };
-        if !self.tell(event, job, fact) {
-            return;
+        if self.tell(event, job, fact) {
+            event.log.decide(episode, event.id);
         }
-        let Job {
-            episode,
-            message: history,
-            ..
-        } = &mut self.jobs[job];
-        event.log.decide(*episode, event.id);
-        history.is_confirmed = fact == Fact::Confirmed;
-        if let Some(facts) = self.job_facts.get_mut(*episode) {
-            facts.answer.get_or_insert(message);
-            if facts
-                .entries
-                .iter()
-                .any(|entry| entry.fact == Fact::Stored && entry.node != event.record.node)
-            {
-                event.log.episode_mut(*episode).round = Some(Hue::Green);
-                event.log.cite(event.record.cause);
-            }
+        if fact == Fact::Empty
+            && let Some((missing, holder)) = self.missing_message(event, job)
+        {
+            self.tell_about(event, job, Some(missing), Fact::Missing(holder));
         }
+    }
+
+    /// A message that a poll cannot get, because it is only on another broker.
+    fn missing_message(&mut self, event: &Event<'_>, poll: JobId) -> Option<(JobId, NodeId)> {
+        let queue = self.operation(event.cx, poll).1.text("queue");
+        let messages = &mut self.queues.get_mut(&*queue)?.messages;
+        messages.retain(|&job| !self.jobs[job].message.is_finished());
+        messages.iter().find_map(|&job| {
+            let holders = &self.jobs[job].message.holders;
+            (!holders.contains(&event.record.node)).then_some((job, *holders.first()?))
+        })
     }
 
     fn observe_delivery(&mut self, event: &mut Event<'_>, job: JobId, id: Id, delivery: Delivery) {
@@ -312,7 +329,7 @@ impl QueueNarrator {
                     Some((node, reason)) if node == broker => RedeliveryCause::Requeued(reason),
                     _ => RedeliveryCause::Unknown,
                 });
-        self.tell(event, job, Fact::Delivered(id, cause));
+        self.tell_about(event, job, Some(producer), Fact::Delivered(cause));
         let episode = self.jobs[job].episode;
         event.log.decide(episode, event.id);
         let kind = &mut event.log.episode_mut(episode).kind;
@@ -347,42 +364,43 @@ impl QueueNarrator {
         let Some((job, is_needed)) = self.job_of_message(event, record.message) else {
             return;
         };
-        self.attach(event, job);
-        if is_needed && matches!(message, Some(Message::Answer { .. })) {
-            self.jobs[job].awaited = None;
+        event.assign(self.jobs[job].episode);
+        if let Some(Note::Asked(asked)) = note {
+            self.observe_result(event, job, is_needed, asked);
         }
-        match (message, note) {
-            (_, Some(Note::Asked(asked))) => {
-                self.observe_result(event, job, is_needed, &asked.request, asked.result)
+        let Some(Message::Answer { answer, .. }) = message else {
+            return;
+        };
+        if is_needed {
+            self.jobs[job].awaited = None;
+            if self
+                .entries(job)
+                .last()
+                .is_some_and(|told| told.fact.is_setback())
+            {
+                self.tell(event, job, Fact::Answered);
             }
-            (
-                Some(Message::Answer {
-                    answer: BrokerReply::Delivered { item, delivery, .. },
-                    ..
-                }),
-                _,
-            ) => {
-                if is_needed {
-                    self.set_progress(item.id, delivery.receipt, Progress::Processing);
-                    self.clients[usize::from(record.node)].processing =
-                        Some((job, item.id, *delivery));
-                    self.tell(event, job, Fact::Received(item.id));
-                    self.jobs[job].kind = &ACK;
-                    event.log.feature(event.id);
-                } else if self.set_progress(item.id, delivery.receipt, Progress::Ignored) {
-                    self.tell(event, job, Fact::Ignored(item.id));
-                    event.log.feature(event.id);
-                }
+            if !matches!(answer, BrokerReply::Acked(Ok(()))) {
+                event.log.feature(event.id);
             }
-            (
-                Some(Message::Answer {
-                    answer: BrokerReply::Acked(Ok(())),
-                    ..
-                }),
-                _,
-            ) => {}
-            (Some(Message::Answer { .. }), _) if is_needed => event.log.feature(event.id),
-            _ => {}
+        } else {
+            self.stale_answers.insert(event.id);
+        }
+        let BrokerReply::Delivered { item, delivery, .. } = answer else {
+            return;
+        };
+        let producer = self.producing_job(item.id);
+        if is_needed {
+            self.set_progress(item.id, delivery.receipt, Progress::Processing);
+            self.clients[usize::from(record.node)].processing = Some((job, item.id, *delivery));
+            if event.cx.ctx.setup.broken.no_checksum
+                && item.body != producer.map(|job| self.body(event.cx, job))
+            {
+                self.tell_about(event, job, producer, Fact::Corrupted);
+            }
+        } else if self.set_progress(item.id, delivery.receipt, Progress::Ignored) {
+            self.tell_about(event, job, producer, Fact::Ignored);
+            event.log.feature(event.id);
         }
     }
 
@@ -391,41 +409,66 @@ impl QueueNarrator {
         event: &mut Event<'_>,
         job: JobId,
         is_needed: bool,
-        ask: &ClientRequest,
-        result: RequestResult,
+        asked: &RequestNote,
     ) {
-        let fact = match (result, ask) {
-            (RequestResult::Forwarded, _) => return,
-            (RequestResult::Dropped, _) => Some(Fact::Unroutable),
-            (RequestResult::TooFewReplicas, _) => Some(Fact::TooFewReplicas),
-            (RequestResult::DuplicateMessage(_), _) => Some(Fact::Duplicate),
-            (RequestResult::AckRefused(reason), ClientRequest::Ack { id, .. }) => {
-                Some(Fact::AckRefused(*id, reason))
+        use RequestResult::{AckAccepted, AckRefused, AwaitingFetch, CallExecuted};
+        let (node, broken) = (event.record.node, event.cx.ctx.setup.broken);
+        let broker = &mut self.brokers[usize::from(node)];
+        let (delivery, accepts_stale) = match asked.request {
+            ClientRequest::Ack { id, receipt, .. } => {
+                if matches!(asked.result, AckAccepted | AwaitingFetch) {
+                    broker.acks.insert(id, job);
+                }
+                (Some((id, receipt)), broken.stale_ack_accepted)
             }
-            (
-                RequestResult::AckAccepted | RequestResult::AwaitingFetch,
-                ClientRequest::Ack { id, .. },
-            ) => {
-                self.brokers[usize::from(event.record.node)]
-                    .acks
-                    .insert(*id, job);
-                None
+            ClientRequest::Call { call, .. } => (
+                call.delivery,
+                broken.stale_nack_accepted && call.verb == ControlKind::Nack,
+            ),
+            _ => (None, false),
+        };
+        if asked.result == RequestResult::Accepted {
+            broker.last_accepted = Some(job);
+        }
+        let producer = delivery.map_or(self.jobs[job].target, |(id, _)| self.producing_job(id));
+        let last_move = producer
+            .and_then(|job| self.jobs[job].message.last_move)
+            .filter(|(broker, ..)| *broker == node);
+        let current = last_move.and_then(|(.., receipt)| receipt);
+        let is_stale = current.is_some() && current != delivery.map(|(_, receipt)| receipt);
+        let disk = event.cx.ctx.setup.store().unwrap_or(node);
+        let fact = match asked.result {
+            RequestResult::Forwarded => return,
+            RequestResult::Dropped if is_needed => Some(Fact::Unroutable),
+            RequestResult::TooFewReplicas if is_needed => Some(Fact::TooFewReplicas),
+            RequestResult::DuplicateMessage(_) => Some(Fact::Duplicate {
+                is_stored: self.jobs[job].message.holders.contains(&disk),
+            }),
+            AckAccepted | CallExecuted(Ok(())) if accepts_stale && is_stale => {
+                Some(Fact::StaleReceipt)
             }
-            (RequestResult::Accepted, _) => {
-                self.brokers[usize::from(event.record.node)].last_accepted = Some(job);
-                None
+            AckRefused(reason) | CallExecuted(Err(reason)) => {
+                let state = last_move.map(|(_, state, reason, _)| (state, reason));
+                Some(Fact::Refused(refusal_reason(reason, state, is_stale)))
             }
             _ => None,
         };
-        let is_in_story = !event.log.episode(self.jobs[job].episode).is_trivial;
-        let is_told = |fact| {
-            (is_needed || fact == Fact::Duplicate && is_in_story) && self.tell(event, job, fact)
-        };
-        if fact.map_or(is_needed, is_told) {
+        if fact.map_or(is_needed, |fact| {
+            self.tell_about(event, job, producer, fact)
+        }) {
             feature_route(event);
         }
-        if result != RequestResult::Dropped {
-            self.notice_owner(event, ask.queue());
+        if asked.result != RequestResult::Dropped {
+            self.notice_owner(event, asked.request.queue());
+        }
+    }
+
+    /// A broker handles the requests that have waited for the shared store.
+    pub(super) fn observe_deferred(&mut self, event: &mut Event<'_>, asked: &RequestNote) {
+        if let ClientRequest::Ack { id, .. } = asked.request
+            && let Some(&job) = self.brokers[usize::from(event.record.node)].acks.get(&id)
+        {
+            self.observe_result(event, job, false, asked);
         }
     }
 
@@ -437,23 +480,22 @@ impl QueueNarrator {
         let Some((job, is_needed)) = self.job_of_message(event, record.message) else {
             return;
         };
-        let matters = is_needed
-            || matches!(
-                message,
-                Message::Answer {
-                    answer: BrokerReply::Delivered { .. },
-                    ..
-                }
-            );
+        let last_fault = self.last_fault;
+        let matters = match message {
+            Message::Answer {
+                answer: BrokerReply::Delivered { .. },
+                ..
+            } => true,
+            // "Keeps retrying" stands for all further attempts.
+            Message::Ask { n, .. } | Message::Route { n, .. } => {
+                let covers =
+                    |told: &Entry| told.record > last_fault && told.fact == Fact::KeepsRetrying(*n);
+                is_needed && !self.entries(job).iter().any(covers)
+            }
+            _ => is_needed,
+        };
         let to = history.trace.message(record.message).to;
-        if matters
-            && self.tell_about(
-                event,
-                job,
-                to,
-                Fact::Lost(message_noun(message), record.code),
-            )
-        {
+        if matters && self.tell(event, job, Fact::Lost(message_name(message), to)) {
             feature_route(event);
         }
     }
@@ -471,6 +513,11 @@ impl QueueNarrator {
             self.observe_late_copy(event, job);
         }
         self.jobs[job].message.holders.push(node);
+        if let Some(queue) = self.queues.get_mut(&item.queue)
+            && !event.cx.ctx.setup.shared_storage
+        {
+            queue.messages.push(job);
+        }
     }
 
     pub(super) fn observe_transition(
@@ -489,6 +536,8 @@ impl QueueNarrator {
             return;
         };
         let message = &mut self.jobs[producer].message;
+        let receipt = delivery.map(|delivery| delivery.receipt);
+        message.last_move = Some((event.record.node, to, reason, receipt));
         let is_arrival = matches!(
             reason,
             MoveReason::Produced | MoveReason::Copied | MoveReason::Committed
@@ -508,23 +557,21 @@ impl QueueNarrator {
         let (job, fact) = match (reason, delivery) {
             (MoveReason::Delivered, Some(delivery)) => {
                 self.unsent.insert(delivery.receipt);
-                let expiry = message.last_expiry;
-                let Some(job) = self.consuming_job(event, delivery.consumer) else {
+                // Without a shared store, the same handler sends the delivery.
+                if !event.cx.ctx.setup.records_delivery_first() {
                     return;
-                };
-                self.jobs[job].interruption = self.jobs[job].interruption.max(expiry);
-                (Some(job), Fact::Reserved(id))
+                }
+                (self.consuming_job(event, delivery.consumer), Fact::Reserved)
             }
             (MoveReason::Acknowledged, _) => (
                 self.brokers[usize::from(event.record.node)]
                     .acks
                     .remove(&id),
-                Fact::Acked(id),
+                Fact::Acked,
             ),
-            (MoveReason::RemovedOnDelivery, _) => (
-                message.last_delivery.map(|sent| sent.job),
-                Fact::Deleted(id),
-            ),
+            (MoveReason::RemovedOnDelivery, _) => {
+                (message.last_delivery.map(|sent| sent.job), Fact::Deleted)
+            }
             (MoveReason::Produced | MoveReason::Committed, _) if to == DeliveryState::Delayed => {
                 (Some(producer), Fact::Delayed)
             }
@@ -543,7 +590,7 @@ impl QueueNarrator {
             _ => return,
         };
         if let Some(job) = job {
-            self.tell(event, job, fact);
+            self.tell_about(event, job, Some(producer), fact);
         }
     }
 
@@ -559,7 +606,7 @@ impl QueueNarrator {
                     .iter()
                     .flatten()
                     .copied();
-                jobs.rfind(|&job| *self.jobs[job].kind != CONTROL)
+                jobs.rfind(|&job| *event.log.episode(self.jobs[job].episode).kind != CONTROL)
             }
         }
     }
@@ -574,28 +621,20 @@ impl QueueNarrator {
             .message
             .last_delivery
             .filter(|sent| Some(sent.delivery) == delivery);
-        let cause = sent.map(
-            |SentDelivery {
-                 delivery: Delivery { consumer, .. },
-                 job,
-                 send,
-                 progress,
-             }| {
-                self.jobs[job].interruption = event.id;
-                let progress = match progress {
-                    Progress::Abandoned | Progress::Ignored | Progress::AckSent => progress,
-                    _ if self.clients[usize::from(consumer)].last_crash > send => {
-                        Progress::ConsumerCrashed
-                    }
-                    _ if event.log.faults().status(consumer) == Status::Paused => {
-                        Progress::ConsumerPaused
-                    }
-                    _ => progress,
-                };
-                (consumer, progress)
-            },
-        );
-        self.jobs[producer].message.last_expiry = event.id;
+        let cause = sent.map(|sent| {
+            let consumer = sent.delivery.consumer;
+            let progress = match sent.progress {
+                Progress::Abandoned | Progress::Ignored | Progress::AckSent => sent.progress,
+                _ if self.clients[usize::from(consumer)].last_crash > sent.send => {
+                    Progress::ConsumerCrashed
+                }
+                _ if event.log.faults().status(consumer) == Status::Paused => {
+                    Progress::ConsumerPaused
+                }
+                progress => progress,
+            };
+            (consumer, progress)
+        });
         self.tell_alone(event, producer, &EXPIRY, Fact::Expired(cause));
     }
 
@@ -603,7 +642,7 @@ impl QueueNarrator {
     fn tell_alone(
         &mut self,
         event: &mut Event<'_>,
-        producer: JobId,
+        job: JobId,
         kind: &'static EpisodeKind,
         fact: Fact,
     ) {
@@ -614,11 +653,13 @@ impl QueueNarrator {
         event.log.decide(episode, event.id);
         event.log.feature(event.log.episode(episode).first);
         event.log.feature(event.id);
-        self.job_facts.insert(episode, JobFacts::new(producer)).add(
-            event.record.node,
+        let entries = vec![Entry {
+            record: event.id,
+            node: event.record.node,
             fact,
-            event.id,
-        );
+            message: Some(job),
+        }];
+        self.job_facts.insert(episode, JobFacts { job, entries });
     }
 
     pub(super) fn observe_client(&mut self, event: &mut Event<'_>, note: &Note) {
@@ -632,21 +673,52 @@ impl QueueNarrator {
             let Some(job) = lane.and_then(|jobs| jobs.pop_front()) else {
                 return;
             };
-            self.attach(event, job);
+            event.assign(self.jobs[job].episode);
             if !self.jobs[job].is_started {
                 self.tell(event, job, Fact::NoDelivery);
             }
         } else if let Some((job, id, delivery)) = client.processing {
             let (progress, fact) = match note {
-                Note::Processed { .. } => (Progress::Processed, Fact::Processed(id)),
-                _ => (Progress::Abandoned, Fact::Abandoned(id)),
+                Note::Processed { .. } => (Progress::Processed, Fact::Processed),
+                _ => (Progress::Abandoned, Fact::Abandoned),
             };
             client
                 .processing
                 .take_if(|_| progress == Progress::Abandoned || !event.cx.ctx.setup.auto_ack);
             self.set_progress(id, delivery.receipt, progress);
-            self.tell(event, job, fact);
+            self.tell_about(event, job, self.producing_job(id), fact);
         }
+    }
+}
+
+/// What a switch makes the owner skip when it confirms a message with this many copies.
+fn skipped_safeguard(event: &Event<'_>, copies: usize) -> Option<&'static str> {
+    let (setup, broken) = (&event.cx.ctx.setup, event.cx.ctx.setup.broken);
+    let lacks_replica =
+        copies == 1 && setup.replicas > 1 && setup.acks_all && !setup.shared_storage;
+    let skips_replica =
+        broken.no_replication || broken.no_min_replicas || broken.points_not_brokers;
+    if broken.ack_before_disk && copies == 0 {
+        return Some("before it is on disk");
+    }
+    (lacks_replica && skips_replica).then_some("without a replica")
+}
+
+/// The broker records only that a delivery is over. Its latest transition of the message shows why.
+fn refusal_reason(
+    reason: RefusalReason,
+    state: Option<(DeliveryState, MoveReason)>,
+    is_stale: bool,
+) -> &'static str {
+    match (reason, state) {
+        (RefusalReason::NotYours, _) => "the message went to another consumer",
+        (RefusalReason::Unknown, _) => "it does not have the message",
+        (RefusalReason::NotProcessed, _) => "the message is not processed",
+        (_, Some((DeliveryState::Dead, _))) => "the message is already a dead letter",
+        _ if is_stale => "the receipt is not the current one",
+        (_, Some((DeliveryState::Acked, _))) => "the message is already deleted",
+        (_, Some((_, MoveReason::Expired))) => "the visibility timeout has expired",
+        _ => "that delivery is not in flight",
     }
 }
 

@@ -1,13 +1,15 @@
 //! Sentences about many messages at once: the effect of a fault, a repetition, and the outcome.
 
-use super::facts::{Fact, JobId, MessageHistory};
+use super::facts::{Fact, JobId};
 use super::wording::{list_names, list_queues};
 use super::{Cx, Event, QueueNarrator};
 use crate::protocol::Message;
 use crate::protocol::note::{DeliveryState, MoveReason};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::millis_text;
-use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Wording, count_in_words, join_with_and};
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeLog, Wording, agree, count_in_words, join_with_and,
+};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{NodeId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,153 +18,93 @@ use std::rc::Rc;
 /// With more owners than this, the outcome only counts the queues.
 const OWNERS_LISTED_MAX: usize = 3;
 
-/// What a fault or repair means at its moment. It is worded at once, since it depends on the state
-/// of all messages.
-#[derive(Clone)]
-pub(super) enum Effect {
-    Always(String),
-    UnlessSequel(String),
-}
+/// What a repetition counts: its place in the sentence, the subject in both numbers, and the rest.
+type Counter = (u8, [&'static str; 2], &'static str);
 
-impl Effect {
-    pub(super) fn text(&self, has_sequel: bool) -> Option<String> {
-        match self {
-            Effect::UnlessSequel(text) if has_sequel || text.is_empty() => None,
-            Effect::Always(text) | Effect::UnlessSequel(text) => Some(text.clone()),
-        }
-    }
-}
-
-/// What a repetition counts, in the singular and the plural. [`counter_of`] gives the positions.
-const COUNTERS: [[&str; 2]; 17] = [
-    ["message is confirmed", "messages are confirmed"],
-    ["message is delivered", "messages are delivered"],
-    ["redelivery follows", "redeliveries follow"],
-    ["ack is accepted", "acks are accepted"],
-    ["ack is refused", "acks are refused"],
-    ["poll finds no message", "polls find no message"],
-    ["visibility timeout expires", "visibility timeouts expire"],
-    [
-        "message becomes a dead letter",
-        "messages become dead letters",
-    ],
-    [
-        "delayed message becomes visible",
-        "delayed messages become visible",
-    ],
-    [
-        "control request is answered",
-        "control requests are answered",
-    ],
-    [
-        "request finds no delivery to use",
-        "requests find no delivery to use",
-    ],
-    ["delivery is abandoned", "deliveries are abandoned"],
-    [
-        "message is deleted on delivery",
-        "messages are deleted on delivery",
-    ],
-    [
-        "message is refused for lack of replicas",
-        "messages are refused for lack of replicas",
-    ],
-    ["request is retried", "requests are retried"],
-    ["transmission is lost", "transmissions are lost"],
-    ["request has to wait", "requests have to wait"],
-];
-
-fn counter_of(fact: Fact) -> Option<usize> {
+fn counter_of(fact: Fact) -> Option<Counter> {
+    const MESSAGES: [&str; 2] = ["message is", "messages are"];
+    const REQUESTS: [&str; 2] = ["request is", "requests are"];
     Some(match fact {
-        Fact::Confirmed => 0,
-        Fact::Delivered(_, None) => 1,
-        Fact::Delivered(..) => 2,
-        Fact::Acked(_) => 3,
-        Fact::AckRefused(..) => 4,
-        Fact::Empty => 5,
-        Fact::Expired(_) => 6,
-        Fact::Dead(_) => 7,
-        Fact::DelayEnded => 8,
-        Fact::Called => 9,
-        Fact::NoDelivery => 10,
-        Fact::Abandoned(_) => 11,
-        Fact::Deleted(_) => 12,
-        Fact::TooFewReplicas => 13,
-        Fact::Retried | Fact::AckResent => 14,
-        Fact::Lost(..) => 15,
-        Fact::Queued => 16,
+        Fact::Confirmed(_) => (0, MESSAGES, "confirmed"),
+        Fact::Delivered(None) => (0, MESSAGES, "delivered"),
+        Fact::Delivered(_) => (1, ["redelivery is", "redeliveries are"], "sent"),
+        Fact::Acked => (2, ["ack is", "acks are"], "accepted"),
+        Fact::Refused(_) | Fact::NoDelivery => (3, REQUESTS, "refused"),
+        Fact::Empty => (1, ["poll finds", "polls find"], "no message"),
+        Fact::Expired(_) => (0, ["delivery times", "deliveries time"], "out"),
+        Fact::Dead(_) => (0, MESSAGES, "moved to the dead-letter queue"),
+        Fact::DelayEnded => (0, MESSAGES, "no longer delayed"),
+        Fact::Called(_) => (
+            0,
+            ["control request is", "control requests are"],
+            "answered",
+        ),
+        Fact::Abandoned => (3, ["delivery is", "deliveries are"], "abandoned"),
+        Fact::Deleted => (3, MESSAGES, "deleted on delivery"),
+        Fact::TooFewReplicas => (3, MESSAGES, "refused for lack of replicas"),
+        Fact::Retried(_) => (4, REQUESTS, "retried"),
+        Fact::Queued => (5, ["request has", "requests have"], "to wait"),
         _ => return None,
     })
 }
 
-/// A message's state in words, with its place in the closing sentence. `None` if no broker has
-/// answered for it.
-fn final_state(message: &MessageHistory, log: &EpisodeLog) -> Option<(u8, &'static str)> {
-    let is_down = |node: &NodeId| log.faults().status(*node) == Status::Crashed;
-    Some(match message.state {
-        Some((DeliveryState::Acked, MoveReason::RemovedOnDelivery)) => (1, "deleted"),
-        Some((DeliveryState::Acked, _)) => (0, "acknowledged"),
-        Some((DeliveryState::Dead, _)) => (2, "in the dead-letter queue"),
-        None if message.holders.is_empty() => {
-            return message
-                .is_confirmed
-                .then_some((7, "confirmed but not stored"));
-        }
-        _ if !message.holders.is_empty() && message.holders.iter().all(is_down) => {
-            (6, "only on disks that are down")
-        }
-        Some((DeliveryState::InFlight, _)) => (3, "in flight"),
-        Some((DeliveryState::Delayed, _)) => (5, "delayed"),
-        _ if message.is_confirmed => (4, "waiting"),
-        _ if message.holders.len() == 1 => (8, "unconfirmed, with only one copy"),
-        _ => (8, "stored but unconfirmed"),
-    })
-}
-
 impl QueueNarrator {
-    pub(super) fn effect_of(&self, event: &Event<'_>) -> Effect {
+    /// A message's state in words, with its place in the closing sentence. `None` if no broker has
+    /// answered for it.
+    fn final_state(&self, cx: &Cx<'_>, log: &EpisodeLog, job: JobId) -> Option<(u8, String)> {
+        let (message, holders) = (&self.jobs[job].message, &self.jobs[job].message.holders);
+        let is_down = |node: &NodeId| log.faults().status(*node) == Status::Crashed;
+        let owners_lack_it = || {
+            let queue = self.queues.get(&*self.operation(cx, job).1.text("queue"));
+            let owners = queue.map_or(&[][..], |queue| &queue.serving);
+            !owners.is_empty() && owners.iter().all(|owner| !holders.contains(owner))
+        };
+        let (place, words) = match message.state {
+            Some((DeliveryState::Acked, MoveReason::RemovedOnDelivery)) => (1, "deleted"),
+            Some((DeliveryState::Acked, _)) => (0, "acknowledged"),
+            Some((DeliveryState::Dead, _)) => (2, "in the dead-letter queue"),
+            _ if holders.is_empty() && message.is_confirmed => (7, "confirmed but not stored"),
+            _ if holders.is_empty() => return None,
+            _ if holders.iter().all(is_down) => (6, "only on disks that are down"),
+            _ if !cx.ctx.setup.shared_storage && owners_lack_it() => {
+                let brokers = list_names(cx, holders.iter().copied());
+                (6, &*format!("only on {brokers}, not on the queue's owner"))
+            }
+            Some((DeliveryState::InFlight, _)) => (3, "delivered but unacknowledged"),
+            Some((DeliveryState::Delayed, _)) => (5, "delayed"),
+            _ if message.is_confirmed => (4, "waiting"),
+            _ if holders.len() == 1 => (8, "unconfirmed, with only one copy"),
+            _ => (8, "stored but unconfirmed"),
+        };
+        Some((place, words.into()))
+    }
+
+    /// What a fault or a repair means at its moment.
+    pub(super) fn effect_of(&self, event: &Event<'_>) -> Option<String> {
         let (cx, record) = (event.cx, event.record);
         let is_broker = usize::from(record.node) < cx.ctx.setup.brokers.count();
-        if let Some(damage) = (record.kind == RecordKind::Crash)
-            .then(|| self.crash_damage(event))
-            .flatten()
-        {
-            return Effect::Always(format!("{} {damage}.", cx.ctx.name(record.node)));
-        }
-        let owners = || {
-            self.describe_owners(cx, event.log)
-                .map(|owners| owners + ".")
-                .unwrap_or_default()
-        };
-        Effect::UnlessSequel(match record.kind {
-            RecordKind::Crash | RecordKind::Pause if is_broker => {
-                let owned = self
-                    .queues
-                    .iter()
-                    .filter(|(_, ownership)| ownership.serving.contains(&record.node));
-                match list_queues(cx, owned.map(|(queue, _)| queue)).as_str() {
-                    "" => format!("{} owned no queue.", cx.ctx.name(record.node)),
-                    queues => format!("{} was the owner of {queues}.", cx.ctx.name(record.node)),
-                }
+        let owned = self
+            .queues
+            .iter()
+            .filter(|(_, ownership)| ownership.serving.contains(&record.node));
+        let queues = list_queues(cx, owned.map(|(queue, _)| queue));
+        Some(match record.kind {
+            RecordKind::Crash if let Some(damage) = self.crash_damage(event) => {
+                format!("It {damage}.")
             }
+            RecordKind::Crash if !queues.is_empty() => format!("It was the owner of {queues}."),
+            RecordKind::Pause if !queues.is_empty() => format!("It is the owner of {queues}."),
             RecordKind::Restart if is_broker => {
-                format!(
-                    "{} has to catch up before it can own a queue.",
-                    cx.ctx.name(record.node)
-                )
+                "It has to catch up before it can own a queue.".into()
             }
-            RecordKind::Resume if is_broker => owners(),
-            RecordKind::Partition | RecordKind::Heal => owners(),
             RecordKind::Drop
-                if matches!(cx.history.message(record), Some(Message::Heartbeat { .. })) =>
+                if let Some(Message::Heartbeat { .. }) = cx.history.message(record) =>
             {
-                format!(
-                    "A broker is suspected only after {} ms of silence.",
-                    millis_text(cx.ctx.setup.suspect_us)
-                )
+                let time = millis_text(cx.ctx.setup.suspect_us);
+                format!("A broker is suspected only after {time} ms of silence.")
             }
             RecordKind::Drop => "The sender is not told.".into(),
-            _ => String::new(),
+            _ => return None,
         })
     }
 
@@ -196,10 +138,7 @@ impl QueueNarrator {
             let message = &self.jobs[*job].message;
             message.holders.contains(&node)
                 && message.holders.iter().all(is_down)
-                && !matches!(
-                    message.state,
-                    Some((DeliveryState::Acked | DeliveryState::Dead, _))
-                )
+                && !message.is_finished()
         };
         let jobs: Vec<JobId> = (0..self.jobs.len()).filter(is_stranded).collect();
         let is_sole_holder = jobs
@@ -237,34 +176,28 @@ impl QueueNarrator {
             );
             return Some(Wording::new(heading, text));
         }
-        let mut counts = [0; COUNTERS.len()];
-        for facts in episodes
-            .iter()
-            .filter_map(|&episode| self.job_facts.get(episode))
-        {
+        let mut counts: BTreeMap<Counter, usize> = BTreeMap::new();
+        for facts in episodes.iter().filter_map(|&id| self.job_facts.get(id)) {
             for (position, entry) in facts.entries.iter().enumerate() {
                 let Some(counter) = counter_of(entry.fact) else {
                     continue;
                 };
-                counts[counter] += match entry.fact {
-                    Fact::Lost(..) | Fact::Delivered(..) => entry.count as usize,
-                    Fact::Queued => usize::from(facts.entries.len() == 1),
+                let is_counted = match entry.fact {
+                    Fact::Delivered(_) => true,
+                    Fact::Queued => facts.entries.len() == 1,
                     // Two owners may answer the same request.
-                    fact => usize::from(
-                        facts.entries[..position]
-                            .iter()
-                            .all(|earlier| earlier.fact != fact),
-                    ),
+                    _ => facts.entries[..position]
+                        .iter()
+                        .all(|earlier| counter_of(earlier.fact) != Some(counter)),
                 };
+                if is_counted {
+                    *counts.entry(counter).or_default() += 1;
+                }
             }
         }
-        let counted = counts
-            .into_iter()
-            .zip(COUNTERS)
-            .filter(|(count, _)| *count > 0);
-        let text = join_with_and(
-            counted.map(|(count, [singular, plural])| count_in_words(count, singular, plural)),
-        );
+        let text = join_with_and(counts.iter().map(|((_, [singular, plural], rest), count)| {
+            format!("{} {rest}", count_in_words(*count, singular, plural))
+        }));
         (!text.is_empty()).then(|| Wording::new(heading, capitalised(&text) + "."))
     }
 
@@ -301,17 +234,14 @@ impl QueueNarrator {
 
     pub(super) fn describe_outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
         let mut jobs_by_state: BTreeMap<_, Vec<JobId>> = BTreeMap::new();
-        for (id, job) in self.jobs.iter().enumerate() {
-            if let Some(state) = final_state(&job.message, log) {
+        for id in 0..self.jobs.len() {
+            if let Some(state) = self.final_state(cx, log, id) {
                 jobs_by_state.entry(state).or_default().push(id);
             }
         }
-        let describe = |((_, state), jobs): (&(u8, &str), &Vec<JobId>)| {
-            format!(
-                "{} {} {state}",
-                self.list_messages(cx, jobs),
-                if jobs.len() == 1 { "is" } else { "are" }
-            )
+        let describe = |((_, state), jobs): (&(u8, String), &Vec<JobId>)| {
+            let verb = agree(jobs.len(), "is", "are");
+            format!("{} {verb} {state}", self.list_messages(cx, jobs))
         };
         let states: Vec<String> = jobs_by_state.iter().map(describe).collect();
         let states = if states.is_empty() {
@@ -323,11 +253,11 @@ impl QueueNarrator {
             .zip(&self.clients)
             .filter(|(_, client)| client.unanswered.iter().any(|jobs| !jobs.is_empty()));
         let waiting: Vec<NodeId> = waiting.map(|(node, _)| node).collect();
-        let predicate = if waiting.len() == 1 {
-            "has an unfinished request"
-        } else {
-            "have unfinished requests"
-        };
+        let predicate = agree(
+            waiting.len(),
+            "has an unfinished request",
+            "have unfinished requests",
+        );
         let waiting =
             (!waiting.is_empty()).then(|| format!("{} {predicate}", list_names(cx, waiting)));
         let rest: Vec<String> = self

@@ -1,50 +1,29 @@
 //! The sentences about one job.
 
 use super::facts::{Entry, Fact, JobFacts, JobId, Progress, RedeliveryCause};
-use super::{ACK, CONSUME, CONTROL, Cx, DELIVERY, EXPIRY, PRODUCE, QueueNarrator, REDELIVERY};
-use crate::protocol::note::MoveReason;
-use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Id, Message, RefusalReason};
+use super::{Cx, QueueNarrator};
+use crate::protocol::note::{MoveReason, ReplyNote, RequestResult};
+use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Id, Message, Note};
 use lightcone_base::format::{self, capitalised, identifier_to_words};
 use lightcone_base::json::{Payload, humanize, millis_text};
 use lightcone_lab_common::labels::{short_name, shorten};
-use lightcone_protocol::episodes::{Episode, Wording, count_in_words, join_with_and, loss_reason};
+use lightcone_protocol::episodes::{
+    Clause, Episode, Wording, count_in_words, join_with_and, loss_reason,
+};
 use lightcone_spec::Values;
-use lightcone_trace::{NodeId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, RecordId};
 use std::rc::Rc;
 
 /// Longer lists of messages or queues are counted.
 const LISTED_MAX: usize = 3;
 /// In an exercise with given positions, the list of queues is the answer.
 const POSITIONED_LISTED_MAX: usize = 8;
-/// Further kinds of losses in an episode are counted.
-const LOSSES_TOLD_MAX: usize = 2;
 /// A heading has this much room for a message.
 const HEADING_BODY_CHARS_MAX: usize = 12;
+const BROKEN: &str = "(broken on purpose)";
 
-/// Joins consecutive clauses with the same subject into one sentence.
-#[derive(Default)]
-pub(super) struct Sentences(Vec<(String, Vec<String>)>);
-
-impl Sentences {
-    pub(super) fn add(&mut self, subject: &str, predicate: impl Into<String>) {
-        match self.0.last_mut() {
-            Some((last, predicates))
-                if last == subject && !predicates.iter().any(|said| said.contains(", ")) =>
-            {
-                predicates.push(predicate.into());
-            }
-            _ => self.0.push((subject.into(), vec![predicate.into()])),
-        }
-    }
-
-    pub(super) fn finish(self) -> String {
-        let sentences = self
-            .0
-            .iter()
-            .map(|(subject, predicates)| format!("{subject} {}.", join_with_and(predicates)));
-        sentences.collect::<Vec<_>>().join(" ")
-    }
-}
+/// A verb and the words after it.
+type Predicate = (&'static str, String);
 
 pub(super) fn list_names(cx: &Cx<'_>, nodes: impl IntoIterator<Item = NodeId>) -> String {
     join_with_and(nodes.into_iter().map(|node| cx.ctx.name(node)))
@@ -74,34 +53,6 @@ pub(super) fn list_queues<'a>(
     }
 }
 
-pub(super) fn message_noun(message: &Message) -> &'static str {
-    match message {
-        Message::Ask {
-            ask: ClientRequest::Ack { .. },
-            ..
-        }
-        | Message::Route {
-            ask: ClientRequest::Ack { .. },
-            ..
-        } => "ack",
-        Message::Ask { .. } | Message::Route { .. } | Message::Fetch { .. } => "request",
-        Message::Answer {
-            answer: BrokerReply::Produced,
-            ..
-        } => "confirmation",
-        Message::Answer {
-            answer: BrokerReply::Delivered { .. },
-            ..
-        } => "delivery",
-        Message::Answer { .. } | Message::Stored { .. } | Message::Marked { .. } => "reply",
-        Message::Heartbeat { .. } => "heartbeat",
-        Message::Copy { .. } => "copy",
-        Message::Offer { .. } => "offer of copies",
-        Message::Mark { .. } => "delivery notice",
-        Message::Commit { .. } => "commit notice",
-    }
-}
-
 fn body_text(body: &Payload) -> String {
     if body.json().starts_with(['{', '[']) {
         humanize(body.json())
@@ -114,12 +65,15 @@ fn quote_body(body: &Payload) -> String {
     format!("“{}”", shorten(&body_text(body)))
 }
 
-fn refusal_reason(reason: RefusalReason) -> &'static str {
-    match reason {
-        RefusalReason::Over => "the receipt is not the current one",
-        RefusalReason::NotYours => "the message went to another consumer",
-        RefusalReason::Unknown => "it does not have the message",
-        RefusalReason::NotProcessed => "the message is not processed",
+fn redelivery_reason(cx: &Cx<'_>, cause: RedeliveryCause) -> String {
+    match cause {
+        RedeliveryCause::Requeued(MoveReason::Nacked) => " after the nack".into(),
+        RedeliveryCause::Requeued(MoveReason::Redriven) => " after the redrive".into(),
+        RedeliveryCause::Requeued(_) => " after the timeout".into(),
+        RedeliveryCause::UnawareOf(broker) => {
+            format!(", unaware of {}'s delivery", cx.ctx.name(broker))
+        }
+        RedeliveryCause::Unknown => String::new(),
     }
 }
 
@@ -138,7 +92,7 @@ fn expiry_reason(consumer: &str, progress: Progress) -> String {
 }
 
 impl QueueNarrator {
-    fn operation<'a>(&self, cx: &Cx<'a>, job: JobId) -> (&'static str, Values<'a>) {
+    pub(super) fn operation<'a>(&self, cx: &Cx<'a>, job: JobId) -> (&'static str, Values<'a>) {
         let request = cx
             .history
             .request(cx.history.trace.record(self.jobs[job].request));
@@ -154,433 +108,347 @@ impl QueueNarrator {
         if jobs.len() > LISTED_MAX {
             return count_in_words(jobs.len(), "", "messages");
         }
-        join_with_and(
-            jobs.iter()
-                .map(|&job| quote_body(&self.operation(cx, job).1.json("message"))),
-        )
+        join_with_and(jobs.iter().map(|&job| quote_body(&self.body(cx, job))))
+    }
+
+    pub(super) fn body(&self, cx: &Cx<'_>, producer: JobId) -> Payload {
+        self.operation(cx, producer).1.json("message")
+    }
+
+    fn quote(&self, cx: &Cx<'_>, producer: Option<JobId>) -> String {
+        producer.map_or("a message".into(), |job| quote_body(&self.body(cx, job)))
+    }
+
+    /// A message of the network, such as "the ack for “tea”".
+    pub(super) fn transmission(&self, cx: &Cx<'_>, message: MessageId) -> String {
+        let quote = |id: Id| self.quote(cx, self.producing_job(id));
+        let noun = match cx.history.messages.at(message as usize) {
+            Message::Ask { ask, .. } | Message::Route { ask, .. } => match ask {
+                ClientRequest::Produce { body, .. } => {
+                    &format!("request with {}", quote_body(body))
+                }
+                ClientRequest::Ack { id, .. } => &format!("ack for {}", quote(*id)),
+                ClientRequest::Consume { .. } => "poll",
+                ClientRequest::Call { .. } => "request",
+            },
+            Message::Answer { answer, .. } => match answer {
+                BrokerReply::Delivered { item, .. } => &format!("delivery of {}", quote(item.id)),
+                BrokerReply::Produced => "confirmation",
+                BrokerReply::Acked(_) => "reply to the ack",
+                _ => "reply",
+            },
+            Message::Copy { items, .. } => match &items[..] {
+                [item] if item.body.is_some() => &format!("copy of {}", quote(item.id)),
+                _ => "queue update",
+            },
+            Message::Stored { .. } | Message::Marked { .. } => "storage report",
+            Message::Fetch { .. } => "request for the queue",
+            Message::Heartbeat { .. } => "heartbeat",
+            Message::Offer { .. } => "offer of copies",
+            Message::Mark { .. } => "delivery notice",
+            Message::Commit { .. } => "commit notice",
+        };
+        format!("the {noun}")
     }
 
     pub(super) fn describe_job(&self, cx: &Cx<'_>, episode: &Episode, facts: &JobFacts) -> Wording {
         let (operation, args) = self.operation(cx, facts.job);
         let client = cx.ctx.name(self.jobs[facts.job].client);
-        let is_introduced = episode.request.is_some() || facts.entries.is_empty();
-        let text = Sentences::default();
-        let mut writer = JobWriter {
+        let writer = JobWriter {
             narrator: self,
             cx,
-            facts,
+            operation,
             args,
             client,
-            is_introduced,
-            text,
-            last_named: None,
         };
-        if is_introduced {
-            writer.introduce(operation);
+        let (mut clauses, mut last_named) = (Vec::new(), None);
+        let mut heading = capitalised(episode.kind.singular);
+        for entry in &facts.entries {
+            let is_named = entry.message.is_some() && entry.message == last_named;
+            last_named = entry.message.filter(|_| !entry.fact.is_setback());
+            let part = writer.heading(entry);
+            if entry.record <= episode.deciding || clauses.is_empty() {
+                heading.clone_from(&part);
+            }
+            clauses.push(writer.clause(entry, is_named).headed(part));
         }
-        writer.add_entries();
-        Wording::new(self.job_heading(cx, episode, facts), writer.text.finish())
+        Wording::of(heading, clauses)
     }
 
-    /// "Send tea", "Deliver tea", "No message".
-    fn job_heading(&self, cx: &Cx<'_>, episode: &Episode, facts: &JobFacts) -> String {
-        let consumed = facts
-            .entries
-            .iter()
-            .rev()
-            .find_map(|entry| match entry.fact {
-                Fact::Delivered(id, _)
-                | Fact::AckSent(id)
-                | Fact::Acked(id)
-                | Fact::AckRefused(id, _) => self.producing_job(id),
-                _ => None,
-            });
-        let (words, producer) = match episode.kind {
-            kind if *kind == PRODUCE => ("send", Some(facts.job)),
-            kind if *kind == EXPIRY => ("timeout of", Some(facts.job)),
-            kind if *kind == DELIVERY => ("deliver", consumed),
-            kind if *kind == REDELIVERY => ("redeliver", consumed),
-            kind if *kind == CONTROL => (self.operation(cx, facts.job).0, None),
-            kind if *kind == CONSUME && facts.has(|fact| fact == Fact::Empty) => {
-                ("no message", None)
+    /// What comes of a message whose handler has no fact.
+    pub(super) fn describe_arrival(&self, cx: &Cx<'_>, id: RecordId) -> Option<Clause> {
+        use RequestResult::*;
+        let record = cx.history.trace.record(id);
+        let (verb, rest) = match cx.history.note(record) {
+            _ if self.stale_answers.contains(&id) => {
+                ("ignore", "it, because that request has ended")
             }
-            kind if *kind == ACK && facts.has(|fact| matches!(fact, Fact::Abandoned(_))) => {
-                ("failure", None)
-            }
-            _ if consumed.is_some() => ("ack", consumed),
-            kind => (kind.singular, None),
+            Some(Note::Copied { new: 0, known: 1.. }) => ("already have", "that data"),
+            Some(Note::Asked(asked)) => match asked.result {
+                Forwarded => ("forward", &*format!("it to {}", cx.ctx.name(asked.owner?))),
+                Accepted | AckAccepted => ("accept", "it"),
+                AwaitingFetch | DeliveryUnrecorded => ("wait", "for the shared disk"),
+                DeliveryResent => ("repeat", "the same delivery"),
+                DuplicateMessage(_) | DuplicateAck | DuplicateCall => ("recognise", "a duplicate"),
+                Outdated => ("ignore", "it as outdated"),
+                Dropped => ("drop", "it"),
+                Empty => ("have", "no message ready"),
+                AckRefused(_) | TooFewReplicas => ("refuse", "it"),
+                Delivered | CallExecuted(_) => return None,
+            },
+            _ => return None,
         };
-        let body = producer
-            .map(|job| body_text(&self.operation(cx, job).1.json("message")))
-            .unwrap_or_default();
-        let body = format::shorten(&body, HEADING_BODY_CHARS_MAX);
-        format!("{} {body}", capitalised(&identifier_to_words(words)))
-            .trim_end()
-            .into()
+        Some(Clause::new(id, cx.ctx.name(record.node), verb, rest))
     }
+}
+
+/// `id` is the reply to `status`, or the request if there is none.
+pub(super) fn describe_status(cx: &Cx<'_>, id: RecordId) -> Wording {
+    let record = cx.history.trace.record(id);
+    let (verb, rest) = match cx.history.note(record) {
+        Some(Note::Replied(reply))
+            if let ReplyNote::Status {
+                members, queues, ..
+            } = &**reply =>
+        {
+            let live = queues.iter().map(|queue| queue.live as usize).sum();
+            let messages = count_in_words(live, "open message", "open messages");
+            let ring = list_names(cx, members.iter().copied());
+            (
+                "report",
+                format!("that it holds {messages}, and sees {ring} on the ring"),
+            )
+        }
+        _ => ("be", "asked for its status".into()),
+    };
+    let clause = Clause::new(id, cx.ctx.name(record.node), verb, rest);
+    Wording::of("Status", vec![clause])
 }
 
 struct JobWriter<'a> {
     narrator: &'a QueueNarrator,
     cx: &'a Cx<'a>,
-    facts: &'a JobFacts,
+    operation: &'static str,
     args: Values<'a>,
     client: &'a str,
-    /// Whether the text starts with the client's request.
-    is_introduced: bool,
-    text: Sentences,
-    /// The message that "it" would refer to.
-    last_named: Option<JobId>,
 }
 
 impl JobWriter<'_> {
-    fn name(&mut self, producer: Option<JobId>) -> String {
-        match producer {
-            Some(job) if self.last_named.replace(job) == Some(job) => "it".into(),
-            Some(job) => self.narrator.list_messages(self.cx, &[job]),
-            None => "a message".into(),
+    /// "Send tea", "Deliver tea", "No message".
+    fn heading(&self, entry: &Entry) -> String {
+        let verb = match (entry.fact, self.operation) {
+            (Fact::Empty | Fact::Missing(_), _) => return "No message".into(),
+            (Fact::Dead(_), _) => return "Dead letter".into(),
+            (Fact::DelayEnded, _) => return "Delay ends".into(),
+            (Fact::Refused(_) | Fact::TooFewReplicas, _) => return "Refusal".into(),
+            (Fact::Abandoned, _) => return "Failure".into(),
+            (Fact::Lost(..), _) => return "Loss".into(),
+            (Fact::Answered, _) => return "Answer".into(),
+            (Fact::Retried(_) | Fact::KeepsRetrying(_), _) => return "Retry".into(),
+            (Fact::Expired(_), _) => "timeout of",
+            (Fact::Delivered(Some(_)), _) => "redeliver",
+            (Fact::Processed, _) => "process",
+            (Fact::AckSent | Fact::Acked, _) => "ack",
+            (_, "produce") => "send",
+            (_, "consume" | "drain") => entry.message.map_or("poll", |_| "deliver"),
+            (_, operation) => operation,
+        };
+        let verb = capitalised(&identifier_to_words(verb));
+        let Some(producer) = entry.message else {
+            return verb;
+        };
+        let body = body_text(&self.narrator.body(self.cx, producer));
+        format!("{verb} {}", format::shorten(&body, HEADING_BODY_CHARS_MAX))
+    }
+
+    /// If `is_named`, the previous clause has named the entry's message.
+    fn clause(&self, entry: &Entry, is_named: bool) -> Clause {
+        let (cx, message) = (self.cx, self.narrator.quote(self.cx, entry.message));
+        let transmission = || {
+            let id = cx.history.trace.record(entry.record).message;
+            let noun = capitalised(&self.narrator.transmission(cx, id));
+            let sender = cx.ctx.name(cx.history.trace.message(id).from);
+            format!("{noun} from {sender}")
+        };
+        let subject = match entry.fact {
+            Fact::Stored if cx.ctx.setup.shared_storage => "The shared disk".into(),
+            Fact::Expired(_) => format!("The visibility timeout of {message}"),
+            Fact::Lost(_, to) => format!("{} to {}", transmission(), cx.ctx.name(to)),
+            Fact::SentToPaused(..) => transmission(),
+            _ => cx.ctx.name(entry.node).into(),
+        };
+        let (verb, rest) = self.predicate(entry, &message);
+        let clause = Clause::new(entry.record, subject, verb, rest);
+        match entry.fact {
+            Fact::Stored if is_named => clause.briefly("it").shared(),
+            Fact::AckSent if is_named => clause.briefly("an ack"),
+            Fact::Acked if is_named => clause.briefly("the ack"),
+            Fact::Stored | Fact::Acked => clause.shared(),
+            Fact::Duplicate { .. } => clause,
+            _ if is_named => clause.briefly(self.predicate(entry, "it").1),
+            _ => clause,
         }
-    }
-
-    fn message(&mut self, id: Id) -> String {
-        self.name(self.narrator.producing_job(id))
-    }
-
-    fn own_message(&mut self) -> String {
-        self.name(Some(self.facts.job))
     }
 
     fn queue(&self) -> String {
         queue_text(self.cx, &self.args.text("queue"))
     }
 
-    fn introduce(&mut self, operation: &str) {
-        let is_queued = matches!(
-            self.facts.entries[..],
-            [Entry {
-                fact: Fact::Queued,
-                ..
-            }]
-        );
-        let predicate = match operation {
+    fn request(&self, message: &str) -> Predicate {
+        match self.operation {
             "produce" => {
-                let priority = Some(self.args.int("priority")).filter(|priority| *priority > 0);
-                let priority = priority
-                    .map(|priority| format!(" with priority {priority}"))
-                    .unwrap_or_default();
-                let verb = if is_queued { "wants to send" } else { "sends" };
-                format!(
-                    "{verb} {} to {}{priority}",
-                    self.own_message(),
-                    self.queue()
-                )
+                let priority = match self.args.int("priority") {
+                    0 => String::new(),
+                    priority => format!(" with priority {priority}"),
+                };
+                ("send", format!("{message} to {}{priority}", self.queue()))
             }
-            "consume" | "drain" if is_queued => format!("wants a message from {}", self.queue()),
-            "consume" | "drain" => format!("polls {}", self.queue()),
-            "ack" if self.facts.has(|fact| matches!(fact, Fact::AckSent(_))) => return,
-            "ack" => "wants to acknowledge a message".into(),
-            "nack" => "asks to return a message".into(),
-            "extend" => format!(
-                "asks for {} ms to finish a message",
-                millis_text(self.args.int("visibility_ms"))
-            ),
-            "redrive" => format!("asks to redrive {}", self.queue()),
-            _ => format!("asks for the dead letters of {}", self.queue()),
-        };
-        let reason = if is_queued {
-            ", but its earlier request has no answer yet"
-        } else {
-            ""
-        };
-        self.text.add(self.client, predicate + reason);
-    }
-
-    fn add_entries(&mut self) {
-        let (cx, entries) = (self.cx, &self.facts.entries);
-        let (mut losses_told, mut other_losses) = (0, 0);
-        for similar in entries.chunk_by(|a, b| a.fact == Fact::Stored && b.fact == Fact::Stored) {
-            let (entry, name) = (&similar[0], cx.ctx.name(similar[0].node));
-            match entry.fact {
-                Fact::Stored => {
-                    let predicate = format!(
-                        "store{} {}",
-                        if similar.len() == 1 { "s" } else { "" },
-                        self.own_message()
-                    );
-                    let names = list_names(cx, similar.iter().map(|entry| entry.node));
-                    self.text.add(
-                        if cx.ctx.setup.shared_storage {
-                            "The shared disk"
-                        } else {
-                            &names
-                        },
-                        predicate,
-                    );
-                }
-                Fact::Lost(..) if losses_told == LOSSES_TOLD_MAX => {
-                    other_losses += entry.count as usize
-                }
-                Fact::Lost(noun, _) => {
-                    losses_told += 1;
-                    let reason = loss_reason(
-                        cx.history.trace,
-                        &cx.ctx.names,
-                        cx.history.trace.record(entry.record),
-                    );
-                    let subject = format!("{} to {name}", self.network_message(noun, entry));
-                    self.text
-                        .add(&subject, format!("is lost{} {reason}", repetitions(entry)));
-                }
-                Fact::SentToPaused(noun) => {
-                    let subject = self.network_message(noun, entry);
-                    self.text
-                        .add(&subject, format!("goes to {name}, which is paused"));
-                }
-                Fact::Expired(cause) => {
-                    let subject = format!("The visibility timeout of {}", self.own_message());
-                    let reason = cause
-                        .map(|(consumer, progress)| expiry_reason(cx.ctx.name(consumer), progress));
-                    self.text.add(
-                        &subject,
-                        format!("expires at {name}{}", reason.unwrap_or_default()),
-                    );
-                }
-                Fact::Confirmed
-                    if self
-                        .text
-                        .0
-                        .last()
-                        .is_none_or(|(subject, _)| subject != name) =>
-                {
-                    let predicate = self.predicate(entry).unwrap_or_default();
-                    self.text.add(&format!("The owner {name}"), predicate);
-                }
-                _ => self
-                    .predicate(entry)
-                    .into_iter()
-                    .for_each(|predicate| self.text.add(name, predicate)),
+            "consume" | "drain" => ("poll", self.queue()),
+            "ack" => ("acknowledge", message.into()),
+            "nack" => ("send", format!("a nack for {message}")),
+            "extend" => {
+                let time = millis_text(self.args.int("visibility_ms"));
+                ("ask", format!("for {time} ms to finish {message}"))
             }
-        }
-        if other_losses > 0 {
-            self.text.add(
-                &capitalised(&count_in_words(
-                    other_losses,
-                    "other transmission is",
-                    "other transmissions are",
-                )),
-                "lost",
-            );
-        }
-        let copies = entries
-            .iter()
-            .filter(|entry| entry.fact == Fact::Stored)
-            .count();
-        let is_overdue = self.facts.has(|fact| fact == Fact::Retried)
-            && !self.facts.has(|fact| fact == Fact::Confirmed);
-        if self.is_introduced && is_overdue && copies == 1 && !cx.ctx.setup.shared_storage {
-            self.text.add(
-                &self.narrator.list_messages(cx, &[self.facts.job]),
-                "is still unconfirmed, with only one copy",
-            );
+            "redrive" => ("request", format!("a redrive of {}", self.queue())),
+            _ => ("ask", format!("for the dead letters of {}", self.queue())),
         }
     }
 
-    fn network_message(&mut self, noun: &str, entry: &Entry) -> String {
-        self.last_named = None;
-        let trace = self.cx.history.trace;
+    fn predicate(&self, entry: &Entry, message: &str) -> Predicate {
+        let (cx, trace) = (self.cx, self.cx.history.trace);
         let record = trace.record(entry.record);
-        let is_earlier_retry = |retry: &Entry| {
-            retry.fact == Fact::Retried && retry.count > 1 && retry.record <= entry.record
+        let transmission = || self.narrator.transmission(cx, record.message);
+        let wish = |obstacle: &str| {
+            let (verb, rest) = self.request(message);
+            ("want", format!("to {verb} {rest}{obstacle}"))
         };
-        match noun {
-            "request" if entry.count == 1 && self.facts.entries.iter().any(is_earlier_retry) => {
-                format!("One {noun}")
-            }
-            "request" | "ack" if self.text.0.is_empty() => format!("{}'s {noun}", self.client),
-            "reply" if entry.count == 1 && record.kind == RecordKind::Drop => {
-                format!(
-                    "{}'s reply",
-                    self.cx.ctx.name(trace.message(record.message).from)
-                )
-            }
-            "copy" if self.text.0.is_empty() => {
-                format!(
-                    "The copy of {}",
-                    self.narrator.list_messages(self.cx, &[self.facts.job])
-                )
-            }
-            _ => format!("The {noun}"),
+        match entry.fact {
+            Fact::Requested => wish(""),
+            Fact::Queued => wish(", but is busy with an earlier request"),
+            Fact::Sent { has_waited } => match self.request(message) {
+                ("send", rest) if has_waited => ("now send", rest),
+                ("poll", rest) if has_waited => ("now poll", rest),
+                predicate => predicate,
+            },
+            Fact::Retried(_) => ("resend", transmission()),
+            Fact::KeepsRetrying(_) => ("keep", "retrying".into()),
+            Fact::Lost(..) => (
+                "be",
+                format!("lost {}", loss_reason(trace, &cx.ctx.names, record)),
+            ),
+            Fact::SentToPaused(_, to) => ("go", format!("to {}, which is paused", cx.ctx.name(to))),
+            Fact::Answered => ("receive", transmission()),
+            Fact::Corrupted => (
+                "receive",
+                format!("a damaged copy of {message}, because checksums are switched off"),
+            ),
+            Fact::Ignored => ("ignore", format!("{message}, because that poll has ended")),
+            Fact::Processed => ("process", message.into()),
+            Fact::Abandoned => ("give", format!("up on {message}")),
+            Fact::AckSent => ("send", format!("an ack for {message}")),
+            Fact::NoDelivery => ("find", "no delivery that it can use".into()),
+            _ => self.broker_predicate(entry, message),
         }
     }
 
-    /// What the entry's process does. `None` if another entry implies it.
-    fn predicate(&mut self, entry: &Entry) -> Option<String> {
-        let (facts, client) = (self.facts, self.client);
-        let is_delivered = facts.has(|fact| matches!(fact, Fact::Delivered(..)));
-
-        let is_ack_sent = facts.has(|fact| matches!(fact, Fact::AckSent(_)));
-        let to_client = if self.is_introduced {
-            String::new()
-        } else {
-            format!(" to {client}")
-        };
-        let is_smooth_ack = facts.entries.windows(2).any(|pair| {
-            matches!(
-                (pair[0].fact, pair[1].fact),
-                (Fact::AckSent(_), Fact::Acked(_))
-            )
-        });
-        Some(match entry.fact {
-            Fact::Retried => format!("retries{}", repetitions(entry)),
-            Fact::AckResent => format!("resends its ack{}", repetitions(entry)),
-            Fact::Unroutable => format!("finds no owner for {client}'s request"),
-            Fact::TooFewReplicas => format!(
-                "refuses {}, because too few replicas are in sync",
-                self.own_message()
+    fn broker_predicate(&self, entry: &Entry, message: &str) -> Predicate {
+        let (cx, client) = (self.cx, self.client);
+        match entry.fact {
+            Fact::Called(answer) => self.call_result(answer, message),
+            Fact::Unroutable => ("find", format!("no owner for {client}'s request")),
+            Fact::TooFewReplicas => (
+                "refuse",
+                format!("{message}, because too few replicas are in sync"),
             ),
-            Fact::Duplicate => {
-                self.last_named = None;
-                format!("recognises {client}'s request as a duplicate")
-            }
-            Fact::Confirmed => format!("confirms {}{to_client}", self.own_message()),
-            Fact::Delayed => format!(
-                "delays {} by {} ms",
-                self.own_message(),
-                millis_text(self.args.int("delay_ms"))
+            Fact::Duplicate { is_stored: true } => (
+                "already have",
+                format!("{message}, so the repeated request adds nothing"),
             ),
-            Fact::Empty if self.is_introduced => "has no message ready".into(),
-            Fact::Empty => format!("has no message ready for {client} in {}", self.queue()),
-            Fact::Reserved(id) if !is_delivered => {
-                format!("reserves {} for {client}", self.message(id))
+            Fact::Duplicate { .. } => (
+                "be",
+                format!("already writing {message}, so it ignores the repeated request"),
+            ),
+            Fact::Stored => ("store", message.into()),
+            Fact::Confirmed(None) => ("confirm", format!("{message} to {client}")),
+            Fact::Confirmed(Some(flaw)) => ("confirm", format!("{message} {flaw} {BROKEN}")),
+            Fact::Delayed => {
+                let time = millis_text(self.args.int("delay_ms"));
+                ("delay", format!("{message} by {time} ms"))
             }
-            Fact::Delivered(id, None) => format!("delivers {}{to_client}", self.message(id)),
-            Fact::Delivered(id, Some(cause)) => {
-                format!(
-                    "redelivers {}{to_client}{}",
-                    self.message(id),
-                    self.redelivery_reason(cause)
+            Fact::Empty => ("have", format!("no message ready for {client}")),
+            Fact::Missing(holder) => (
+                "lack",
+                format!("{message}, which is on {}", cx.ctx.name(holder)),
+            ),
+            Fact::Reserved => ("reserve", format!("{message} for {client}")),
+            Fact::Delivered(None) if cx.ctx.setup.broken.no_redelivery => (
+                "deliver",
+                format!("{message} to {client} without a timeout {BROKEN}"),
+            ),
+            Fact::Delivered(None) => ("deliver", format!("{message} to {client}")),
+            Fact::Delivered(Some(cause)) => {
+                let reason = redelivery_reason(cx, cause);
+                ("redeliver", format!("{message} to {client}{reason}"))
+            }
+            Fact::Acked => ("record", format!("{client}'s ack for {message}")),
+            Fact::Deleted => ("delete", format!("{message} without an ack {BROKEN}")),
+            Fact::StaleReceipt => ("accept", format!("{client}'s outdated receipt {BROKEN}")),
+            Fact::Refused(reason) => {
+                let noun = match self.operation {
+                    "nack" => "nack",
+                    "extend" => "extension",
+                    _ => "ack",
+                };
+                (
+                    "refuse",
+                    format!("{client}'s {noun} for {message}, because {reason}"),
                 )
             }
-            Fact::Received(id) if let Some(body) = self.corrupt_body(entry, id) => {
-                format!("receives {body} instead")
+            Fact::Expired(cause) => {
+                let reason =
+                    cause.map(|(node, progress)| expiry_reason(cx.ctx.name(node), progress));
+                let broker = cx.ctx.name(entry.node);
+                (
+                    "expire",
+                    format!("at {broker}{}", reason.unwrap_or_default()),
+                )
             }
-            Fact::Received(id) if !is_delivered => format!("receives {}", self.message(id)),
-            Fact::Received(id) if facts.has(|fact| matches!(fact, Fact::Lost("delivery", _))) => {
-                format!("receives {} on another attempt", self.message(id))
-            }
-            Fact::Ignored(id) => format!(
-                "ignores {}, because that request has ended",
-                self.message(id)
-            ),
-            Fact::Processed(id) if !is_ack_sent => format!("processes {}", self.message(id)),
-            Fact::Abandoned(id) => format!("gives up on {}", self.message(id)),
-            Fact::AckSent(id) if is_smooth_ack => format!("acknowledges {}", self.message(id)),
-            Fact::AckSent(id) => format!("sends an ack for {}", self.message(id)),
-            Fact::Acked(id) if !is_smooth_ack => {
-                format!("accepts {client}'s ack for {}", self.message(id))
-            }
-            Fact::Deleted(id) => format!("deletes {} without waiting for an ack", self.message(id)),
-            Fact::AckRefused(_, reason) => {
-                format!("refuses {client}'s ack, because {}", refusal_reason(reason))
-            }
-            Fact::Called => self.call_result(entry)?,
-            Fact::NoDelivery => "finds no delivery that it can use".into(),
-            Fact::DelayEnded => format!(
-                "makes {} visible, because its delay has ended",
-                self.own_message()
-            ),
+            Fact::DelayEnded => ("make", format!("{message} visible after its delay")),
             Fact::Dead(count) => {
                 let deliveries = count_in_words(count as usize, "delivery", "deliveries");
-                format!(
-                    "moves {} to the dead-letter queue after {deliveries}",
-                    self.own_message()
+                (
+                    "move",
+                    format!("{message} to the dead-letter queue after {deliveries} without an ack"),
                 )
             }
-            _ => return None,
-        })
-    }
-
-    fn redelivery_reason(&self, cause: RedeliveryCause) -> String {
-        match cause {
-            RedeliveryCause::Requeued(MoveReason::Nacked) => " after the nack".into(),
-            RedeliveryCause::Requeued(MoveReason::Redriven) => " after the redrive".into(),
-            RedeliveryCause::Requeued(_) => " after the timeout".into(),
-            RedeliveryCause::UnawareOf(broker) => {
-                format!(", unaware of {}'s delivery", self.cx.ctx.name(broker))
-            }
-            RedeliveryCause::Unknown => String::new(),
+            _ => unreachable!("the other facts are about clients or the network"),
         }
     }
 
-    /// What the consumer has received, if a torn write has changed it.
-    fn corrupt_body(&self, entry: &Entry, id: Id) -> Option<String> {
-        let message = self
-            .cx
-            .history
-            .message(self.cx.history.trace.record(entry.record))?;
+    fn call_result(&self, answer: MessageId, message: &str) -> Predicate {
         let Message::Answer {
-            answer: BrokerReply::Delivered { item, .. },
+            answer: BrokerReply::Called(verb, Ok(items)),
             ..
-        } = message
+        } = self.cx.history.messages.at(answer as usize)
         else {
-            return None;
+            unreachable!("a refused call has a fact of its own")
         };
-        let produced = self
-            .narrator
-            .operation(self.cx, self.narrator.producing_job(id)?)
-            .1
-            .json("message");
-        item.body
-            .as_ref()
-            .filter(|body| **body != produced)
-            .map(quote_body)
-    }
-
-    fn call_result(&mut self, entry: &Entry) -> Option<String> {
-        let (history, client) = (&self.cx.history, self.client);
-        let answer = self
-            .facts
-            .answer
-            .filter(|&id| history.trace.message(id).from == entry.node)?;
-        let Message::Answer {
-            answer: BrokerReply::Called(verb, result),
-            ..
-        } = history.messages.at(answer as usize)
-        else {
-            return None;
-        };
-        let jobs: Vec<JobId> = match result {
-            Ok(items) => items
-                .iter()
-                .filter_map(|item| self.narrator.producing_job(item.id))
-                .collect(),
-            Err(reason) => {
-                return Some(format!(
-                    "refuses {client}'s request, because {}",
-                    refusal_reason(*reason)
-                ));
-            }
-        };
-        let target = self.name(
-            self.narrator.jobs[self.facts.job]
-                .target
-                .and_then(|id| self.narrator.producing_job(id)),
-        );
+        let jobs: Vec<JobId> = items
+            .iter()
+            .filter_map(|item| self.narrator.producing_job(item.id))
+            .collect();
         let dead_letters = self.narrator.list_messages(self.cx, &jobs);
-        Some(match verb {
-            ControlKind::Nack => format!("takes {target} back"),
-            ControlKind::Extend => format!("confirms the new timeout of {target}"),
-            _ if jobs.is_empty() => "finds no dead letters".into(),
-            ControlKind::DeadLetters => format!("reports {dead_letters} as dead"),
-            ControlKind::Redrive => format!("moves {dead_letters} back to the queue"),
-        })
-    }
-}
-
-fn repetitions(entry: &Entry) -> String {
-    match entry.count {
-        1 => String::new(),
-        2 => " twice".into(),
-        count => format!(" {}", count_in_words(count as usize, "", "times")),
+        match verb {
+            ControlKind::Nack => ("take", format!("{message} back")),
+            ControlKind::Extend if self.cx.ctx.setup.broken.extend_ignored => (
+                "confirm",
+                format!("a new timeout for {message}, but keeps the old one {BROKEN}"),
+            ),
+            ControlKind::Extend => ("set", format!("the new timeout for {message}")),
+            _ if jobs.is_empty() => ("find", format!("no dead letters in {}", self.queue())),
+            ControlKind::DeadLetters => ("report", format!("{dead_letters} as dead")),
+            ControlKind::Redrive => ("move", format!("{dead_letters} back to the queue")),
+        }
     }
 }
