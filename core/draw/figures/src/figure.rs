@@ -75,6 +75,7 @@ impl ViewFigure {
                 &format!("{} – {}{when}", story.title, self.view),
                 TITLE_FONT,
             );
+            content.append_paragraph(&story.describe_setup(), Font::MUTED);
             content.height += 8.0;
         }
         content.append(body, 0.0);

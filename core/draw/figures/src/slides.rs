@@ -21,7 +21,7 @@ const HEIGHT: f32 = 540.0;
 /// Gives slides 1920 × 1080 pixels.
 pub const PNG_SCALE: f32 = 2.0;
 const MARGIN: f32 = 20.0;
-const TITLE_HEIGHT: f32 = 44.0;
+const TITLE_HEIGHT: f32 = 50.0;
 /// The least and the greatest height of the sentence and the view, below the diagram.
 const LOWER_HEIGHT: std::ops::RangeInclusive<f32> = 140.0..=200.0;
 const VIEW_WIDTH_MAX: f32 = 540.0;
@@ -79,7 +79,7 @@ pub fn lay_out_slides(
         let mut page = Drawing::new(WIDTH, HEIGHT);
         draw_title(
             &mut page,
-            &story.title,
+            &story,
             &format!("{} / {}", index + 1, steps.len()),
         );
         let diagram = diagrams.advance_to(index);
@@ -131,14 +131,19 @@ pub fn png_name(stem: &str, index: usize, count: usize) -> String {
     )
 }
 
-fn draw_title(page: &mut Drawing, title: &str, number: &str) {
-    let font = Font::NAME.sized(22.0);
-    let shrink = ((WIDTH - 6.0 * MARGIN) / font.width(title).max(1.0)).min(1.0);
-    page.text(
-        (MARGIN + 4.0, TITLE_HEIGHT * 0.55),
-        title,
-        font.sized(font.size * shrink),
-    );
+fn draw_title(page: &mut Drawing, story: &Story, number: &str) {
+    let lines = [
+        (&story.title, Font::NAME.sized(20.0), 0.37),
+        (&story.describe_setup(), Font::MUTED, 0.8),
+    ];
+    for (text, font, height_share) in lines {
+        let shrink = ((WIDTH - 6.0 * MARGIN) / font.width(text).max(1.0)).min(1.0);
+        page.text(
+            (MARGIN + 4.0, TITLE_HEIGHT * height_share),
+            text,
+            font.sized(font.size * shrink),
+        );
+    }
     page.text(
         (WIDTH - MARGIN, TITLE_HEIGHT * 0.55),
         number,

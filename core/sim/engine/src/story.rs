@@ -5,6 +5,7 @@
 
 mod actions;
 mod causal;
+mod conditions;
 mod division;
 mod grouping;
 mod passages;
@@ -15,7 +16,7 @@ pub(crate) use actions::explain_action;
 use crate::Run;
 use causal::CausalNarrator;
 use lightcone_protocol::episodes::{
-    Clause, EpisodeId, EpisodeLog, NarratorQuery, Sentence, Wording,
+    Clause, EpisodeId, EpisodeLog, NarratorQuery, Sentence, Wording, sentences,
 };
 use lightcone_protocol::erased::DynNarrator;
 use lightcone_trace::RecordId;
@@ -63,6 +64,10 @@ pub struct Story {
     pub steps: Vec<StoryStep>,
     /// The scenario's title, unless it has none or has kept that of another run.
     pub title: String,
+    /// The lab's title, or that of the variant that was run, such as "MOESI caches".
+    pub variant: String,
+    /// A sentence for each unusual setting, for the switches, and for an unusual network.
+    pub conditions: Vec<String>,
     /// The closing sentence, or the scenario's subtitle.
     pub outcome: String,
     pub log: Arc<EpisodeLog>,
@@ -75,6 +80,11 @@ impl Story {
     /// The story of the known records, up to the scenario's end. The run must have discarded none.
     pub fn of(run: &Run) -> Story {
         StoryBuilder::new(run).build(run)
+    }
+
+    /// The variant and the conditions as sentences.
+    pub fn describe_setup(&self) -> String {
+        sentences(&[format!("{}.", self.variant), self.conditions.join(" ")])
     }
 
     /// The position in `steps` of the step that covers a record, if the record is part of an
@@ -134,7 +144,10 @@ impl StoryBuilder {
         };
         let passages = writer.passages(grouping::group_episodes(run, &self.log));
         let steps = division::divide(run, &self.log, &passages);
+        let (variant, conditions) = conditions::describe(run);
         Story {
+            variant,
+            conditions,
             title: writer.title(),
             outcome: writer.outcome(),
             steps,

@@ -1,14 +1,11 @@
 //! The text under a figure.
 
-use lightcone_base::format::identifier_to_words;
-use lightcone_base::json::millis_text;
 use lightcone_diagram::legend::{add_footer, wrap_text};
 use lightcone_diagram::scene::{Point, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{DiagramIndex, DiagramView, FigurePreset, lay_out, visible_records};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
-use lightcone_spec::{Delay, Fields, LinkSettings, ParamType, Value};
 use lightcone_trace::frame::Frame;
 
 /// Font size, line height and vertical padding, in pixels.
@@ -88,28 +85,12 @@ fn closing_sentence(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Opti
 /// The caption of a run: lab, title, what was run if it is unusual, seed and an optional link.
 pub fn caption_words(run: &Run, link: Option<&str>) -> String {
     let scenario = run.scenario();
-    let (lab, settings) = describe_variant(run);
-    let title = Story::of(run).title;
-    let mut sentences = vec![lab];
-    if title != scenario.lab.spec().title {
-        sentences.push(title);
+    let story = Story::of(run);
+    let mut sentences = vec![story.variant];
+    if story.title != scenario.lab.spec().title {
+        sentences.push(story.title);
     }
-    sentences.extend(settings);
-    let switches = scenario
-        .setup
-        .broken
-        .iter()
-        .copied()
-        .map(identifier_to_words);
-    let lists = [
-        ("Broken on purpose", switches.collect()),
-        ("Network", describe_network(run)),
-    ];
-    for (heading, items) in lists {
-        if !items.is_empty() {
-            sentences.push(format!("{heading}: {}", items.join(", ")));
-        }
-    }
+    sentences.extend(story.conditions);
     sentences.push(format!("Seed {}", scenario.seed));
     for sentence in &mut sentences {
         if !sentence.ends_with(['.', '?', '!']) {
@@ -118,70 +99,6 @@ pub fn caption_words(run: &Run, link: Option<&str>) -> String {
     }
     sentences.extend(link.map(String::from));
     sentences.join(" ")
-}
-
-/// The lab's title, and the choices and flags that differ from its defaults.
-fn describe_variant(run: &Run) -> (String, Vec<String>) {
-    let (spec, fields) = (run.scenario().lab.spec(), &run.scenario().setup.fields);
-    let (mut title, mut settings) = (spec.title.to_string(), Vec::new());
-    for param in spec.setup {
-        if !matches!(param.takes, ParamType::Choice(_) | ParamType::Bool) {
-            continue;
-        }
-        let default = param
-            .default
-            .map(|_| Fields::default().value(spec.setup, param.name));
-        match (fields.value(spec.setup, param.name), default) {
-            (value, Some(default)) if value == default => {}
-            // A lab that is named after its default, such as MESI, takes the variant's name.
-            (Value::Text(choice), Some(Value::Text(default)))
-                if title.starts_with(&spec.plain_name(&default)) =>
-            {
-                title = title.replacen(&spec.plain_name(&default), &spec.plain_name(&choice), 1);
-            }
-            (Value::Text(choice), _) => settings.push(format!("{}: {choice}", param.label())),
-            (Value::Bool(true), _) => settings.push(format!("{}: on", param.label())),
-            _ => settings.push(format!("{}: off", param.label())),
-        }
-    }
-    (title, settings)
-}
-
-/// What is unusual about the network at the start. Later changes have steps.
-fn describe_network(run: &Run) -> Vec<String> {
-    let scenario = run.scenario();
-    let LinkSettings {
-        delay,
-        loss_ppm,
-        duplicate_ppm,
-        ..
-    } = scenario.network;
-    let mut items = Vec::new();
-    for (ppm, noun) in [(loss_ppm, "loss"), (duplicate_ppm, "duplication")] {
-        if ppm > 0 {
-            // A thousandth of a percent is ten parts per million.
-            let percent = millis_text(u64::from(ppm).div_ceil(10));
-            items.push(format!("{percent}% {noun}"));
-        }
-    }
-    let usual = [
-        LinkSettings::default().delay,
-        Delay::Constant(scenario.lab.script_profile().delay_us),
-    ];
-    if !usual.contains(&delay) {
-        items.push(match delay {
-            Delay::Constant(us) => format!("delays of {} ms", millis_text(us)),
-            Delay::Uniform { min_us, max_us } => format!(
-                "delays of {} to {} ms",
-                millis_text(min_us),
-                millis_text(max_us)
-            ),
-            Delay::Exponential { mean_us, .. } => {
-                format!("delays of {} ms on average", millis_text(mean_us))
-            }
-        });
-    }
-    items
 }
 
 /// The height that a caption adds, in pixels.

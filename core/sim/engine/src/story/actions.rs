@@ -1,6 +1,7 @@
 //! Words for what is the same in every lab: faults, repairs, changes of the network, refusals and
 //! violations.
 
+use super::conditions::{delay_text, percent_text};
 use super::summary::with_article;
 use super::{StepWriter, StoryStep};
 use crate::Run;
@@ -362,25 +363,9 @@ impl StepWriter<'_> {
 fn describe_settings(change: &LinkChange) -> String {
     let share = |ppm: u32, participle: &str| match ppm {
         0 => format!("no message is {participle} at random"),
-        // A thousandth of a percent is ten parts per million.
-        _ => format!(
-            "{}% of messages are {participle}",
-            millis_text(u64::from(ppm).div_ceil(10))
-        ),
+        _ => format!("{} of messages are {participle}", percent_text(ppm)),
     };
-    let delay = |delay: Delay| match delay {
-        Delay::Constant(us) => format!("messages take {} ms", millis_text(us)),
-        Delay::Uniform { min_us, max_us } => {
-            format!(
-                "messages take {} to {} ms",
-                millis_text(min_us),
-                millis_text(max_us)
-            )
-        }
-        Delay::Exponential { mean_us, .. } => {
-            format!("messages take {} ms on average", millis_text(mean_us))
-        }
-    };
+    let delay = |delay: Delay| format!("messages take {}", delay_text(delay));
     let clauses = [
         change
             .reset
