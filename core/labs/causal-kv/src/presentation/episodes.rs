@@ -1,5 +1,4 @@
-//! Episodes: each write with its replication, each read, each conflict, and each repair by
-//! anti-entropy.
+//! Episodes: each write with its replication and repair, each read, and each conflict.
 
 mod requests;
 #[cfg(test)]
@@ -7,13 +6,13 @@ mod tests;
 mod wording;
 
 use crate::protocol::{CausalKv, Ctx, Message, Note, Outcome, Version, VersionId};
-use lightcone_lab_common::episodes::{Blocker, CATCH_UP, ItemIndex, ItemTracker, Route};
+use lightcone_lab_common::episodes::{Blocker, ItemIndex, ItemTracker, Route};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+    Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
-use requests::{Session, Stage};
+use requests::{Progress, Session};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -21,7 +20,6 @@ type Cx<'a> = CheckContext<'a, CausalKv>;
 
 static WRITE: EpisodeKind = EpisodeKind::new("write", "writes");
 static READ: EpisodeKind = EpisodeKind::new("read", "reads");
-static DELAYED_REQUEST: EpisodeKind = EpisodeKind::new("delayed request", "delayed requests");
 static CONFLICT: EpisodeKind = EpisodeKind::new("conflict", "conflicts")
     .folded_after(2)
     .headline();
@@ -31,13 +29,9 @@ pub(crate) struct Episodes {
     tracker: ItemTracker,
     /// Indexed by process.
     sessions: Vec<Session>,
-    /// The latest episode of each request.
-    requests: Vec<EpisodeId>,
-    stages: EpisodeMap<Stage>,
+    requests: EpisodeMap<Vec<(RecordId, Progress)>>,
     /// The write that will win each key.
     newest: BTreeMap<Arc<str>, ItemIndex>,
-    /// For the `send` of a stale answer, a newer write.
-    stale_answers: BTreeMap<RecordId, ItemIndex>,
     /// The winner and the loser of each conflict.
     conflicts: BTreeMap<EpisodeId, [ItemIndex; 2]>,
     losers: BTreeSet<VersionId>,
@@ -174,8 +168,8 @@ impl Episodes {
         record: &Record,
         log: &mut EpisodeLog,
     ) -> ItemIndex {
-        if let Some(request) = self.find_request(version.client, version.request_number) {
-            self.advance(request, id, record, log);
+        if let Some(sent) = self.find_sent(version.client, version.request_number) {
+            log.assign(id, Some(sent.episode));
         }
         let item = self.tracker.create_for_group(version.id(), id, record, log);
         let newest = self
@@ -233,12 +227,7 @@ impl Narrator<CausalKv> for Episodes {
     }
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
-        if *log.episode(episode).kind == CATCH_UP {
-            return self
-                .writer(cx)
-                .describe_catch_up(&self.tracker.facts(episode));
-        }
-        self.describe_stage(cx, log, episode)
+        self.describe_request(cx, log, episode)
             .or_else(|| self.describe_conflict(cx, log, episode))
             .unwrap_or_default()
     }
@@ -251,7 +240,7 @@ impl Narrator<CausalKv> for Episodes {
     ) -> Option<Wording> {
         Some(
             self.writer(cx)
-                .describe_repetition(log, episodes, &self.count_troubles(cx, episodes)),
+                .describe_repetition(log, episodes, &self.count_troubles(episodes)),
         )
     }
 
@@ -278,6 +267,33 @@ impl Narrator<CausalKv> for Episodes {
                 [if_dropped, "No write is applied twice."],
             )
         })
+    }
+
+    fn arrival_clauses(
+        &self,
+        cx: &Cx<'_>,
+        _log: &EpisodeLog,
+        receive: RecordId,
+    ) -> Option<Vec<Clause>> {
+        let record = cx.history.trace.record(receive);
+        let (verb, rest) = match (cx.history.message(record)?, cx.history.note(record)) {
+            (_, Some(Note::Asked { copy: true, .. })) => (
+                "do",
+                "not execute it, since it is a duplicate or out of date",
+            ),
+            (_, Some(Note::Asked { missing, clock, .. })) => match blocker(clock, missing) {
+                Some(_) => ("hold", "it back"),
+                None => ("answer", "it"),
+            },
+            (Message::Answer { .. }, _) => ("ignore", "it, since that request has ended"),
+            _ => return None,
+        };
+        Some(vec![Clause::new(
+            receive,
+            cx.ctx.name(record.node),
+            verb,
+            rest,
+        )])
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {

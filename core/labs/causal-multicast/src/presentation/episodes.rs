@@ -8,12 +8,12 @@ use crate::protocol::{
 };
 use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::episodes::{
-    Blocker, ItemTracker, ItemWriter, Vocabulary, name_in_sentence, vector_remark,
+    Blocker, Fact, FactKind, ItemTracker, ItemWriter, Vocabulary, because_of_switch,
+    name_in_sentence, sentences, vector_remark,
 };
 use lightcone_protocol::CheckContext;
-use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Narrator, Wording};
+use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Narrator, Wording};
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
-use std::collections::{BTreeMap, VecDeque};
 
 type Cx<'a> = CheckContext<'a, CausalMulticast>;
 
@@ -22,9 +22,6 @@ pub(crate) struct Episodes {
     tracker: ItemTracker,
     /// Each process's latest record with a note, which has its vector.
     latest_events: Vec<Option<RecordId>>,
-    /// The direct messages on unordered links that have neither arrived nor been overtaken, by
-    /// sender and receiver.
-    direct_in_transit: BTreeMap<(NodeId, NodeId), VecDeque<MessageId>>,
 }
 
 /// The message that a record sends or delivers.
@@ -48,7 +45,6 @@ impl Episodes {
         Episodes {
             tracker: ItemTracker::new(processes, processes),
             latest_events: vec![None; processes],
-            direct_in_transit: BTreeMap::new(),
         }
     }
 
@@ -109,34 +105,39 @@ impl Episodes {
         Some(())
     }
 
-    /// Nothing is held back for a direct message, so its own step would tell its delivery too
-    /// early.
-    fn observe_overtaking(&mut self, cx: &Cx<'_>, record: &Record) -> Option<()> {
-        let event = &cx.history.note(record)?.event;
-        let link = || {
-            let message = cx.history.trace.message(record.message);
-            (message.from, message.to)
-        };
-        match event {
-            EventKind::SentDirect => self
-                .direct_in_transit
-                .entry(link())
-                .or_default()
-                .push_back(record.message),
-            EventKind::Received(..) => {
-                let in_transit = self.direct_in_transit.get_mut(&link())?;
-                let count = in_transit.partition_point(|message| *message <= record.message);
-                for overtaken in in_transit
-                    .drain(..count)
-                    .filter(|message| *message != record.message)
-                {
-                    self.tracker
-                        .mark_overtaken(self.tracker.item_of(overtaken)?, record.node);
-                }
+    /// What a process does differently because of a switch.
+    fn describe_switch(&self, cx: &Cx<'_>, fact: &Fact) -> Option<Clause> {
+        let (setup, name) = (&cx.ctx.setup, cx.ctx.name(fact.node));
+        let record = cx.history.trace.record(fact.record);
+        let (text, switch) = match fact.kind {
+            FactKind::Duplicate if !setup.no_buffer => {
+                return Some(Clause::new(fact.record, name, "discard", "the duplicate"));
             }
-            _ => {}
-        }
-        Some(())
+            FactKind::Delivered(_) if setup.no_buffer => {
+                let message =
+                    message_of(cx, record).filter(|message| message.origin != fact.node)?;
+                let missing = missing_dependencies(&cx.history.note(record)?.before, message);
+                let awaited = self.writer(cx).awaited(blocker(&missing)?, fact.record);
+                (format!("{name} does not wait for {awaited}"), "no buffer")
+            }
+            FactKind::Received(_) if setup.tick_on_receive => {
+                let item = self.writer(cx).item(fact.item);
+                (
+                    format!("{name} counts receiving {item} as a multicast"),
+                    "tick on receive",
+                )
+            }
+            FactKind::Redelivered if setup.deliver_before_disk => (
+                "The first delivery was not on disk".into(),
+                "deliver before disk",
+            ),
+            FactKind::Lost if setup.raw_links => ("Nothing is resent".into(), "raw links"),
+            _ => return None,
+        };
+        Some(Clause::sentence(
+            fact.record,
+            format!("{text}{}.", because_of_switch(switch)),
+        ))
     }
 
     /// Names the previous multicast if the two are concurrent, which explains different orders of
@@ -179,24 +180,23 @@ impl Narrator<CausalMulticast> for Episodes {
             );
         } else if record.kind != RecordKind::Link {
             self.observe_event(cx, id, record, log);
-            if cx.ctx.setup.unordered_links {
-                self.observe_overtaking(cx, record);
-            }
         }
     }
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
+        let remark = |record: &Record| match cx.history.note(record) {
+            Some(note) if record.kind != RecordKind::Local => {
+                vector_remark(" with", &note.after)
+                    + &self.concurrency_remark(cx, record).unwrap_or_default()
+            }
+            Some(note) if note.before != note.after => {
+                " and counts it as a multicast".to_owned() + &because_of_switch("tick on local")
+            }
+            _ => ", which does not change its vector".into(),
+        };
+        let comments = |fact: &Fact| Vec::from_iter(self.describe_switch(cx, fact));
         self.writer(cx)
-            .describe(log, episode, &|record| match cx.history.note(record) {
-                Some(note) if record.kind != RecordKind::Local => {
-                    vector_remark(" with", &note.after)
-                        + &self.concurrency_remark(cx, record).unwrap_or_default()
-                }
-                Some(note) if note.before != note.after => {
-                    ", and wrongly counts it as a multicast".into()
-                }
-                _ => ", which does not change its vector".into(),
-            })
+            .describe_with(log, episode, &remark, &comments)
     }
 
     fn describe_repetition(
@@ -228,7 +228,14 @@ impl Narrator<CausalMulticast> for Episodes {
     }
 
     fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {
-        self.writer(cx)
-            .outcome(&|node| self.current_blocker(cx, node))
+        let blocker = |node| self.current_blocker(cx, node);
+        let mut texts = vec![self.writer(cx).outcome(&blocker)];
+        let overlooks_message =
+            |node| !self.tracker.held(node).is_empty() && blocker(node).is_none();
+        if cx.ctx.setup.single_pass && self.tracker.group().iter().any(overlooks_message) {
+            let reason = because_of_switch("single pass");
+            texts.push(format!("A deliverable message stays in a buffer{reason}."));
+        }
+        sentences(&texts)
     }
 }

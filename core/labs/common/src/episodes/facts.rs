@@ -67,14 +67,10 @@ pub struct TrackedItem {
     pub delivered: NodeSet,
     pub(super) send: Option<RecordId>,
     pub(super) episode: EpisodeId,
-    /// Its own episode, or the latest catch-up that has moved it on.
-    pub(super) latest_episode: EpisodeId,
-    /// Whether one of its messages has been lost or rescheduled.
-    pub(super) is_disrupted: bool,
     /// The processes that hold another item back for it.
     pub(super) awaited_by: NodeSet,
-    /// The recipients that are down or cut off when it is sent.
-    pub(super) unreachable: NodeSet,
+    /// The recipients that are paused when it is sent.
+    pub(super) paused: NodeSet,
 }
 
 /// Why a process holds an item back.

@@ -17,6 +17,11 @@ pub fn vector_remark(words: &str, vector: &[u32]) -> String {
     }
 }
 
+/// The end of a sentence about what a process does wrong on purpose.
+pub fn because_of_switch(name: &str) -> String {
+    format!(", because the switch “{name}” is on")
+}
+
 /// A user's text in quotes, unless it looks like a symbol: A, m1.
 pub fn name_in_sentence(name: &str) -> String {
     match name.as_bytes() {

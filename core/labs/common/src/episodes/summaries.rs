@@ -2,8 +2,7 @@
 
 use super::writer::{GROUPS_MAX, ITEMS_NAMED_MAX};
 use super::{
-    Blocker, CATCH_UP, Fact, FactKind, ItemIndex, ItemWriter, MESSAGE, NodeSet, agree, group_nodes,
-    sentences,
+    Blocker, FactKind, ItemIndex, ItemWriter, MESSAGE, NodeSet, agree, group_nodes, sentences,
 };
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Wording, count_in_words, join_with_and};
@@ -19,43 +18,33 @@ impl ItemWriter<'_> {
         more: &[(usize, &str, &str)],
     ) -> Wording {
         let kind = log.episode(episodes[0]).kind;
-        let is_done_on_receipt =
-            self.words.item == "message" || *kind == MESSAGE && self.words.is_total_order();
-        let [
-            mut complete,
-            mut deliveries,
-            mut losses,
-            mut holds,
-            mut duplicates,
-            mut redeliveries,
-        ] = [0; 6];
-        let mut incomplete = 0;
-        for &episode in episodes {
-            let mut own_deliveries = 0;
-            for fact in self.tracker.facts_backwards(episode) {
-                let item = self.tracker.item(fact.item);
-                match fact.kind {
-                    FactKind::Received(_) if !is_done_on_receipt => {}
-                    FactKind::Delivered(_) | FactKind::Received(_) => {
-                        deliveries += 1;
-                        own_deliveries += usize::from(item.episode == episode);
-                    }
-                    FactKind::Created if own_deliveries == item.recipients.len() => complete += 1,
-                    FactKind::Created => incomplete += 1,
-                    FactKind::Lost | FactKind::ControlLost => losses += 1,
-                    FactKind::Held(_) if !self.words.is_total_order() => holds += 1,
-                    FactKind::Duplicate => duplicates += 1,
-                    FactKind::Redelivered => redeliveries += 1,
-                    _ => {}
+        let mut is_done_on_receipt = false;
+        let [mut complete, mut incomplete] = [0; 2];
+        let [mut losses, mut holds, mut duplicates, mut redeliveries] = [0; 4];
+        for fact in episodes
+            .iter()
+            .flat_map(|&id| self.tracker.facts_backwards(id))
+        {
+            match fact.kind {
+                FactKind::Created => {
+                    let item = self.tracker.item(fact.item);
+                    is_done_on_receipt = self.is_done_on_receipt(&fact);
+                    let done = if is_done_on_receipt {
+                        item.received
+                    } else {
+                        item.delivered
+                    };
+                    complete += usize::from(done == item.recipients);
+                    incomplete += usize::from(done != item.recipients);
                 }
+                FactKind::Lost | FactKind::ControlLost => losses += 1,
+                FactKind::Held(_) if !self.words.is_total_order() => holds += 1,
+                FactKind::Duplicate => duplicates += 1,
+                FactKind::Redelivered => redeliveries += 1,
+                _ => {}
             }
         }
         let counts = [
-            (
-                if *kind == CATCH_UP { deliveries } else { 0 },
-                "late delivery",
-                "late deliveries",
-            ),
             (losses, "lost message", "lost messages"),
             (holds, "hold-back", "hold-backs"),
             (duplicates, "duplicate", "duplicates"),
@@ -75,7 +64,7 @@ impl ItemWriter<'_> {
         let participle = if is_done_on_receipt {
             "received"
         } else {
-            self.words.deliver[2]
+            self.words.delivered
         };
         let place = if *kind == MESSAGE {
             ""
@@ -84,11 +73,10 @@ impl ItemWriter<'_> {
         } else {
             " everywhere"
         };
-        let time = if is_done_on_receipt { "" } else { " at first" };
         if complete == episodes.len() {
             text += &format!(" All are {participle}{place}.");
         } else if incomplete == episodes.len() {
-            text += &format!(" None is {participle}{place}{time}.");
+            text += &format!(" None is {participle}{place} so far.");
         } else if incomplete > 0 {
             let noun = if *kind == MESSAGE {
                 "message"
@@ -100,12 +88,12 @@ impl ItemWriter<'_> {
                 &format!("{noun} is"),
                 &format!("{noun}s are"),
             ));
-            text += &format!(" {subject} not {participle}{place}{time}.");
+            text += &format!(" {subject} not {participle}{place} so far.");
         }
         Wording::new(number(kind.plural), text)
     }
 
-    /// What a fault destroys in flight, or what is missing after a repair.
+    /// What a dropped or duplicated message means, or what is missing after a repair.
     pub fn describe_effect(
         &self,
         log: &EpisodeLog,
@@ -113,10 +101,14 @@ impl ItemWriter<'_> {
         has_sequel: bool,
         [if_dropped, if_duplicated]: [&str; 2],
     ) -> Option<String> {
-        let (record, facts) = (
-            self.trace.record(log.episode(action).first),
-            self.tracker.facts(action),
-        );
+        let id = log.episode(action).first;
+        let record = self.trace.record(id);
+        let is_first_loss = |item| {
+            let mut facts = self
+                .tracker
+                .facts_backwards(self.tracker.item(item).episode);
+            facts.any(|fact| fact.record == id)
+        };
         let lagging = self
             .tracker
             .lagging
@@ -126,25 +118,15 @@ impl ItemWriter<'_> {
         let noun = self.words.item;
         Some(match record.kind {
             _ if has_sequel => return None,
-            RecordKind::Drop if facts.is_empty() => format!("No further {noun} goes missing."),
-            RecordKind::Drop => if_dropped.into(),
-            RecordKind::Act
+            RecordKind::Drop
                 if self
                     .tracker
-                    .duplications
-                    .contains(&log.episode(action).first) =>
+                    .item_of(record.message)
+                    .is_some_and(is_first_loss) =>
             {
-                if_duplicated.into()
+                if_dropped.into()
             }
-            RecordKind::Crash | RecordKind::Partition if !facts.is_empty() => {
-                let groups = self.group_by_items(&facts, &|kind| kind == FactKind::Lost);
-                let copies = (!groups.is_empty()).then(|| self.places(&groups, "on the way to"));
-                let controls: Vec<&Fact> = facts.iter().collect();
-                format!(
-                    "This stops {}.",
-                    copies.or_else(|| self.name_controls(&controls))?
-                )
-            }
+            RecordKind::Act if self.tracker.duplications.contains(&id) => if_duplicated.into(),
             RecordKind::Heal if lagging.is_empty() => format!("No {noun} is missing anywhere."),
             RecordKind::Heal => {
                 format!("{} yet to catch up.", self.subject(lagging, "has", "have"))
@@ -187,7 +169,7 @@ impl ItemWriter<'_> {
                 .collect();
             (!items.is_empty()).then_some(items)
         });
-        let clauses = self.clauses(&groups, "has delivered", "have delivered");
+        let clauses = self.list_by_process(&groups, "has delivered", "have delivered");
         let differ = |a: &[ItemIndex], b: &[ItemIndex]| a.iter().zip(b).position(|(a, b)| a != b);
         let longest = groups.iter().max_by_key(|(_, items)| items.len());
         let difference = groups
@@ -265,7 +247,7 @@ impl ItemWriter<'_> {
                 self.words.item
             ));
         } else if !lacking.is_empty() {
-            clauses.push(self.clauses(&lacking, "lacks", "lack"));
+            clauses.push(self.list_by_process(&lacking, "lacks", "lack"));
         }
         if clauses.is_empty() {
             String::new()

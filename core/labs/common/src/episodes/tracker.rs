@@ -15,6 +15,10 @@ use lightcone_trace::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
+/// Acknowledgements grow with the square of a group's size. In a larger group, a control message
+/// joins an episode, and so the overview, only if it is lost or decides a delivery.
+const FULLY_DRAWN_GROUP_MAX: usize = 3;
+
 #[derive(Clone, Copy, Debug, Default)]
 struct MessageState {
     item: Option<ItemIndex>,
@@ -37,8 +41,6 @@ pub(super) struct ProcessState {
     recovery: Option<(EpisodeId, u64)>,
     /// The sender and the time of the latest message that came late.
     late_arrival: Option<(NodeId, u64)>,
-    /// The latest catch-up in which it has delivered something.
-    catch_up: EpisodeId,
 }
 
 /// The items of a run, and the facts of its episodes.
@@ -59,8 +61,6 @@ pub struct ItemTracker {
     /// episode.
     facts: Vec<(Fact, Option<u32>)>,
     last_facts: EpisodeMap<u32>,
-    /// The latest input that has released an item which a loss had stopped.
-    releasing_input: Option<RecordId>,
     latest_fault: Option<EpisodeId>,
 }
 
@@ -140,10 +140,23 @@ impl ItemTracker {
         (at_us == record.at_us).then_some(action)
     }
 
-    fn add_fact(&mut self, episode: EpisodeId, fact: Fact) {
+    fn add_fact(&mut self, kind: FactKind, item: ItemIndex, node: NodeId, record: RecordId) {
+        let episode = self.item(item).episode;
+        let fact = Fact {
+            kind,
+            item,
+            node,
+            record,
+        };
         self.facts
             .push((fact, self.last_facts.get(episode).copied()));
         self.last_facts.insert(episode, self.facts.len() as u32 - 1);
+    }
+
+    /// Moves a record into an item's episode, and features it.
+    fn feature(&self, item: ItemIndex, id: RecordId, log: &mut EpisodeLog) {
+        log.assign(id, Some(self.item(item).episode));
+        log.feature(id);
     }
 
     /// Begins a request's episode. The first thing that a resumed process does is told with the
@@ -224,8 +237,6 @@ impl ItemTracker {
                 })?,
         };
         self.rescheduled_us.insert(message, due_us);
-        let item = self.item_of(message)?;
-        self.items[item as usize].is_disrupted = true;
         Some(())
     }
 
@@ -284,17 +295,9 @@ impl ItemTracker {
             if record.node == send.node {
                 state.is_resent |= state.is_lost;
             } else if record.node == trace.message(message).to && !state.is_received {
-                state.is_out_of_order = true;
-                if let Some(item) = state.item.filter(|_| !state.is_control) {
-                    self.add_fact(
-                        self.item(item).episode,
-                        Fact {
-                            kind: FactKind::OutOfOrder,
-                            item,
-                            node: record.node,
-                            record: id,
-                        },
-                    );
+                let is_repeated = std::mem::replace(&mut state.is_out_of_order, true);
+                if let Some(item) = state.item.filter(|_| !state.is_control && !is_repeated) {
+                    self.add_fact(FactKind::OutOfOrder, item, record.node, id);
                 }
             }
         }
@@ -318,41 +321,10 @@ impl ItemTracker {
         } else {
             FactKind::Lost
         };
-        let fact = Fact {
-            kind,
-            item,
-            node: message.to,
-            record: id,
-        };
-        self.items[item as usize].is_disrupted = true;
-        let fault = log.current_action().filter(|&action| {
-            let first = log.episode(action).first;
-            let fault = trace.record(first);
-            match drop_reason(record) {
-                DropReason::Act => true,
-                DropReason::Loss => false,
-                DropReason::Partition => {
-                    first > message.send && fault.kind == RecordKind::Partition
-                }
-                DropReason::Crashed => {
-                    first > message.send
-                        && (fault.kind, fault.node) == (RecordKind::Crash, message.to)
-                }
-            }
-        });
-        if let Some(fault) = fault {
-            self.add_fact(fault, fact);
+        self.add_fact(kind, item, message.to, id);
+        if drop_reason(record) != DropReason::Act {
+            self.feature(item, id, log);
         }
-        if fault.is_some()
-            && drop_reason(record) == DropReason::Crashed
-            && self.meets_pause(trace, record.message)
-        {
-            // The message's own step has ended with its wait.
-            log.assign(id, fault);
-        } else if let Some(episode) = log.owner(message.send) {
-            self.add_fact(episode, fact);
-        }
-        log.feature(id);
     }
 
     fn observe_receive(
@@ -391,47 +363,9 @@ impl ItemTracker {
         if !state.is_control {
             return self.receive(item, route, id, record, log);
         }
-        let episode = self.advance(item, route != Route::Direct, id, log);
         if route != Route::Direct {
-            self.add_fact(
-                episode,
-                Fact {
-                    kind: FactKind::ControlReceived(route),
-                    item,
-                    node: record.node,
-                    record: id,
-                },
-            );
+            self.add_fact(FactKind::ControlReceived(route), item, record.node, id);
         }
-        if route == Route::Resent {
-            log.feature(id);
-        }
-    }
-
-    /// Moves a record into the episode that tells an item's progress now, and returns that.
-    fn advance(
-        &mut self,
-        item: ItemIndex,
-        is_late: bool,
-        id: RecordId,
-        log: &mut EpisodeLog,
-    ) -> EpisodeId {
-        let is_catch_up = |episode: &EpisodeId| std::ptr::eq(log.episode(*episode).kind, &CATCH_UP);
-        let mut episode = self.item(item).latest_episode;
-        let last = log.episodes().len() as EpisodeId - 1;
-        if let Some(catch_up) = log.owner(id).filter(is_catch_up) {
-            episode = catch_up.max(episode);
-        }
-        if is_late && episode != last {
-            episode = if is_catch_up(&last) {
-                last
-            } else {
-                self.begin_sequel(&CATCH_UP, id, log)
-            };
-        }
-        self.items[item as usize].latest_episode = episode;
-        log.assign(id, Some(episode));
-        episode
     }
 
     /// Adds an item to the episode of the record that creates it. With an `item_id`, it can be
@@ -455,24 +389,14 @@ impl ItemTracker {
             delivered: NodeSet::default(),
             send: None,
             episode,
-            latest_episode: episode,
-            is_disrupted: false,
             awaited_by: NodeSet::default(),
-            unreachable: NodeSet::default(),
+            paused: NodeSet::default(),
         });
         self.indices.extend(item_id.map(|item_id| (item_id, item)));
         recipients
             .iter()
             .for_each(|node| self.processes[usize::from(node)].lacking += 1);
-        self.add_fact(
-            episode,
-            Fact {
-                kind: FactKind::Created,
-                item,
-                node: record.node,
-                record: id,
-            },
-        );
+        self.add_fact(FactKind::Created, item, record.node, id);
         if record.kind == RecordKind::Send {
             self.send(item, id, record, log);
         }
@@ -492,7 +416,7 @@ impl ItemTracker {
         item
     }
 
-    /// Tells an item's arrival at a process in a later step, although nothing waits for it.
+    /// Tells an item's arrival at a process as late, although nothing waits for it.
     pub fn mark_overtaken(&mut self, item: ItemIndex, node: NodeId) {
         self.items[item as usize].awaited_by.insert(node);
     }
@@ -507,10 +431,8 @@ impl ItemTracker {
     /// Notes that a record's messages carry an item.
     pub fn send(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
         let (tracked, faults) = (&mut self.items[item as usize], log.faults());
-        let is_unreachable = |&node: &NodeId| {
-            faults.status(node) != Status::Up || !faults.is_connected(record.node, node)
-        };
-        tracked.unreachable = tracked.recipients.iter().filter(is_unreachable).collect();
+        let is_paused = |&node: &NodeId| faults.status(node) == Status::Paused;
+        tracked.paused = tracked.recipients.iter().filter(is_paused).collect();
         tracked.send = Some(id);
         self.add_messages(
             record,
@@ -519,8 +441,7 @@ impl ItemTracker {
                 ..MessageState::default()
             },
         );
-        log.assign(id, Some(self.item(item).episode));
-        log.feature(id);
+        self.feature(item, id, log);
     }
 
     /// Notes that a record's messages are about an item.
@@ -539,13 +460,8 @@ impl ItemTracker {
                 ..MessageState::default()
             },
         );
-        self.advance(item, self.is_overdue(item, record), id, log);
-    }
-
-    /// Whether a record does what a crash or a pause has put off.
-    fn is_overdue(&self, item: ItemIndex, record: &Record) -> bool {
-        self.recovery_at(record)
-            .is_some_and(|action| action > self.item(item).latest_episode)
+        let is_drawn = self.group.len() <= FULLY_DRAWN_GROUP_MAX;
+        log.assign(id, is_drawn.then_some(self.item(item).episode));
     }
 
     fn add_messages(&mut self, send: &Record, state: MessageState) {
@@ -569,43 +485,21 @@ impl ItemTracker {
         record: &Record,
         log: &mut EpisodeLog,
     ) {
-        let episode = self.advance(item, route != Route::Direct, id, log);
         let kind = if self.mark_received(item, record.node) {
             FactKind::Received(route)
         } else {
             FactKind::Duplicate
         };
-        self.add_fact(
-            episode,
-            Fact {
-                kind,
-                item,
-                node: record.node,
-                record: id,
-            },
-        );
-        log.feature(id);
+        self.add_fact(kind, item, record.node, id);
+        self.feature(item, id, log);
     }
 
     /// Notes what an item waits for, if the process has it and has not delivered it.
     pub fn hold(&mut self, item: ItemIndex, blocker: Blocker, id: RecordId, node: NodeId) {
-        let TrackedItem {
-            received,
-            delivered,
-            latest_episode,
-            ..
-        } = *self.item(item);
-        if received.without(delivered).contains(node) {
+        let tracked = self.item(item);
+        if tracked.received.without(tracked.delivered).contains(node) {
             self.processes[usize::from(node)].held.insert(item);
-            self.add_fact(
-                latest_episode,
-                Fact {
-                    kind: FactKind::Held(blocker),
-                    item,
-                    node,
-                    record: id,
-                },
-            );
+            self.add_fact(FactKind::Held(blocker), item, node, id);
             if let Blocker::Dependencies { first, last, .. } = blocker {
                 for dependency in [self.find(first), self.find(last)].into_iter().flatten() {
                     self.items[dependency as usize].awaited_by.insert(node);
@@ -632,25 +526,13 @@ impl ItemTracker {
         record: &Record,
         log: &mut EpisodeLog,
     ) {
-        let trigger = log.owner(id);
-        let mut episode = self.advance(item, self.is_overdue(item, record), id, log);
         let tracked = &mut self.items[item as usize];
-        // What a loss has stopped may also be released by the messages of a later item.
-        let was_stuck = episode == tracked.episode
-            && (tracked.is_disrupted || self.releasing_input == Some(record.cause));
-        if let Some(later) = trigger.filter(|&trigger| was_stuck && trigger > episode) {
-            (episode, self.releasing_input) = (later, Some(record.cause));
-        }
+        let episode = tracked.episode;
         let process = &mut self.processes[usize::from(record.node)];
         if process.held.remove(&item) && record.cause != NONE {
+            log.assign(record.cause, log.owner(record.cause).or(Some(episode)));
             log.cite(record.cause);
         }
-        // A delivery is not told before the late ones that preceded it.
-        episode = episode.max(process.catch_up);
-        if std::ptr::eq(log.episode(episode).kind, &CATCH_UP) {
-            process.catch_up = episode.max(process.catch_up);
-        }
-        log.assign(id, Some(episode));
         process.deliveries.push((item, id));
         let position = process.deliveries.len() as u32;
         let kind = if tracked.delivered.insert(record.node) {
@@ -658,20 +540,12 @@ impl ItemTracker {
         } else {
             FactKind::Redelivered
         };
-        self.add_fact(
-            episode,
-            Fact {
-                kind,
-                item,
-                node: record.node,
-                record: id,
-            },
-        );
-        log.feature(id);
+        self.add_fact(kind, item, record.node, id);
+        self.feature(item, id, log);
         log.decide(episode, id);
     }
 }
 
-pub(super) fn sent_messages(send: &Record) -> std::ops::Range<MessageId> {
+fn sent_messages(send: &Record) -> std::ops::Range<MessageId> {
     send.message..send.message + u32::from(send.count)
 }

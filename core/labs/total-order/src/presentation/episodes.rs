@@ -5,24 +5,30 @@ use crate::protocol::sequencer::SEQUENCER;
 use crate::protocol::{BlockedHead, Message, Multicast, Note, Order, TotalOrder, account};
 use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::episodes::{
-    Blocker, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary, group_nodes,
-    name_in_sentence, sentences, short_list,
+    Blocker, Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary,
+    because_of_switch, group_nodes, name_in_sentence, sentences, short_list,
 };
 use lightcone_lab_common::labels::shorten_message;
 use lightcone_protocol::CheckContext;
-use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Narrator, Wording};
+use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Narrator, Wording};
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
 type Cx<'a> = CheckContext<'a, TotalOrder>;
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Episodes {
     tracker: ItemTracker,
     /// The processes that the head of each queue waits for.
     awaited: Vec<Option<NodeSet>>,
     /// The sequencer's numbers that each process knows and has not delivered.
     numbers: BTreeMap<(NodeId, ItemIndex), u32>,
+    /// The sequencer's highest number so far.
+    highest_number: u32,
+    /// The multicasts that get a number which is taken, with the record and the number.
+    reused_numbers: BTreeMap<ItemIndex, (RecordId, u32)>,
+    /// The numbers of the deliveries that skip a lower one.
+    skips: BTreeMap<RecordId, u32>,
 }
 
 fn control_noun(cx: &Cx<'_>) -> &'static str {
@@ -38,7 +44,7 @@ impl Episodes {
         Episodes {
             tracker: ItemTracker::new(processes, processes),
             awaited: vec![None; processes],
-            numbers: BTreeMap::new(),
+            ..Episodes::default()
         }
     }
 
@@ -121,13 +127,27 @@ impl Episodes {
                 }
                 (item, self.missing_number(cx, node, item))
             }
-            Note::Deliver { message, .. } => {
+            Note::Deliver {
+                message, position, ..
+            } => {
                 let item = self.tracker.find(message.id())?;
-                self.numbers.remove(&(node, item));
+                if let Some(number) = self.numbers.remove(&(node, item))
+                    && setup.skip_gaps
+                    && number > *position
+                {
+                    self.skips.insert(id, number);
+                }
                 self.tracker.deliver(item, id, record, log);
                 return None;
             }
-            Note::Ack { .. } | Note::Numbered { .. } | Note::Local { .. } => {
+            note @ (Note::Ack { .. } | Note::Numbered { .. } | Note::Local { .. }) => {
+                if let Note::Numbered { order, .. } = note {
+                    if order.number <= self.highest_number {
+                        self.reused_numbers
+                            .insert(self.tracker.find(order.id())?, (id, order.number));
+                    }
+                    self.highest_number = self.highest_number.max(order.number);
+                }
                 if let Message::Ack { origin, seq, .. }
                 | Message::Order {
                     order: Order { origin, seq, .. },
@@ -178,6 +198,57 @@ impl Episodes {
                 (number != next && !cx.ctx.setup.skip_gaps).then_some(Blocker::Number(next))
             }
         }
+    }
+
+    /// Names the switch that makes a process depart from the algorithm.
+    fn describe_switch(&self, cx: &Cx<'_>, fact: &Fact) -> Option<Clause> {
+        let (setup, multicast) = (&cx.ctx.setup, self.multicast(cx, fact.item)?);
+        let name = cx.ctx.name(fact.node);
+        let is_origin = fact.node == multicast.origin;
+        let mut at = fact.record;
+        let (text, switch) = match fact.kind {
+            FactKind::Created if setup.counter_in_memory => {
+                let &(numbering, number) = self.reused_numbers.get(&fact.item)?;
+                at = numbering;
+                let item = self.writer(cx).item(fact.item);
+                (
+                    format!("The sequencer reuses number {number} for {item}"),
+                    "counter in memory",
+                )
+            }
+            FactKind::Delivered(_) if is_origin && setup.deliver_on_receive => {
+                (format!("{name} does not wait"), "deliver on receive")
+            }
+            FactKind::Delivered(_) if is_origin && setup.no_acks && !setup.sequencer => {
+                (format!("{name} does not wait"), "no acks")
+            }
+            FactKind::Delivered(_) => (
+                format!(
+                    "{name} has skipped to sequence number {}",
+                    self.skips.get(&at)?
+                ),
+                "skip gaps",
+            ),
+            FactKind::Held(Blocker::Behind(head)) if setup.no_tiebreak => {
+                let head = self.multicast(cx, head)?;
+                let message = cx.history.message(cx.history.trace.record(at))?;
+                let would_win_tie =
+                    head.timestamp == multicast.timestamp && multicast.origin < head.origin;
+                if !would_win_tie || !matches!(message, Message::Multicast(_)) {
+                    return None;
+                }
+                (
+                    format!("{name} orders equal timestamps by arrival"),
+                    "no tiebreak",
+                )
+            }
+            FactKind::Lost if setup.raw_links => ("Nothing is resent".into(), "raw links"),
+            _ => return None,
+        };
+        Some(Clause::sentence(
+            at,
+            format!("{text}{}.", because_of_switch(switch)),
+        ))
     }
 
     /// The balances, if the account is in use and everything is delivered.
@@ -252,15 +323,17 @@ impl Narrator<TotalOrder> for Episodes {
     }
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
+        let remark = |record: &Record| match cx.history.note(record) {
+            Some(Note::Local { after, .. }) => format!(", and its clock is now {after}"),
+            Some(Note::Plain { .. }) => ", outside the total order".into(),
+            Some(Note::Multicast { after, .. }) if !cx.ctx.setup.sequencer => {
+                format!(" with timestamp {after}")
+            }
+            _ => String::new(),
+        };
+        let comments = |fact: &Fact| Vec::from_iter(self.describe_switch(cx, fact));
         self.writer(cx)
-            .describe(log, episode, &|record| match cx.history.note(record) {
-                Some(Note::Local { after, .. }) => format!(", and its clock is now {after}"),
-                Some(Note::Plain { .. }) => ", outside the total order".into(),
-                Some(Note::Multicast { after, .. }) if !cx.ctx.setup.sequencer => {
-                    format!(" with timestamp {after}")
-                }
-                _ => String::new(),
-            })
+            .describe_with(log, episode, &remark, &comments)
     }
 
     fn describe_repetition(
@@ -289,6 +362,32 @@ impl Narrator<TotalOrder> for Episodes {
             describe_dependence(cx, cx.history.trace.record(log.episode(action).first))
                 .map(String::from)
         })
+    }
+
+    fn arrival_clauses(
+        &self,
+        cx: &Cx<'_>,
+        _log: &EpisodeLog,
+        receive: RecordId,
+    ) -> Option<Vec<Clause>> {
+        let (record, writer) = (cx.history.trace.record(receive), self.writer(cx));
+        let (verb, rest) = match cx.history.note(record)? {
+            Note::Receive {
+                head: Some(head), ..
+            } => {
+                let item = writer.item(self.tracker.find(head.message.id())?);
+                let awaited = writer.names(head.awaited.iter().copied().collect());
+                ("still hold", format!("{item} back, waiting for {awaited}"))
+            }
+            Note::Receive { head: None, .. } => ("have", "nothing in its queue".into()),
+            _ => return None,
+        };
+        Some(vec![Clause::new(
+            receive,
+            cx.ctx.name(record.node),
+            verb,
+            rest,
+        )])
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {

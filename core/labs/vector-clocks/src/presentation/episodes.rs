@@ -4,13 +4,13 @@ use crate::protocol::{ClockChange, VectorClocks};
 use lightcone_base::clock::format_vector;
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::episodes::{
-    CATCH_UP, Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary, agree,
-    name_in_sentence, sentences, short_list, vector_remark,
+    Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, Vocabulary, agree, because_of_switch,
+    name_in_sentence, short_list, vector_remark,
 };
 use lightcone_lab_common::labels::shorten_message;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeLog, Narrator, Wording, count_in_words, join_with_and,
+    Clause, EpisodeId, EpisodeLog, Narrator, Wording, count_in_words, join_with_and,
 };
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
@@ -20,7 +20,6 @@ type Cx<'a> = CheckContext<'a, VectorClocks>;
 
 /// A sentence gives at most this many clocks.
 const CLOCKS_TOLD_MAX: usize = 4;
-const NEW_CLOCK: &str = ", and its clock is now";
 
 #[derive(Clone)]
 pub(crate) struct Episodes {
@@ -69,131 +68,42 @@ impl Episodes {
         })
     }
 
-    /// What the receivers of one message learn.
-    fn describe_arrivals(&self, cx: &Cx<'_>, facts: &[Fact]) -> String {
-        let (writer, clock) = (self.writer(cx), |fact: &Fact| {
-            self.clock(cx, fact.node, fact.record)
-        });
-        let arrivals: Vec<&Fact> = facts
-            .iter()
-            .filter(|fact| matches!(fact.kind, FactKind::Received(_)))
-            .collect();
-        let overtaken = arrivals.iter().find_map(|fact| {
-            let overtaker = writer.item(*self.overtakers.get(&fact.record)?);
-            Some(format!(
-                "On the way to {}, {overtaker} overtakes it.",
-                cx.ctx.name(fact.node)
-            ))
-        });
-        let overtaken = overtaken.or_else(|| {
-            arrivals
-                .iter()
-                .find_map(|fact| self.describe_crossing(cx, fact))
-        });
-        let learned = match arrivals[..] {
-            [] => String::new(),
-            [fact] => format!(
-                "{} learns {}{}.",
-                cx.ctx.name(fact.node),
-                describe_news(cx, fact),
-                vector_remark(NEW_CLOCK, clock(fact))
-            ),
-            _ if cx.ctx.processes() > CLOCKS_TOLD_MAX + 1 => {
-                format!(
-                    "It reaches {}.",
-                    writer.names(arrivals.iter().map(|fact| fact.node).collect())
-                )
-            }
-            _ => {
-                let clocks = arrivals.iter().map(|fact| {
-                    format!(
-                        "{} at {}",
-                        format_vector(clock(fact)),
-                        cx.ctx.name(fact.node)
-                    )
-                });
-                format!("On arrival, the clocks become {}.", join_with_and(clocks))
-            }
-        };
-        let again: NodeSet = facts
-            .iter()
-            .filter(|fact| fact.kind == FactKind::Duplicate)
-            .map(|fact| fact.node)
-            .collect();
-        let again = (!again.is_empty())
-            .then(|| format!("A duplicate tells {} nothing new.", writer.names(again)));
-        sentences(&[
-            overtaken.unwrap_or_default(),
-            learned,
-            again.unwrap_or_default(),
-        ])
-    }
-
-    /// Names the event of a later step that precedes an arrival. Otherwise the receiver's clock
-    /// would seem to go back.
-    fn describe_crossing(&self, cx: &Cx<'_>, arrival: &Fact) -> Option<String> {
-        let (events, sent) = (
-            &self.events[usize::from(arrival.node)],
-            self.tracker.item(arrival.item).record,
-        );
-        let earlier = events[..events.partition_point(|&event| event < arrival.record)]
-            .iter()
-            .rev();
-        let event = earlier
-            .take_while(|&&event| event > sent)
-            .find_map(|&event| {
-                let record = cx.history.trace.record(event);
-                let Some(item) = self.tracker.item_of(record.message) else {
-                    return Some("has a local event".into());
-                };
-                let verb = if record.kind == RecordKind::Send {
-                    "sends"
-                } else {
-                    "receives"
-                };
-                (item > arrival.item).then(|| format!("{verb} {}", self.writer(cx).item(item)))
-            })?;
-        Some(format!(
-            "It arrives after {} {event}.",
-            cx.ctx.name(arrival.node)
-        ))
-    }
-
-    /// The messages that have waited for a process, or been rescheduled.
-    fn describe_catch_up(&self, cx: &Cx<'_>, facts: &[Fact]) -> Wording {
-        let writer = self.writer(cx);
-        let describe = |node: NodeId| {
-            let arrivals = facts.iter().filter(|fact| fact.node == node);
-            let clock = self.clock(cx, node, arrivals.clone().next_back()?.record);
-            let name = |fact: &Fact| match self.overtakers.get(&fact.record) {
-                _ if fact.kind == FactKind::Duplicate => {
-                    format!("{} again", writer.item(fact.item))
-                }
-                Some(&other) => format!(
-                    "{} (overtaken by {})",
-                    writer.item(fact.item),
-                    writer.item(other)
-                ),
-                None => writer.item(fact.item),
-            };
-            let items = short_list(&mut arrivals.collect::<Vec<_>>().into_iter().map(name));
-            Some(format!(
-                "{} receives {items}{}.",
-                cx.ctx.name(node),
-                vector_remark(NEW_CLOCK, clock)
-            ))
-        };
-        Wording::new(
-            "Arrival",
-            sentences(
-                &self
-                    .tracker
-                    .group()
-                    .iter()
-                    .filter_map(describe)
-                    .collect::<Vec<_>>(),
-            ),
-        )
+    /// What an arrival does to the receiver's clock.
+    fn describe_merge(&self, cx: &Cx<'_>, fact: &Fact) -> Option<Vec<Clause>> {
+        if !matches!(fact.kind, FactKind::Received(_) | FactKind::Duplicate) {
+            return None;
+        }
+        let record = cx.history.trace.record(fact.record);
+        let name = cx.ctx.name(fact.node);
+        let act = |verb, rest: String| Clause::new(fact.record, name, verb, rest);
+        let mut clauses = Vec::new();
+        if cx.ctx.setup.no_merge {
+            let timestamp = vector_remark("", &cx.history.message(record)?.vector);
+            let reason = because_of_switch("no merge");
+            clauses.push(act("ignore", format!("the timestamp{timestamp}{reason}")));
+        } else if let Some(&overtaker) = self.overtakers.get(&fact.record)
+            && fact.kind != FactKind::Duplicate
+        {
+            let overtaker = self.writer(cx).item(overtaker);
+            clauses.push(act(
+                "learn",
+                format!("nothing new, because {overtaker} has overtaken it"),
+            ));
+        } else if self.tracker.item(fact.item).recipients.len() == 1 {
+            clauses.push(act("learn", describe_news(cx, fact)));
+        }
+        if cx.ctx.setup.no_tick_on_receive {
+            let reason = because_of_switch("no tick on receive");
+            clauses.push(act("do", format!("not count this event{reason}")));
+        }
+        let clock = vector_remark("clock is now", &cx.history.note(record)?.after);
+        if !clock.is_empty() {
+            clauses.push(
+                Clause::sentence(fact.record, format!("{name}'s {clock}."))
+                    .briefly(format!("Its {clock}.")),
+            );
+        }
+        Some(clauses)
     }
 
     fn describe_totals(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
@@ -327,25 +237,20 @@ impl Narrator<VectorClocks> for Episodes {
     }
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
-        let facts = self.tracker.facts(episode);
-        if *log.episode(episode).kind == CATCH_UP {
-            return self.describe_catch_up(cx, &facts);
-        }
-        let start = self.writer(cx).describe(log, episode, &|record| {
+        let remark = |record: &Record| {
             let words = if record.kind == RecordKind::Send {
                 " with"
             } else {
-                NEW_CLOCK
+                ", and its clock is now"
             };
             cx.history
                 .note(record)
                 .map(|change| vector_remark(words, &change.after))
                 .unwrap_or_default()
-        });
-        Wording::new(
-            start.heading,
-            sentences(&[start.text, self.describe_arrivals(cx, &facts)]),
-        )
+        };
+        let comments = |fact: &Fact| self.describe_merge(cx, fact).unwrap_or_default();
+        self.writer(cx)
+            .describe_with(log, episode, &remark, &comments)
     }
 
     fn describe_repetition(
@@ -371,7 +276,7 @@ impl Narrator<VectorClocks> for Episodes {
                 "It reads its clock{} from disk.",
                 vector_remark("", self.clock(cx, record.node, id))
             )),
-            RecordKind::Resume if !has_sequel => Some("No message is waiting for it.".into()),
+            RecordKind::Resume => None,
             RecordKind::Heal => Some("New messages get across, but nothing is resent.".into()),
             _ => self.writer(cx).describe_effect(
                 log,

@@ -1,27 +1,25 @@
 //! The sentences about requests, conflicts and the final state.
 
-use super::requests::Stage;
-use super::{Cx, DELAYED_REQUEST, Episodes, applied_version, blocker};
+use super::requests::Progress;
+use super::{Cx, Episodes, applied_version, blocker};
 use crate::presentation::labels::format_write;
-use crate::protocol::{ClientRequest, Message, Note, Outcome, Reply, Version, Versions};
+use crate::protocol::{CausalKv, ClientRequest, Message, Note, Outcome, Reply, Version, Versions};
 use lightcone_base::clock::format_vector;
 use lightcone_lab_common::episodes::{
-    Blocker, ItemWriter, Vocabulary, agree, group_nodes, sentences, short_list,
+    Blocker, Fact, FactKind, ItemWriter, Vocabulary, agree, because_of_switch, group_nodes,
+    sentences, short_list,
 };
 use lightcone_lab_common::labels::{Quoting, short_name, shorten};
-use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Wording, count_in_words, loss_reason};
+use lightcone_protocol::Protocol;
+use lightcone_protocol::episodes::{
+    Clause, EpisodeId, EpisodeLog, Wording, count_in_words, loss_reason,
+};
+use lightcone_spec::Values;
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
 /// If the nodes have more different stores than this, the outcome only says so.
 const STORES_TOLD_MAX: usize = 3;
-
-fn reply_of<'a>(cx: &Cx<'a>, stage: &Stage) -> Option<&'a Reply> {
-    match cx.history.note(cx.history.trace.record(stage.reply?))? {
-        Note::Replied { said, .. } => Some(said),
-        _ => None,
-    }
-}
 
 /// A request's verb and its object.
 fn verb_and_object(request: &ClientRequest) -> (&'static str, String) {
@@ -43,6 +41,44 @@ fn verb_and_object(request: &ClientRequest) -> (&'static str, String) {
         ClientRequest::Keys => ("Read", "the keys".into()),
         ClientRequest::Status => ("Read", "the status".into()),
     }
+}
+
+/// "to write x = 1".
+fn purpose(request: &ClientRequest) -> String {
+    match (request, verb_and_object(request)) {
+        (ClientRequest::Keys | ClientRequest::Status, (_, object)) => format!("for {object}"),
+        (_, (verb, object)) => format!("to {} {object}", verb.to_lowercase()),
+    }
+}
+
+/// How a request ends for its client.
+fn describe_reply(cx: &Cx<'_>, at: RecordId) -> Option<Clause> {
+    let record = cx.history.trace.record(at);
+    let Note::Replied { said, .. } = cx.history.note(record)? else {
+        return None;
+    };
+    let gets = |rest: String| Clause::new(at, cx.ctx.name(record.node), "get", rest);
+    let request = format!("its request {}", purpose(&said.operation));
+    let (heading, result) = match said.outcome {
+        None => {
+            let mut rest = format!(
+                "no answer from {}, and gives up on {request}",
+                cx.ctx.name(said.node)
+            );
+            if said.operation.as_write().is_some() {
+                rest += "; it cannot tell whether that took effect";
+            }
+            return Some(gets(rest).headed("No answer"));
+        }
+        Some(Outcome::Missing(_)) => ("Refusal", "a refusal".into()),
+        Some(Outcome::Written(_)) => ("Answer", "an OK".into()),
+        Some(_) => ("Answer", describe_result(said)?),
+    };
+    Some(
+        gets(format!("{result} for {request}"))
+            .briefly(result)
+            .headed(heading),
+    )
 }
 
 fn describe_value(versions: &Versions) -> String {
@@ -90,144 +126,152 @@ impl Episodes {
         )
     }
 
-    pub(super) fn describe_stage(
+    pub(super) fn describe_request(
         &self,
         cx: &Cx<'_>,
         log: &EpisodeLog,
-        episode: EpisodeId,
+        id: EpisodeId,
     ) -> Option<Wording> {
-        let (stage, kind, trace) = (
-            self.stages.get(episode)?,
-            log.episode(episode).kind,
-            cx.history.trace,
-        );
-        let client = cx.ctx.name(trace.record(stage.request_record).node);
-        let Some(ask) = stage.ask else {
-            return Some(Wording::new(
-                "Request waits",
-                format!(
-                    "{client} queues a {}, since it sends one request at a time.",
-                    kind.singular
-                ),
+        let (progress, episode) = (self.requests.get(id)?, log.episode(id));
+        let action = cx.history.request(cx.history.trace.record(episode.first))?;
+        let args = Values::new(action.operation.args, &action.args);
+        let request = CausalKv::request(cx.ctx, action.node, action.operation.name, args)
+            .ok()?
+            .operation;
+        let client = cx.ctx.name(action.node);
+        // A loss that the user has caused is an episode of its own.
+        let own = progress.iter().filter(|(at, _)| log.owner(*at) == Some(id));
+        let mut clauses: Vec<Clause> = own
+            .filter_map(|&(at, progress)| {
+                self.describe_progress(cx, client, &request, at, progress)
+            })
+            .collect();
+        if progress.is_empty() {
+            clauses.push(Clause::new(
+                episode.first,
+                client,
+                "prepare",
+                format!("a request {}", purpose(&request)),
             ));
-        };
-        let Message::Ask { question, .. } = cx.history.messages.at(ask as usize) else {
-            return None;
-        };
-        let (reply, facts, writer) = (
-            reply_of(cx, stage),
-            self.tracker.facts(episode),
-            self.writer(cx),
-        );
-        let operation = reply.map_or(question, |reply| &reply.operation);
-        let ((title, object), node) = (
-            verb_and_object(operation),
-            cx.ctx.name(trace.message(ask).to),
-        );
-        let (verb, result) = (title.to_lowercase(), reply.and_then(describe_result));
-        let is_split = cx.ctx.setup.one_by_one && matches!(operation, ClientRequest::GetAll { .. });
-        let target = if is_split {
-            format!("{object} one by one")
-        } else {
-            format!("{object} at {node}")
-        };
-        let is_delayed = *kind == DELAYED_REQUEST;
-        let is_served = !facts.is_empty() || result.is_some();
-        let (request_delay, answer_delay) = self.describe_delays(cx, stage, node, is_served);
-        let adverb = if stage.is_retry {
-            "retries and "
-        } else if is_delayed {
-            "now "
-        } else {
-            ""
-        };
-        let success = match &result {
-            Some(result) => format!("{client} {adverb}reads {target}, and gets {result}."),
-            None => format!("{client} {adverb}{verb}s {target}."),
-        };
-        let mut heading = ItemWriter::heading(log.episode(episode), title, &object);
-        let is_only_ending =
-            is_delayed && reply.is_some() && request_delay.is_empty() && answer_delay.is_empty();
-        let mut texts = Vec::new();
-        if is_served && request_delay.is_empty() && (answer_delay.is_empty() || result.is_none()) {
-            texts.extend([success, writer.describe_progress(&facts), answer_delay]);
-        } else if !is_only_ending {
-            let again = if is_delayed && stage.is_retry {
-                " again"
-            } else {
-                ""
-            };
-            texts.extend([
-                format!("{client} asks {node}{again} to {verb} {object}."),
-                request_delay,
-            ]);
-            texts.extend((!facts.is_empty()).then(|| format!("{node} then accepts the write.")));
-            texts.extend([writer.describe_progress(&facts), answer_delay]);
-            texts.extend(result.map(|result| format!("{client} then gets {result}.")));
         }
-        if let Some(reply) = reply
-            && let Some(ending) = add_ending(reply, client, node, &mut texts)
-        {
-            heading = ending.into();
-        }
-        texts.extend(stage.missed_write.map(|item| {
-            format!(
-                "This is stale: {node} has not applied {}.",
-                writer.item(item)
-            )
-        }));
-        Some(Wording::new(heading, sentences(&texts)))
+        let comments = |fact: &Fact| Vec::from_iter(self.comment(cx, fact));
+        clauses.extend(self.writer(cx).progress(&self.tracker.facts(id), &comments));
+        let (verb, object) = verb_and_object(&request);
+        Some(ItemWriter::wording(
+            log,
+            id,
+            ItemWriter::heading(episode, verb, &object),
+            clauses,
+        ))
     }
 
-    /// What delays a request, and what delays its answer.
-    fn describe_delays(
+    fn describe_progress(
         &self,
         cx: &Cx<'_>,
-        stage: &Stage,
-        node: &str,
-        is_served: bool,
-    ) -> (String, String) {
-        let (trace, mut before, mut after) = (cx.history.trace, Vec::new(), String::new());
-        let wait = stage.wait.map(|(blocker, at)| {
-            let awaited = self.writer(cx).awaited(blocker, at);
-            format!("{node} holds the request back, waiting for {awaited}.")
-        });
-        before.extend(wait);
-        if let Some(id) = stage.first_loss {
-            let loss = trace.record(id);
-            let reason = loss_reason(trace, &cx.ctx.names, loss);
-            if matches!(cx.history.message(loss), Some(Message::Answer { .. })) {
-                let is_confirmed = reply_of(cx, stage)
-                    .is_some_and(|reply| matches!(reply.outcome, Some(Outcome::Written(_))));
-                after = format!(
-                    "The answer is lost {reason}{}.",
-                    if is_confirmed {
-                        ", but another one arrives"
-                    } else {
-                        ""
-                    }
-                );
-            } else if Some(loss.message) == stage.ask {
-                let sequel = if stage.is_retry {
-                    ", but a retry gets through"
-                } else {
-                    ""
+        client: &str,
+        request: &ClientRequest,
+        at: RecordId,
+        progress: Progress,
+    ) -> Option<Clause> {
+        let (trace, writer) = (cx.history.trace, self.writer(cx));
+        let record = trace.record(at);
+        let act = |verb, rest: String| Clause::new(at, cx.ctx.name(record.node), verb, rest);
+        let name = format!("{client}'s request {}", purpose(request));
+        let handle = |verb, before: &str, after: &str| {
+            act(verb, format!("{before}{name}{after}"))
+                .briefly(format!("{before}the request{after}"))
+        };
+        let loss = |subject: &str, brief: &str| {
+            let reason = loss_reason(trace, &cx.ctx.names, record);
+            Clause::sentence(at, format!("{subject} is lost {reason}."))
+                .briefly(format!("{brief} is lost {reason}."))
+                .headed("Loss")
+        };
+        Some(match progress {
+            Progress::Queued => act(
+                "queue",
+                format!(
+                    "a request {}, since it sends one at a time",
+                    purpose(request)
+                ),
+            ),
+            Progress::Sent => {
+                let Message::Ask { question, .. } = cx.history.message(record)? else {
+                    return None;
                 };
-                before.insert(0, format!("The request is lost {reason}{sequel}."));
-            } else if !is_served {
-                before.push(format!("A retry is lost {reason}."));
+                let node = cx.ctx.name(trace.message(record.message).to);
+                let mut rest = format!("{node} {}", purpose(question));
+                if cx.ctx.setup.one_by_one && matches!(request, ClientRequest::GetAll { .. }) {
+                    rest += &format!(" separately{}", because_of_switch("one by one"));
+                }
+                act("ask", rest)
             }
+            Progress::RequestLost => loss(&name, "The request"),
+            Progress::RetryLost => loss(&format!("A retry of {name}"), "A retry"),
+            Progress::AnswerLost => loss(&format!("The answer to {name}"), "The answer"),
+            Progress::RetryArrived => handle("receive", "a retry of ", "").headed("Retry"),
+            Progress::Held(blocker) => {
+                let reason = format!(", waiting for {}", writer.awaited(blocker, at));
+                handle("hold", "back ", &reason).headed("Request waits")
+            }
+            Progress::Stale(item) => {
+                let mut ending = format!(" without having applied {}", writer.item(item));
+                if cx.ctx.setup.no_client_context {
+                    ending += "; the switch “no client context” is on";
+                }
+                handle("answer", "", &ending).headed("Stale answer")
+            }
+            Progress::Expired => {
+                handle("refuse", "", ", since it has not caught up in time").headed("Refusal")
+            }
+            Progress::Answered | Progress::Refused | Progress::TimedOut => describe_reply(cx, at)?,
+        })
+    }
+
+    /// What is unusual about a fact of a write.
+    fn comment(&self, cx: &Cx<'_>, fact: &Fact) -> Option<Clause> {
+        let (setup, writer) = (&cx.ctx.setup, self.writer(cx));
+        let act = |verb, rest: String| Clause::new(fact.record, cx.ctx.name(fact.node), verb, rest);
+        match (
+            fact.kind,
+            cx.history.note(cx.history.trace.record(fact.record)),
+        ) {
+            (FactKind::Duplicate, _) => Some(act("ignore", "the duplicate".into())),
+            (FactKind::Lost, _) if setup.no_anti_entropy => {
+                let reason = because_of_switch("no anti-entropy");
+                Some(Clause::sentence(
+                    fact.record,
+                    format!("Nothing repairs this{reason}."),
+                ))
+            }
+            (
+                FactKind::Delivered(_),
+                Some(Note::Applied {
+                    version,
+                    clock,
+                    stored,
+                    ..
+                }),
+            ) => {
+                if setup.no_buffer
+                    && let Some(missing) = blocker(clock, &version.deps)
+                {
+                    let awaited = writer.awaited(missing, fact.record);
+                    let reason = because_of_switch("no buffer");
+                    return Some(act("do", format!("not wait for {awaited}{reason}")));
+                }
+                let winner = self
+                    .tracker
+                    .find(*stored)
+                    .filter(|&item| item != fact.item)?;
+                let mut rest = format!("{} as the winner", writer.item(winner));
+                if setup.origin_tiebreak && version.rank() > self.version(cx, winner)?.rank() {
+                    rest += &because_of_switch("origin tiebreak");
+                }
+                Some(act("keep", rest))
+            }
+            _ => None,
         }
-        if !stage.has_arrived
-            && !is_served
-            && stage.reply.is_none()
-            && stage
-                .ask
-                .is_some_and(|ask| self.tracker.meets_pause(trace, ask))
-        {
-            before.push(format!("{node} is paused, and does not answer."));
-        }
-        (sentences(&before), after)
     }
 
     pub(super) fn describe_conflict(
@@ -241,7 +285,7 @@ impl Episodes {
             .ctx
             .name(cx.history.trace.record(log.episode(episode).first).node);
         let reason = if cx.ctx.setup.origin_tiebreak {
-            "there"
+            "there, under the switch “origin tiebreak”"
         } else if self.version(cx, winner)?.rank().0 > self.version(cx, loser)?.rank().0 {
             "by its larger vector sum"
         } else {
@@ -259,47 +303,30 @@ impl Episodes {
 
     pub(super) fn count_troubles(
         &self,
-        cx: &Cx<'_>,
         episodes: &[EpisodeId],
     ) -> [(usize, &'static str, &'static str); 6] {
-        let stages = || {
-            episodes
-                .iter()
-                .filter_map(|&episode| self.stages.get(episode))
+        let count = |test: fn(Progress) -> bool| {
+            let requests = episodes.iter().filter_map(|&id| self.requests.get(id));
+            requests
+                .filter(|request| request.iter().any(|(_, progress)| test(*progress)))
+                .count()
         };
-        let count = |test: &dyn Fn(&Stage) -> bool| stages().filter(|stage| test(stage)).count();
-        let outcome = |stage: &Stage| reply_of(cx, stage).map(|reply| &reply.outcome);
+        let queued = count(|progress| progress == Progress::Queued);
+        let held = count(|progress| matches!(progress, Progress::Held(_)));
+        let stale = count(|progress| matches!(progress, Progress::Stale(_)));
+        let refused = count(|progress| progress == Progress::Refused);
+        let timed_out = count(|progress| progress == Progress::TimedOut);
         [
             (
-                stages().map(|stage| stage.losses).sum(),
-                "lost request or answer",
-                "lost requests or answers",
+                count(Progress::is_loss),
+                "request hit by a loss",
+                "requests hit by losses",
             ),
-            (
-                count(&|stage| stage.ask.is_none()),
-                "wait at a client",
-                "waits at a client",
-            ),
-            (
-                count(&|stage| stage.wait.is_some()),
-                "wait at a node",
-                "waits at a node",
-            ),
-            (
-                count(&|stage| stage.missed_write.is_some()),
-                "stale answer",
-                "stale answers",
-            ),
-            (
-                count(&|stage| matches!(outcome(stage), Some(Some(Outcome::Missing(_))))),
-                "refusal",
-                "refusals",
-            ),
-            (
-                count(&|stage| matches!(outcome(stage), Some(None))),
-                "timeout",
-                "timeouts",
-            ),
+            (queued, "wait at a client", "waits at a client"),
+            (held, "wait at a node", "waits at a node"),
+            (stale, "stale answer", "stale answers"),
+            (refused, "refusal", "refusals"),
+            (timed_out, "timeout", "timeouts"),
         ]
     }
 
@@ -405,43 +432,5 @@ impl Episodes {
             );
         }
         sentences(&[stores, backlog])
-    }
-}
-
-/// Tells how a request ends, unless `texts` implies it. Returns the heading for that ending.
-fn add_ending(
-    reply: &Reply,
-    client: &str,
-    node: &str,
-    texts: &mut Vec<String>,
-) -> Option<&'static str> {
-    let (title, object) = verb_and_object(&reply.operation);
-    let verb = title.to_lowercase();
-    let request = if texts.is_empty() {
-        format!("the request to {verb} {object}")
-    } else {
-        "the request".into()
-    };
-    match reply.outcome {
-        None => {
-            texts.push(format!(
-                "{client} gets no answer from {node}, and gives up on {request}."
-            ));
-            if reply.operation.as_write().is_some() {
-                texts.push("It cannot tell whether the write took effect.".into());
-            }
-            Some("No answer")
-        }
-        Some(Outcome::Missing(_)) => {
-            texts.push(format!(
-                "{node} has not caught up with {client} in time, and refuses {request}."
-            ));
-            Some("Refusal")
-        }
-        _ if texts.is_empty() => {
-            texts.push(format!("{client} now gets {node}'s OK for {request}."));
-            Some("Answer")
-        }
-        _ => None,
     }
 }
