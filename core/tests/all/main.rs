@@ -25,6 +25,7 @@ mod guides;
 mod hash_stability;
 mod histories;
 mod imports;
+mod item_stories;
 mod lab_statements;
 mod label_overlap;
 mod lanes;

@@ -379,15 +379,15 @@ fn overlapping_episodes_are_told_without_contradiction() {
     for (scenario, expected) in [
         (
             include_str!("../fixtures/stories/crossing-messages.json"),
-            "It arrives after P3 sends m6.",
+            "P3 receives m5 and learns of one new event at P1. Its clock is now (5,2,3).",
         ),
         (
             include_str!("../fixtures/stories/resumed-in-time.json"),
-            "By the time it reaches P1, the fault is over.",
+            "P1 cannot receive m5 while paused.",
         ),
         (
             include_str!("../fixtures/stories/resent-dependency.json"),
-            "P2, P3 and P4 deliver C and D.",
+            "Retransmission brings C to P4. P4 delivers C and D.",
         ),
         (
             include_str!("../fixtures/stories/lost-delivery.json"),

@@ -179,10 +179,13 @@ impl ItemWriter<'_> {
             FactKind::Created => return None,
             FactKind::Lost | FactKind::ControlLost => ("Loss", self.loss_clause(fact, previous)),
             FactKind::OutOfOrder => {
-                let rest = format!("{item} waiting for an earlier message from the same sender");
+                let (layer, rest) = (
+                    format!("{node}'s link layer"),
+                    format!("{item} (out of order)"),
+                );
                 (
                     "Out of order",
-                    Clause::new(fact.record, format!("{node}'s link layer"), "keep", rest),
+                    Clause::new(fact.record, layer, "buffer", rest).shared(),
                 )
             }
             FactKind::Received(Route::Direct) => ("Arrival", act("receive", "").shared()),

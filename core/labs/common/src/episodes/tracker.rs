@@ -531,7 +531,7 @@ impl ItemTracker {
         let process = &mut self.processes[usize::from(record.node)];
         if process.held.remove(&item) && record.cause != NONE {
             log.assign(record.cause, log.owner(record.cause).or(Some(episode)));
-            log.cite(record.cause);
+            log.feature(record.cause);
         }
         process.deliveries.push((item, id));
         let position = process.deliveries.len() as u32;

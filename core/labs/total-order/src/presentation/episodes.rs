@@ -222,19 +222,11 @@ impl Episodes {
             FactKind::Delivered(_) if is_origin && setup.no_acks && !setup.sequencer => {
                 (format!("{name} does not wait"), "no acks")
             }
-            FactKind::Delivered(_) => (
-                format!(
-                    "{name} has skipped to sequence number {}",
-                    self.skips.get(&at)?
-                ),
-                "skip gaps",
-            ),
-            FactKind::Held(Blocker::Behind(head)) if setup.no_tiebreak => {
-                let head = self.multicast(cx, head)?;
-                let message = cx.history.message(cx.history.trace.record(at))?;
-                let would_win_tie =
-                    head.timestamp == multicast.timestamp && multicast.origin < head.origin;
-                if !would_win_tie || !matches!(message, Message::Multicast(_)) {
+            FactKind::Delivered(position @ 2..) if setup.no_tiebreak && !setup.sequencer => {
+                let (previous, _) = self.tracker.deliveries(fact.node)[position as usize - 2];
+                let previous = self.multicast(cx, previous)?;
+                if previous.timestamp != multicast.timestamp || previous.origin <= multicast.origin
+                {
                     return None;
                 }
                 (
@@ -242,6 +234,13 @@ impl Episodes {
                     "no tiebreak",
                 )
             }
+            FactKind::Delivered(_) => (
+                format!(
+                    "{name} has skipped to sequence number {}",
+                    self.skips.get(&at)?
+                ),
+                "skip gaps",
+            ),
             FactKind::Lost if setup.raw_links => ("Nothing is resent".into(), "raw links"),
             _ => return None,
         };
@@ -379,7 +378,7 @@ impl Narrator<TotalOrder> for Episodes {
                 let awaited = writer.names(head.awaited.iter().copied().collect());
                 ("still hold", format!("{item} back, waiting for {awaited}"))
             }
-            Note::Receive { head: None, .. } => ("have", "nothing in its queue".into()),
+            Note::Receive { head: None, .. } => ("have", "nothing left to wait for".into()),
             _ => return None,
         };
         Some(vec![Clause::new(

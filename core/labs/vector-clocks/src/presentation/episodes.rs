@@ -94,7 +94,7 @@ impl Episodes {
         }
         if cx.ctx.setup.no_tick_on_receive {
             let reason = because_of_switch("no tick on receive");
-            clauses.push(act("do", format!("not count this event{reason}")));
+            clauses.push(act("do", format!("not count the receive{reason}")));
         }
         let clock = vector_remark("clock is now", &cx.history.note(record)?.after);
         if !clock.is_empty() {

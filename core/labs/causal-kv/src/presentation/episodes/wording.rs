@@ -216,7 +216,9 @@ impl Episodes {
             }
             Progress::Stale(item) => {
                 let mut ending = format!(" without having applied {}", writer.item(item));
-                if cx.ctx.setup.no_client_context {
+                // Missing another client's write may be allowed even without the switch.
+                let is_own_write = cx.ctx.name(self.version(cx, item)?.client) == client;
+                if cx.ctx.setup.no_client_context && is_own_write {
                     ending += "; the switch “no client context” is on";
                 }
                 handle("answer", "", &ending).headed("Stale answer")
@@ -285,45 +287,38 @@ impl Episodes {
             .ctx
             .name(cx.history.trace.record(log.episode(episode).first).node);
         let reason = if cx.ctx.setup.origin_tiebreak {
-            "there, under the switch “origin tiebreak”"
+            "under the switch “origin tiebreak”"
         } else if self.version(cx, winner)?.rank().0 > self.version(cx, loser)?.rank().0 {
-            "by its larger vector sum"
+            "by vector sum"
         } else {
-            "the tie by its higher node number"
+            "by node number"
         };
-        let pair = writer.items(&[winner.min(loser), winner.max(loser)]);
+        let pair = writer.items(&[winner, loser]);
         Some(Wording::new(
             "Conflict",
-            format!(
-                "{node} finds that {pair} are concurrent; {} wins {reason}.",
-                writer.item(winner)
-            ),
+            format!("{node} finds {pair} concurrent; the former wins {reason}."),
         ))
     }
 
     pub(super) fn count_troubles(
         &self,
         episodes: &[EpisodeId],
-    ) -> [(usize, &'static str, &'static str); 6] {
+    ) -> [(usize, &'static str, &'static str); 4] {
         let count = |test: fn(Progress) -> bool| {
             let requests = episodes.iter().filter_map(|&id| self.requests.get(id));
             requests
                 .filter(|request| request.iter().any(|(_, progress)| test(*progress)))
                 .count()
         };
-        let queued = count(|progress| progress == Progress::Queued);
-        let held = count(|progress| matches!(progress, Progress::Held(_)));
         let stale = count(|progress| matches!(progress, Progress::Stale(_)));
         let refused = count(|progress| progress == Progress::Refused);
         let timed_out = count(|progress| progress == Progress::TimedOut);
         [
             (
                 count(Progress::is_loss),
-                "request hit by a loss",
-                "requests hit by losses",
+                "disrupted request",
+                "disrupted requests",
             ),
-            (queued, "wait at a client", "waits at a client"),
-            (held, "wait at a node", "waits at a node"),
             (stale, "stale answer", "stale answers"),
             (refused, "refusal", "refusals"),
             (timed_out, "timeout", "timeouts"),
