@@ -159,6 +159,11 @@ impl ItemTracker {
         log.feature(id);
     }
 
+    /// Makes an item's episode last until the current record, which may be told but not drawn.
+    fn extend_episode(&self, item: ItemIndex, id: RecordId, log: &mut EpisodeLog) {
+        log.episode_mut(self.item(item).episode).end = id;
+    }
+
     /// Begins a request's episode. The first thing that a resumed process does is told with the
     /// resumption.
     pub fn begin_request(
@@ -256,7 +261,7 @@ impl ItemTracker {
         match record.kind {
             RecordKind::Receive => self.observe_receive(trace, id, record, log),
             RecordKind::Drop => self.observe_loss(trace, id, record, log),
-            RecordKind::Link if record.cause != NONE => self.observe_frame(trace, id, record),
+            RecordKind::Link if record.cause != NONE => self.observe_frame(trace, id, record, log),
             RecordKind::Local => log.feature(id),
             RecordKind::Pause => self.processes[usize::from(record.node)]
                 .pauses_us
@@ -283,7 +288,13 @@ impl ItemTracker {
 
     /// A `link` record whose cause is a send is a retransmission, or else a frame that is not next
     /// on its link.
-    fn observe_frame(&mut self, trace: &Trace, id: RecordId, record: &Record) {
+    fn observe_frame(
+        &mut self,
+        trace: &Trace,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
         let send = trace.record(record.cause);
         if send.kind != RecordKind::Send {
             return;
@@ -298,6 +309,7 @@ impl ItemTracker {
                 let is_repeated = std::mem::replace(&mut state.is_out_of_order, true);
                 if let Some(item) = state.item.filter(|_| !state.is_control && !is_repeated) {
                     self.add_fact(FactKind::OutOfOrder, item, record.node, id);
+                    self.extend_episode(item, id, log);
                 }
             }
         }
@@ -365,6 +377,9 @@ impl ItemTracker {
         }
         if route != Route::Direct {
             self.add_fact(FactKind::ControlReceived(route), item, record.node, id);
+        }
+        if route != Route::Direct || !self.item(item).delivered.contains(record.node) {
+            self.extend_episode(item, id, log);
         }
     }
 
