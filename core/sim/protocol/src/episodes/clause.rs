@@ -116,7 +116,7 @@ pub fn write_sentences(clauses: &[(&Clause, bool)]) -> Vec<Sentence> {
         sentences
     };
     let word_count = |all: &Vec<Sentence>| all.iter().map(Sentence::word_count).sum::<usize>();
-    std::cmp::min_by_key(write(false), write(true), word_count)
+    std::cmp::min_by_key(write(true), write(false), word_count)
 }
 
 /// A sentence that can still grow.
@@ -175,12 +175,13 @@ impl<'a> Draft<'a> {
         if self.subjects.is_empty() || self.subjects != next.subjects {
             return false;
         }
+        let is_same_episode = next.predicates[0].is_brief;
         let verb_count = self.predicates.len();
         let last = &mut self.predicates[verb_count - 1];
         let (earlier, clause) = (last.clauses[0], next.predicates[0].clauses[0]);
         if earlier.is_shared && clause.is_shared && earlier.verb == clause.verb {
             last.clauses.push(clause);
-        } else if verb_count < VERBS_MAX && last.is_simple() {
+        } else if is_same_episode && verb_count < VERBS_MAX && last.is_simple() {
             self.predicates.append(&mut next.predicates);
         } else {
             return false;
