@@ -90,7 +90,7 @@ fn bars(scene: &Scene) -> Vec<(RecordId, Vec<u16>)> {
 fn the_default_figure_of_a_changed_run_tells_its_story() {
     let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 10_000);
     let (view, scene) = preset_figure(&run, &index, FigurePreset::Page);
-    assert!(view.is_overview() && view.excerpt.events.len() == 8);
+    assert!(view.is_overview() && view.excerpt.events.len() == 9);
     let plot = scene.plot.expect("a diagram has a plot");
     assert!(
         scene
@@ -407,7 +407,7 @@ fn overlapping_episodes_are_told_without_contradiction() {
         ),
         (
             include_str!("../fixtures/stories/lost-redirects.json"),
-            "two requests or replies are lost in the network.",
+            "The redirect from S1 to client_A is lost in the network.",
         ),
     ] {
         let steps: Vec<String> = Story::of(&run(parse_scenario(scenario)))

@@ -1,5 +1,5 @@
-//! Sorts records into elections, requests, catch-ups and other episodes. [`wording`] turns them
-//! into sentences.
+//! Sorts records into elections, requests, catch-ups and other episodes, and notes the [`Fact`]s of
+//! each. [`wording`] turns those into clauses.
 
 mod cluster;
 mod elections;
@@ -8,19 +8,82 @@ mod wording;
 
 use crate::protocol::locks::committed::CommittedLocks;
 use crate::protocol::log::config::servers_in;
-use crate::protocol::{Config, Ctx, Message, Note, RaftLock, Role, Term};
-use cluster::{ActionEffect, CatchUp, ServerRequest};
-use elections::{Election, StepDown};
+use crate::protocol::{Config, Ctx, Index, Message, Note, RaftLock, Role, Term};
+use cluster::ActionEffect;
+use elections::{Campaign, Election, StepDown, Tally};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+    Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 use requests::{ClientState, Operation};
+use std::mem::discriminant;
 use wording::Writer;
 
 type Cx<'a> = CheckContext<'a, RaftLock>;
+
+/// Something to tell about a record. It holds only what the record itself does not say.
+#[derive(Clone)]
+enum Fact {
+    FirstTimeout,
+    TimeoutAfterLoss,
+    Campaign {
+        term: Term,
+        is_prevote: bool,
+    },
+    NoMajority,
+    Win(Term, Tally),
+    /// The best campaign of an election that has failed.
+    Defeat(Term, Box<Campaign>),
+    SplitVote {
+        term: Term,
+        candidates: u16,
+    },
+    /// A candidate becomes a follower.
+    Withdrawal(Term),
+    StepDown(StepDown),
+    CatchUp {
+        new: u32,
+        dropped: u32,
+    },
+    Snapshot(Index),
+    /// A follower stores this many entries from a leader without a majority.
+    MinorityAppend(u32),
+    OldTermCommit(Index),
+    ServerRequest,
+    ServerReply,
+    Members(Config),
+    TimeoutNow,
+    Request,
+    /// What a client must do before it can send its request.
+    Postponed(&'static str),
+    SentLate,
+    PausedServer,
+    NoLeader,
+    ReachesMinorityLeader,
+    /// A leader gets a request that was sent again after a setback.
+    Retry,
+    /// A leader needs a retransmission to commit.
+    SlowReplication,
+    Loss,
+    /// A command takes effect again, which only a broken protocol allows.
+    Duplicate,
+    Commit {
+        blockers: Vec<NodeId>,
+    },
+    /// A client is granted a lock while it is paused.
+    PausedHolder(NodeId),
+    LateAnswer,
+    Read {
+        server: NodeId,
+    },
+    /// `belief` is the record that lists the locks that the client gives up.
+    LeaseEnd {
+        belief: Option<RecordId>,
+    },
+    RequestExpired,
+}
 
 /// What the records so far say about a server.
 #[derive(Clone)]
@@ -34,7 +97,6 @@ struct ServerState {
     missed_from: u16,
     /// Whether the network has lost an append or heartbeat for it since the last that arrived.
     has_lost_heartbeat: bool,
-    catch_up: Option<EpisodeId>,
     /// The transfer or change of members that it is working on.
     request: Option<EpisodeId>,
 }
@@ -46,9 +108,13 @@ pub(crate) struct RaftNarrator {
     clients: Vec<ClientState>,
     locks: CommittedLocks,
     elections: EpisodeMap<Election>,
-    step_downs: EpisodeMap<StepDown>,
-    catch_ups: EpisodeMap<CatchUp>,
-    server_requests: EpisodeMap<ServerRequest>,
+    facts: EpisodeMap<Vec<(RecordId, Fact)>>,
+    /// Each receipt of a vote for a current campaign, with the new tally unless it is a duplicate.
+    votes: Vec<(RecordId, Option<Tally>)>,
+    /// The receipts of entries that are not committed yet, each with its last index.
+    uncommitted_appends: Vec<(RecordId, Index)>,
+    /// The latest catch-up. Followers that catch up at the same time share it.
+    catch_up: Option<EpisodeId>,
     operations: EpisodeMap<Operation>,
     effects: EpisodeMap<ActionEffect>,
     /// The record of the latest fault, repair or change of the network.
@@ -84,7 +150,6 @@ impl RaftNarrator {
             election: None,
             missed_from: 0,
             has_lost_heartbeat: false,
-            catch_up: None,
             request: None,
         };
         RaftNarrator {
@@ -96,6 +161,18 @@ impl RaftNarrator {
 
     fn server(&self, node: NodeId) -> &ServerState {
         &self.servers[usize::from(node)]
+    }
+
+    fn facts(&self, episode: EpisodeId) -> &[(RecordId, Fact)] {
+        self.facts.get(episode).map_or(&[], Vec::as_slice)
+    }
+
+    fn writer<'a, 'b>(&'a self, cx: &'a Cx<'b>, log: &'a EpisodeLog) -> Writer<'a, 'b> {
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
     }
 
     /// The servers that consider themselves leaders.
@@ -132,6 +209,25 @@ impl<'b> Observer<'_, 'b> {
 
     fn server(&mut self, node: NodeId) -> &mut ServerState {
         &mut self.state.servers[usize::from(node)]
+    }
+
+    /// Notes a fact about the current record.
+    fn tell(&mut self, episode: EpisodeId, fact: Fact) {
+        let entry = self.log.episode_mut(episode);
+        (entry.is_trivial, entry.end) = (false, self.id);
+        match self.state.facts.get_mut(episode) {
+            Some(facts) => facts.push((self.id, fact)),
+            None => _ = self.state.facts.insert(episode, vec![(self.id, fact)]),
+        }
+    }
+
+    /// Tells and features only the first of several similar setbacks.
+    fn tell_once(&mut self, episode: EpisodeId, fact: Fact) {
+        let mut told = self.state.facts(episode).iter();
+        if !told.any(|(_, told)| discriminant(told) == discriminant(&fact)) {
+            self.tell(episode, fact);
+            self.log.feature(self.id);
+        }
     }
 
     fn first_of(&self, episode: EpisodeId) -> RecordId {
@@ -213,7 +309,7 @@ impl<'b> Observer<'_, 'b> {
             Some(Note::Applied(applied)) => self.on_applied(applied),
             Some(Note::Believes(locks)) => self.on_belief(locks),
             Some(Note::Replied(reply)) => self.on_client_reply(reply),
-            Some(Note::Served(reply)) => self.on_server_reply(reply),
+            Some(Note::Served(_)) => self.on_server_reply(),
             _ => {}
         }
         match record.kind {
@@ -241,20 +337,19 @@ impl<'b> Observer<'_, 'b> {
             (Receive | Drop, &Message::Vote { term, granted, pre }) => {
                 self.on_vote(from, to, granted.then_some((term, pre)))
             }
-            (Receive, Message::AppendEntries { .. } | Message::InstallSnapshot { .. }) => {
-                self.on_append(from, message, note)
-            }
+            (Send, Message::Vote { .. }) => self.review_campaign(to),
+            (Send, Message::AppendReply { .. }) => self.on_append_handled(to),
             (Drop, Message::AppendEntries { entries, .. }) => {
                 self.on_lost_append(from, to, !entries.is_empty())
             }
             (Receive | Drop, Message::AppendReply { result: Ok(_), .. }) => self.on_replication(),
-            (Receive | Drop, Message::TimeoutNow { .. }) => self.on_timeout_now(from),
+            (_, Message::TimeoutNow { .. }) => self.on_timeout_now(from),
             (Send, Message::Ask { serial, ask, .. }) => self.on_ask_sent(to, *serial, ask),
             (_, Message::Ask { serial, .. }) => self.on_ask(from, to, *serial),
             (_, Message::Answer { serial, answer, .. }) => {
                 self.on_answer(to, *serial, answer, note)
             }
-            (_, Message::KeepAlive { .. }) => self.on_keep_alive(from),
+            (_, Message::KeepAlive { .. }) => self.assign(self.id, None),
             _ => {}
         }
     }
@@ -273,13 +368,7 @@ impl Narrator<RaftLock> for RaftNarrator {
     }
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
-        Writer {
-            state: self,
-            cx,
-            log,
-        }
-        .describe(episode)
-        .unwrap_or_default()
+        self.writer(cx, log).describe(episode)
     }
 
     fn describe_repetition(
@@ -288,39 +377,39 @@ impl Narrator<RaftLock> for RaftNarrator {
         log: &EpisodeLog,
         episodes: &[EpisodeId],
     ) -> Option<Wording> {
-        Writer {
-            state: self,
-            cx,
-            log,
-        }
-        .describe_repetition(episodes)
+        self.writer(cx, log).describe_repetition(episodes)
     }
 
-    fn describe_effect(
+    fn effect_clauses(
         &self,
         cx: &Cx<'_>,
         log: &EpisodeLog,
         action: EpisodeId,
         has_sequel: bool,
-    ) -> Option<String> {
-        Writer {
-            state: self,
-            cx,
-            log,
-        }
-        .describe_effect(action, has_sequel)
+    ) -> Option<Vec<Clause>> {
+        let writer = self.writer(cx, log);
+        let effect = writer.describe_effect(action, has_sequel);
+        let effect = effect.map(|text| Clause::sentence(log.episode(action).first, text));
+        let clauses: Vec<Clause> = effect.into_iter().chain(writer.clauses(action)).collect();
+        (!clauses.is_empty()).then_some(clauses)
+    }
+
+    fn arrival_clauses(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        receive: RecordId,
+    ) -> Option<Vec<Clause>> {
+        Some(vec![self.writer(cx, log).describe_arrival(receive)?])
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
-        wording::name_message(cx.history.messages.at(message as usize)).map(String::from)
+        Some(wording::name_message(
+            cx.history.messages.at(message as usize),
+        ))
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
-        Writer {
-            state: self,
-            cx,
-            log,
-        }
-        .outcome()
+        self.writer(cx, log).outcome()
     }
 }

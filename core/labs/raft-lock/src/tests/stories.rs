@@ -7,39 +7,140 @@ use crate::spec::SPEC;
 use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_protocol::episodes::Prominence;
-use lightcone_scenario::Scenario;
-use lightcone_test_support::stories::{checked_story, story_text};
-use lightcone_test_support::{assert_golden, sampled_cases, scaled_cases, timed_actions_json};
+use lightcone_scenario::{Labs, Scenario};
+use lightcone_test_support::stories::{checked_story, overlapping_runs, story_text};
+use lightcone_test_support::{assert_golden, sampled_cases, timed_actions_json};
+use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Checks that each new leader and each change of the lock table is told, with the facts of the
-/// JSON trace.
+/// Whether the processes, terms, counts and locks in a clause agree with the JSON trace, which ends
+/// with the clause's record.
+fn agrees(text: &str, past: &[Value]) -> bool {
+    let line = &past[past.len() - 1];
+    let (node, data) = (line["node"].as_str().unwrap_or_default(), &line["data"]);
+    let own = |server: &str, kind: &'static str| {
+        let server = server.to_string();
+        past.iter()
+            .rev()
+            .filter(move |line| line["node"] == server && line["kind"] == kind)
+    };
+    let is_number = |value: &Value, word: &str| value.as_u64() == word.parse().ok();
+    let has_role = |server, role: &str| {
+        own(server, "state")
+            .next()
+            .is_some_and(|state| state["data"]["role"] == role)
+    };
+    let was_in_term =
+        |server, term| own(server, "state").any(|state| is_number(&state["data"]["term"], term));
+    let has_effect = |result: &str, client: Option<&str>, lock: Option<&str>| {
+        data["effects"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .any(|effect| {
+                effect["result"] == result
+                    && client.is_none_or(|client| effect["client_id"] == client)
+                    && lock.is_none_or(|lock| effect["resource_id"] == lock)
+            })
+    };
+    let text = text
+        .replace("'s", "")
+        .replace("shared ", "")
+        .replace([',', '.', ':'], "");
+    match text.split(' ').collect::<Vec<_>>()[..] {
+        [server, "wins", "term", term, "with", votes, ..] => {
+            let label = format!("vote yes term {term}");
+            let received = own(server, "receive").filter(|line| line["label"] == label);
+            server == node
+                && data["role"] == "leader"
+                && is_number(&data["term"], term)
+                && votes.parse().unwrap_or(1) <= received.count() + 1
+        }
+        [server, "starts", "an", "election", "for", "term", term] => {
+            let state = own(server, "state").next();
+            server == node && state.is_some_and(|state| is_number(&state["data"]["term"], term))
+        }
+        [server, "cannot", "win", "term", term, ..]
+        | [server, .., "nobody", "wins", "term", term] => {
+            was_in_term(server, term) && !has_role(server, "leader")
+        }
+        [server, "runs", "a", "PreVote"] => has_role(server, "precandidate"),
+        [server, .., "follower", "state", "in", "term", term] => {
+            server == node && data["role"] == "follower" && is_number(&data["term"], term)
+        }
+        [server, "steps", "down", ..] => server == node && data["role"] == "follower",
+        [server, "commits", client, "request", .., "lock", lock]
+        | [server, "grants", "lock", lock, "to", client, ..] => {
+            server == node && has_effect("granted", Some(client), Some(lock))
+        }
+        [server, "commits", client, "release", "of", "lock", lock] => {
+            server == node && has_effect("released", Some(client), Some(lock))
+        }
+        [client, "waits", "for", "lock", lock, "behind", ..] => {
+            has_effect("queued", Some(client), Some(lock))
+        }
+        [server, "aborts", client, ..] => {
+            server == node && has_effect("aborted", Some(client), None)
+        }
+        [_, "commits", "the", "expiry", "of", client, "lease"] => {
+            has_effect("expired", Some(client), None)
+        }
+        [_, "takes", "back", _, lock, ..] => ["aborted", "expired"]
+            .iter()
+            .any(|result| has_effect(result, None, Some(lock))),
+        [client, "asks", "for", "the", "lock", "table"] => client == node && data["op"] == "locks",
+        [client, "asks", .., "lock", lock] => {
+            let is_boundary = |c: char| !c.is_alphanumeric() && !"_-".contains(c);
+            client == node && line.to_string().split(is_boundary).any(|word| word == lock)
+        }
+        [
+            server,
+            "gets" | "overwrites" | "installs" | "stores",
+            ..,
+            "from",
+            leader,
+        ] => server == node && line["messages"][0]["to"] == leader,
+        _ => true,
+    }
+}
+
+/// Checks each clause, and that each new leader and each change of the lock table has one.
 fn check_facts(run: &Run) {
-    let (story, lines, scenario) = (
-        checked_story(run),
-        trace_lines(run),
-        run.scenario().to_json(),
-    );
-    let (mut roles, mut wins, mut committed) = (BTreeMap::new(), Vec::new(), 0);
+    let (story, lines) = (checked_story(run), trace_lines(run));
+    let scenario = run.scenario().to_json();
+    let mut told = BTreeMap::<_, String>::new();
+    for step in &story.steps {
+        for clause in &step.clauses {
+            let (text, past) = (clause.text(), &lines[..=clause.record as usize]);
+            assert!(
+                step.is_folded || agrees(&text, past),
+                "{text:?} at {} in {scenario}",
+                past[past.len() - 1]
+            );
+            told.entry(clause.record).or_default().push_str(&text);
+        }
+    }
+    let folded = story.steps.iter().filter(|step| step.is_folded);
+    let counted: Vec<_> = folded.flat_map(|step| &step.episodes).collect();
+    let (mut roles, mut committed) = (BTreeMap::new(), 0);
     for (id, line) in (0..story.log.record_count()).zip(&lines) {
         let (node, data) = (line["node"].as_str().unwrap_or_default(), &line["data"]);
         let assert_told = |words: &str| {
-            let step = &story.steps[story
-                .step_of(id)
-                .unwrap_or_else(|| panic!("no step for {line} in {scenario}"))];
+            let is_counted = story
+                .log
+                .owner(id)
+                .is_some_and(|episode| counted.contains(&&episode));
+            let is_told = told.get(&id).is_some_and(|text| text.contains(words));
             assert!(
-                step.is_folded || step.text.contains(words),
-                "{:?} lacks {words:?} in {scenario}",
-                step.text
+                is_counted || is_told,
+                "{line} lacks {words:?} in {scenario}"
             );
         };
         if line["kind"] == "state"
             && roles.insert(node, &data["role"]) != Some(&data["role"])
             && data["role"] == "leader"
         {
-            assert_told(node);
-            assert_told(&format!("wins term {}", data["term"]));
-            wins.push((node, data["term"].to_string()));
+            assert_told(&format!("{node} wins term {}", data["term"]));
         }
         if line["kind"] == "deliver"
             && data["index"] == committed + 1
@@ -54,39 +155,6 @@ fn check_facts(run: &Run) {
                     effect["client_id"]
                         .as_str()
                         .expect("an effect has a client"),
-                );
-                assert_told(match effect["result"].as_str() {
-                    Some("aborted") => "aborted",
-                    Some("released") => "release",
-                    _ => "lock",
-                });
-            }
-        }
-    }
-    for step in &story.steps {
-        for words in step
-            .text
-            .split([' ', ',', '.'])
-            .collect::<Vec<_>>()
-            .windows(8)
-        {
-            if let [server, "wins", "term", term, "with", votes, "of", _] = *words {
-                assert!(
-                    wins.contains(&(server, term.into())),
-                    "{:?} in {scenario}",
-                    step.text
-                );
-                let label = format!("vote yes term {term}");
-                let received = lines
-                    .iter()
-                    .filter(|line| line["node"] == server && line["label"] == *label)
-                    .count();
-                assert!(
-                    votes
-                        .parse()
-                        .is_ok_and(|votes: usize| votes <= received + 1),
-                    "{:?} in {scenario}",
-                    step.text
                 );
             }
         }
@@ -118,14 +186,90 @@ fn random_lock_scenario(seed: u64) -> Scenario {
 }
 
 #[test]
-fn the_stories_of_random_runs_agree_with_their_traces() {
-    for seed in 0..scaled_cases(12) {
-        check_facts(&run(if seed % 11 == 1 {
-            random_membership_scenario(seed)
-        } else {
-            random_lock_scenario(seed)
-        }));
+fn the_stories_of_overlapping_runs_agree_with_their_traces() {
+    let scenario = |seed| match seed % 11 {
+        1 => random_membership_scenario(seed),
+        _ => random_lock_scenario(seed),
+    };
+    overlapping_runs(scenario).for_each(|run| check_facts(&run));
+}
+
+/// Runs commands that are separated by semicolons.
+fn play_script(commands: &str) -> Run {
+    static LABS: Labs = Labs::new(&[&LAB], &[], |_| None);
+    let text = format!("lab raft-lock\n{}", commands.replace("; ", "\n"));
+    let script = lightcone_script::compile(LABS, &text, None).expect("the script is valid");
+    run(script.scenario)
+}
+
+fn assert_script_story(name: &str, commands: &str) {
+    let run = play_script(commands);
+    check_facts(&run);
+    assert_golden(env!("CARGO_MANIFEST_DIR"), name, &story_text(&run));
+}
+
+#[test]
+fn a_request_that_waits_for_a_session_is_told_once() {
+    assert_script_story(
+        "story-new-session",
+        "set servers=3; client_A acquire a; partition client_A; client_A acquire b; wait 300; heal",
+    );
+}
+
+#[test]
+fn a_late_rival_is_told_after_the_winner() {
+    assert_script_story(
+        "story-late-rival",
+        "set servers=3; hold; timeout S2; S3 receive RequestVote from S2; \
+         S2 receive Vote from S3; timeout S1",
+    );
+}
+
+#[test]
+fn a_duplicate_vote_is_not_counted() {
+    assert_script_story(
+        "story-duplicate-vote",
+        "hold; timeout S1; S2 receive RequestVote; duplicate S2->S1#1; \
+         S1 receive Vote from S2; S1 receive Vote from S2",
+    );
+}
+
+#[test]
+fn a_held_release_names_the_next_holder() {
+    assert_script_story(
+        "story-held-release",
+        "set servers=3; timeout S1; client_A acquire door; client_B acquire door; hold; \
+         client_A release door; S1 receive Release; S3 receive AppendEntries; S1 receive from S3",
+    );
+}
+
+#[test]
+fn an_entry_that_conflicts_with_a_committed_one_awaits_no_commit() {
+    for (log, reason) in [
+        ("1,1", "Another entry 2"),
+        ("1,1,1", "An earlier entry of a later term"),
+    ] {
+        let run = play_script(&format!(
+            r#"set servers=3 logs={{"S1":[{log}],"S2":[1],"S3":[1]}}; at 0: crash S1 & timeout S2"#
+        ));
+        let text = format!("is on S1. {reason} is committed, so this one will be overwritten.");
+        assert!(format!("{:?}", run.views()).contains(&text), "{log}");
     }
+}
+
+#[test]
+fn an_append_that_gets_no_majority_is_featured() {
+    let run = play_script(
+        "timeout S1; client_A acquire a; crash S3 & crash S4 & crash S5 & client_A acquire b",
+    );
+    let story = checked_story(&run);
+    let mut clauses = story.steps.iter().flat_map(|step| &step.clauses);
+    let stored = clauses.find(|clause| clause.text() == "S2 stores one uncommitted entry from S1.");
+    let receipt = run
+        .trace()
+        .record(stored.expect("the append is told").record)
+        .cause;
+    assert_eq!(story.log.prominence(receipt), Prominence::Featured);
 }
 
 fn request(client: char, operation: &str, lock: &str) -> String {

@@ -145,9 +145,12 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
         .find(|name| *name != old_leader)
         .expect("a new leader");
     let sentences = texts(&session);
-    let expected = format!("{old_leader} is cut off from the others. {new_leader} wins term 2");
+    let cause = format!("{old_leader} is cut off from the others.");
+    let tells_win = |text: &str| text.contains(new_leader) && text.contains("wins term 2");
     assert!(
-        sentences.iter().any(|text| text.starts_with(&expected)),
+        sentences
+            .iter()
+            .any(|text| text.starts_with(&cause) && tells_win(text)),
         "{sentences:?}"
     );
     let reason = session

@@ -1,15 +1,13 @@
 //! Replication, catch-ups, changes of members, transfers, and what faults mean for the majority.
 
-use super::Observer;
-use crate::protocol::note::ReconfigureResult;
+use super::{Fact, Observer, note_at};
 use crate::protocol::{
-    AppendNote, AppendResult, AppliedEntry, Command, Entry, Index, Message, Note, PersistNote,
-    Role, ServerReplyNote,
+    AppendNote, AppendResult, AppliedEntry, Command, Entry, Index, Message, Note, PersistNote, Role,
 };
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{Action, DropReason, NodeId, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{Action, DropReason, NodeId, RecordKind, drop_reason};
 
 static CATCH_UP: EpisodeKind = EpisodeKind::new("catch-up", "catch-ups")
     .folded_after(4)
@@ -22,29 +20,6 @@ static TRANSFER: EpisodeKind = EpisodeKind::new("transfer", "transfers").expandi
 static METRICS: EpisodeKind = EpisodeKind::new("metrics query", "metrics queries").folded_after(1);
 static MEMBERS: EpisodeKind =
     EpisodeKind::new("change of members", "changes of members").expanding_group();
-
-#[derive(Clone, Copy, Default)]
-pub(super) struct CatchUp {
-    /// Bit masks of the followers that take part, and of those that lose entries.
-    pub(super) servers: u16,
-    pub(super) overwritten: u16,
-    pub(super) leader: NodeId,
-    /// It ends with this entry.
-    target: Index,
-    pub(super) new: u32,
-    pub(super) dropped: u32,
-    pub(super) snapshot: Option<Index>,
-}
-
-/// A transfer, a change of members or a query. Each field is a record.
-#[derive(Clone, Copy, Default)]
-pub(super) struct ServerRequest {
-    pub(super) reply: Option<RecordId>,
-    /// The commit of its last configuration.
-    pub(super) commit: Option<RecordId>,
-    pub(super) joint_commit: Option<RecordId>,
-    pub(super) loss: Option<RecordId>,
-}
 
 /// How the cluster stands just after an action.
 #[derive(Clone, Default)]
@@ -98,16 +73,9 @@ impl Observer<'_, '_> {
             stranded_holders: stranded.map(|(client, _)| *client).collect(),
         };
         self.state.effects.insert(action, effect);
-        let delays_client = matches!(
-            self.cx.history.message(self.record),
-            Some(Message::Ask { serial: 1.., .. } | Message::Answer { serial: 1.., .. })
-        );
-        if delays_client || !matches!(self.record.kind, Timeout | Drop) {
+        if !matches!(self.record.kind, Timeout | Drop) {
             self.state.last_fault = self.id;
-            self.state
-                .servers
-                .iter_mut()
-                .for_each(|server| server.catch_up = None);
+            self.feature_uncommitted_appends();
         }
         if self.record.kind == Crash && self.cx.ctx.setup.servers.has(node) {
             self.end_campaign(node);
@@ -128,123 +96,136 @@ impl Observer<'_, '_> {
             }
             Command::Expire { client, .. } => self.client(client).expiry,
             Command::Withdraw { call } => self.client(call.client).wait_timeout,
-            Command::Register { .. } => None,
+            Command::Register { client, .. } => self.client(client).expiry,
         }
     }
 
-    pub(super) fn on_append(&mut self, leader: NodeId, message: &Message, note: Option<&Note>) {
-        let Some(&Note::Appended(AppendNote { result })) = note else {
+    /// A round that is interrupted may never get a bar, so arrows show where its entries came from.
+    pub(super) fn feature_uncommitted_appends(&mut self) {
+        for (receipt, _) in self.state.uncommitted_appends.drain(..) {
+            self.log.feature(receipt);
+        }
+    }
+
+    /// Moves the receipt of an append, the write to disk and the reply.
+    fn assign_append(&mut self, episode: Option<EpisodeId>) {
+        for id in self.state.input..=self.id {
+            if self.at(id).kind != RecordKind::State {
+                self.assign(id, episode);
+            }
+        }
+    }
+
+    /// Called at the reply to an append or a snapshot, so that a change of role is told first.
+    pub(super) fn on_append_handled(&mut self, leader: NodeId) {
+        let (server, receipt) = (self.record.node, self.state.input);
+        let Some(&Note::Appended(AppendNote { result })) = note_at(self.cx, receipt) else {
             return;
         };
-        let server = self.record.node;
         self.server(server).has_lost_heartbeat = false;
-        let (entries, last) = match message {
-            Message::AppendEntries {
-                entries,
-                prev_index,
-                ..
-            } => (&entries[..], prev_index + entries.len() as Index),
-            _ => (&[][..], 0),
+        let (new, dropped) = match result {
+            AppendResult::Accepted { new, dropped, .. } => (new, dropped),
+            AppendResult::Rejected { .. } => return self.server(server).missed_from |= 1 << leader,
+            AppendResult::Snapshot { index, needed } if needed => {
+                return self.catch_up(leader, Fact::Snapshot(index), index);
+            }
+            _ => return,
         };
+        let message = self.cx.history.message(self.at(receipt));
+        let Some(Message::AppendEntries {
+            entries,
+            prev_index,
+            ..
+        }) = message
+        else {
+            return;
+        };
+        let last = prev_index + entries.len() as Index;
         let is_behind = self.server(server).missed_from & 1 << leader != 0;
-        let progress = CatchUp {
-            leader,
-            ..CatchUp::default()
-        };
-        match result {
-            AppendResult::Rejected { .. } => self.server(server).missed_from |= 1 << leader,
-            AppendResult::Snapshot {
-                index,
-                needed: true,
-            } => self.catch_up(
-                CatchUp {
-                    snapshot: Some(index),
-                    ..progress
-                },
-                index,
-            ),
-            AppendResult::Accepted { new, dropped, .. } if dropped > 0 || new > 0 && is_behind => {
-                self.catch_up(
-                    CatchUp {
-                        new,
-                        dropped,
-                        ..progress
-                    },
-                    last,
-                );
-            }
-            AppendResult::Accepted { new, .. } if !entries.is_empty() => {
-                if last >= self.state.locks.index() {
-                    self.server(server).missed_from &= !(1 << leader);
-                }
-                let matters = new > 0 || last > self.state.locks.index();
-                let episode = entries
-                    .last()
-                    .filter(|_| matters)
-                    .and_then(|entry| self.episode_of_entry(leader, entry));
-                if episode.is_some() || !matters {
-                    self.assign(self.id, episode);
-                }
-            }
-            _ => {}
+        if dropped > 0 || new > 0 && is_behind {
+            self.catch_up(leader, Fact::CatchUp { new, dropped }, last);
+        } else if let Some(entry) = entries.last() {
+            self.on_entries(leader, entry, last, new);
         }
     }
 
-    fn catch_up(&mut self, progress: CatchUp, last: Index) {
-        let (server, leader) = (self.record.node, progress.leader);
-        // Followers that catch up at the same time share an episode.
-        let latest = (self.log.episodes().len() as EpisodeId).checked_sub(1);
-        let is_recent = |episode: &EpisodeId| {
-            self.record.at_us
-                < self.at(self.first_of(*episode)).at_us + self.cx.ctx.setup.election_max_us
-        };
-        let own = self.state.server(server).catch_up;
-        let open = own.or(latest.filter(is_recent));
-        let open = open.filter(|&open| {
-            self.state
-                .catch_ups
-                .get(open)
-                .is_some_and(|facts| facts.leader == leader)
-        });
-        let episode = open.unwrap_or_else(|| {
-            let episode = self.log.begin(&CATCH_UP, self.id);
-            let cause = self
-                .log
-                .current_action()
-                .max(self.state.last_election)
-                .max(self.server(leader).request);
-            self.log.episode_mut(episode).joined_to = cause;
-            let target = self.state.locks.index();
-            self.state.catch_ups.insert(
-                episode,
-                CatchUp {
-                    leader,
-                    target,
-                    ..CatchUp::default()
-                },
-            );
-            episode
-        });
-        let Some(facts) = self.state.catch_ups.get_mut(episode) else {
+    /// Handles ordinary replication up to `entry`.
+    fn on_entries(&mut self, leader: NodeId, entry: &Entry, index: Index, new: u32) {
+        let (committed, receipt) = (self.state.locks.index(), self.state.input);
+        if index >= committed {
+            self.server(self.record.node).missed_from &= !(1 << leader);
+        }
+        if new == 0 && index <= committed {
+            return self.assign_append(None);
+        }
+        let Some(episode) = self.episode_of_entry(leader, entry) else {
             return;
         };
-        facts.servers |= 1 << server;
-        facts.overwritten |= u16::from(progress.dropped > 0) << server;
-        facts.new += progress.new;
-        facts.dropped += progress.dropped;
-        facts.snapshot = progress.snapshot.or(facts.snapshot);
-        let is_behind = last < facts.target;
-        if progress.dropped > 0 {
+        self.assign_append(Some(episode));
+        if new == 0 || index <= committed {
+            return;
+        }
+        if self.state.reaches_majority(self.log, leader) {
+            self.state.uncommitted_appends.push((receipt, index));
+        } else {
+            self.log.feature(receipt);
+            if !self.log.episode(episode).is_trivial {
+                self.tell(episode, Fact::MinorityAppend(new));
+            }
+        }
+    }
+
+    fn catch_up_episode(&mut self, leader: NodeId) -> EpisodeId {
+        let repair = self.log.current_action().filter(|&action| {
+            let action = self.at(self.first_of(action));
+            action.kind == RecordKind::Heal || action.node == self.record.node
+        });
+        let cause = repair.max(self.state.last_election);
+        let cause = cause.max(self.server(leader).request);
+        if let Some(open) = self.state.catch_up
+            && Some(open) > cause
+            && self.first_of(open) > self.state.last_fault
+            && self.record.at_us
+                < self.at(self.log.episode(open).end).at_us + self.cx.ctx.setup.election_max_us
+        {
+            return open;
+        }
+        let input = self.state.input;
+        let first = if self.begins_episode(input) {
+            self.id
+        } else {
+            input
+        };
+        let episode = self.log.begin(&CATCH_UP, first);
+        self.log.episode_mut(episode).joined_to = cause;
+        *self.state.catch_up.insert(episode)
+    }
+
+    fn catch_up(&mut self, leader: NodeId, mut fact: Fact, last: Index) {
+        let (server, episode) = (self.record.node, self.catch_up_episode(leader));
+        if matches!(fact, Fact::CatchUp { dropped: 1.., .. }) {
             self.log.episode_mut(episode).kind = &OVERWRITE;
         }
-        self.log.assign(self.id, Some(episode));
-        self.log.decide(episode, self.id);
-        if own != Some(episode) || !is_behind {
-            self.log.feature(self.id);
+        // Batches in a row are told as one.
+        let trace = self.cx.history.trace;
+        if let Fact::CatchUp { new, dropped: 0 } = &mut fact
+            && let Some(facts) = self.state.facts.get_mut(episode)
+            && let Some(i) = facts
+                .iter()
+                .rposition(|(id, _)| trace.record(*id).node == server)
+            && let Fact::CatchUp {
+                new: earlier,
+                dropped: 0,
+            } = facts[i].1
+        {
+            *new += earlier;
+            facts.remove(i);
         }
-        let server = self.server(server);
-        (server.missed_from, server.catch_up) =
-            (u16::from(is_behind) << leader, is_behind.then_some(episode));
+        self.tell(episode, fact);
+        self.assign_append(Some(episode));
+        self.log.decide(episode, self.id);
+        self.log.feature(self.state.input);
+        self.server(server).missed_from = u16::from(last < self.state.locks.index()) << leader;
     }
 
     pub(super) fn on_lost_append(&mut self, leader: NodeId, follower: NodeId, has_entries: bool) {
@@ -280,29 +261,30 @@ impl Observer<'_, '_> {
             server.missed_from |=
                 u16::from(self.log.faults().status(node) == Status::Paused) << self.record.node;
         }
+        self.state
+            .uncommitted_appends
+            .retain(|(_, last)| *last > applied.index);
+        let server = self.state.server(self.record.node);
+        let open = server
+            .request
+            .filter(|&open| *self.log.episode(open).kind == MEMBERS);
+        if self.cx.ctx.setup.broken.commit_previous_term
+            && applied.index == applied.commit
+            && applied.entry.term < server.term
+            && let Some(episode) = self.state.catch_up.max(server.election)
+        {
+            self.tell(episode, Fact::OldTermCommit(applied.index));
+        }
         let Command::Configure(config) = *applied.entry.command else {
             return self.on_commit(applied);
         };
-        let node = self.record.node;
-        let open = self.server(node).request;
-        let open = open.filter(|&open| {
-            *self.log.episode(open).kind == MEMBERS && self.first_of(open) > self.state.last_fault
-        });
         let episode = open.unwrap_or_else(|| {
             let episode = self.log.begin(&MEMBERS, self.id);
             self.join_latest_cause(episode);
-            self.state
-                .server_requests
-                .insert(episode, ServerRequest::default());
             episode
         });
-        self.server(node).request = Some(episode);
-        if let Some(request) = self.state.server_requests.get_mut(episode) {
-            request.commit = Some(self.id);
-            request.joint_commit = request
-                .joint_commit
-                .or(config.is_joint().then_some(self.id));
-        }
+        self.server(self.record.node).request = Some(episode);
+        self.tell(episode, Fact::Members(config));
         self.close_round(episode);
     }
 
@@ -326,9 +308,7 @@ impl Observer<'_, '_> {
         };
         let episode = self.log.begin(kind, self.id);
         self.log.feature(self.id);
-        self.state
-            .server_requests
-            .insert(episode, ServerRequest::default());
+        self.tell(episode, Fact::ServerRequest);
         // A server that is working on a request refuses others.
         let open = self
             .server(self.record.node)
@@ -337,48 +317,35 @@ impl Observer<'_, '_> {
         self.server(self.record.node).request = open.or(Some(episode));
     }
 
-    pub(super) fn on_server_reply(&mut self, reply: &ServerReplyNote) {
+    pub(super) fn on_server_reply(&mut self) {
         let Some(episode) = self.log.owner(self.record.cause) else {
             return;
         };
-        let open = self
-            .server(self.record.node)
+        self.server(self.record.node)
             .request
             .take_if(|open| *open == episode);
-        let steps_down = matches!(
-            reply,
-            ServerReplyNote::Members {
-                result: ReconfigureResult::Unknown,
-                ..
-            }
-        );
-        // After a fault or a repair, a later step tells how it ends.
-        let is_continued =
-            (open.is_none() || steps_down) && self.first_of(episode) < self.state.last_fault;
-        if let Some(request) = self
-            .state
-            .server_requests
-            .get_mut(episode)
-            .filter(|_| !is_continued)
-        {
-            request.reply = Some(self.id);
-            if request.commit.is_none() {
-                self.log.decide(episode, self.id);
-            }
+        self.tell(episode, Fact::ServerReply);
+        if self.log.episode(episode).round.is_none() {
+            self.log.decide(episode, self.id);
         }
     }
 
     pub(super) fn on_timeout_now(&mut self, leader: NodeId) {
-        let owner = self
-            .server(leader)
-            .request
-            .filter(|&open| *self.log.episode(open).kind == TRANSFER);
-        if let Some(request) =
-            owner.and_then(|transfer| self.state.server_requests.get_mut(transfer))
-        {
-            request.loss = (self.record.kind == RecordKind::Drop).then_some(self.id);
-            self.assign(self.id, owner);
+        let Some(episode) = self.server(leader).request.or(self.log.owner(self.id)) else {
+            return;
+        };
+        self.assign(self.id, Some(episode));
+        match self.record.kind {
+            RecordKind::Send => self.tell(episode, Fact::TimeoutNow),
+            RecordKind::Drop => self.tell_loss(episode),
+            _ => self.log.feature(self.id),
         }
-        self.log.feature(self.id);
+    }
+
+    pub(super) fn tell_loss(&mut self, episode: EpisodeId) {
+        // A message that the user drops has its own step.
+        if drop_reason(self.record) != DropReason::Act {
+            self.tell_once(episode, Fact::Loss);
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! Elections, won or failed, and leaders that step down.
 
-use super::Observer;
+use super::{Fact, Observer};
 use crate::protocol::{Config, Note, Role, SERVERS_MAX, StatusNote, Term, VoteReason};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::hints::Hue;
@@ -21,6 +21,7 @@ static SPLIT_VOTE: EpisodeKind = EpisodeKind::new("split vote", "split votes")
     .folded_after(FAILURES_TOLD_SINGLY)
     .headline()
     .expanding_group();
+static WITHDRAWAL: EpisodeKind = EpisodeKind::new("ended campaign", "ended campaigns");
 static STEP_DOWN: EpisodeKind =
     EpisodeKind::new("deposed leader", "deposed leaders").expanding_group();
 
@@ -36,6 +37,12 @@ pub(super) enum MissingVote {
     StaleTerm,
 }
 
+#[derive(Clone, Copy)]
+pub(super) struct Tally {
+    pub(super) votes: u32,
+    pub(super) voters: u32,
+}
+
 /// One server's attempt to win a term.
 #[derive(Clone, Default)]
 pub(super) struct Campaign {
@@ -43,15 +50,12 @@ pub(super) struct Campaign {
     send: RecordId,
     config: Option<Config>,
     pub(super) is_prevote: bool,
-    /// Bit masks of the servers that may vote, that got the request, whose answer arrived, and
-    /// whose vote was counted.
-    pub(super) voters: u16,
-    pub(super) heard: u16,
-    pub(super) answered: u16,
+    /// Bit masks of the servers that may vote, that got the request, and whose vote was counted.
+    voters: u16,
+    heard: u16,
     votes: u16,
     pub(super) missing: [Option<MissingVote>; SERVERS_MAX],
-    /// The record at which it stopped campaigning.
-    pub(super) end: Option<RecordId>,
+    has_ended: bool,
 }
 
 impl Campaign {
@@ -68,8 +72,11 @@ impl Campaign {
             .is_some_and(|config| !config.is_quorum(self.votes | !self.missing_voters(|_| true)))
     }
 
-    pub(super) fn vote_count(&self) -> u32 {
-        (self.votes & self.voters).count_ones()
+    pub(super) fn tally(&self) -> Tally {
+        Tally {
+            votes: (self.votes & self.voters).count_ones(),
+            voters: self.voters.count_ones(),
+        }
     }
 }
 
@@ -79,17 +86,9 @@ pub(super) struct Election {
     pub(super) term: Term,
     /// Never empty.
     pub(super) campaigns: Vec<Campaign>,
-    pub(super) winner: Option<NodeId>,
-
+    is_won: bool,
     /// Whether no candidate could reach a majority when it started.
     pub(super) is_in_minority: bool,
-    /// The number of failed elections just before it.
-    failures_before: usize,
-    /// Whether the first candidate timed out on a working leader, after the network lost a
-    /// heartbeat.
-    pub(super) follows_lost_heartbeat: bool,
-    /// Whether it failed, and is told together with one that was won.
-    pub(super) precedes_win: bool,
 }
 
 impl Election {
@@ -100,23 +99,27 @@ impl Election {
             .filter(|campaign| !campaign.is_prevote)
     }
 
-    pub(super) fn has_failed(&self) -> bool {
-        self.winner.is_none()
-            && (self.is_in_minority
-                || self
-                    .campaigns
-                    .iter()
-                    .all(|campaign| campaign.end.is_some() || campaign.is_lost()))
+    fn has_failed(&self) -> bool {
+        let is_over = |campaign: &Campaign| campaign.has_ended || campaign.is_lost();
+        !self.is_won && self.campaigns.iter().all(is_over)
     }
 
-    pub(super) fn is_split(&self) -> bool {
-        let has = |reason| {
-            self.candidates()
-                .any(|campaign| campaign.missing.contains(&Some(reason)))
-        };
-        self.candidates().count() > 1
-            && has(MissingVote::AlreadyVoted)
-            && !has(MissingVote::StaleTerm)
+    /// Why nobody wins.
+    fn failure(&self) -> Option<Fact> {
+        let term = self.term;
+        if self.is_split() {
+            let candidates = self.candidates().map(|campaign| 1 << campaign.server).sum();
+            return Some(Fact::SplitVote { term, candidates });
+        }
+        let progress = |campaign: &&Campaign| (!campaign.is_prevote, campaign.tally().votes);
+        let best = self.campaigns.iter().max_by_key(progress)?;
+        Some(Fact::Defeat(term, Box::new(best.clone())))
+    }
+
+    fn is_split(&self) -> bool {
+        let has_rival =
+            |campaign: &Campaign| campaign.missing.contains(&Some(MissingVote::AlreadyVoted));
+        self.candidates().count() > 1 && self.candidates().all(has_rival)
     }
 }
 
@@ -135,7 +138,7 @@ impl Observer<'_, '_> {
         let campaign = election
             .campaigns
             .iter_mut()
-            .find(|campaign| campaign.server == server && campaign.end.is_none())?;
+            .find(|campaign| campaign.server == server && !campaign.has_ended)?;
         Some((episode, election.term, campaign))
     }
 
@@ -178,6 +181,10 @@ impl Observer<'_, '_> {
         (input + RecordId::from(is_transfer)..self.id)
             .for_each(|id| self.assign(id, Some(episode)));
         self.take_effects(episode);
+        self.tell(episode, Fact::Campaign { term, is_prevote });
+        if is_in_minority {
+            self.tell(episode, Fact::NoMajority);
+        }
         self.classify(episode);
     }
 
@@ -203,7 +210,9 @@ impl Observer<'_, '_> {
                     && now_us < self.at(first).at_us + self.cx.ctx.setup.election_max_us;
                 is_recent
                     && self.state.elections.get(episode).is_some_and(|election| {
-                        election.term == term && election.campaigns.iter().all(is_rival)
+                        election.term == term
+                            && !election.has_failed()
+                            && election.campaigns.iter().all(is_rival)
                     })
             })?;
         // Timers that the user fires together are told before the election.
@@ -218,55 +227,27 @@ impl Observer<'_, '_> {
     }
 
     fn begin_election(&mut self, term: Term, is_transfer: bool, is_in_minority: bool) -> EpisodeId {
-        let state = &*self.state;
-        let facts = |episode: Option<EpisodeId>| {
-            state
-                .elections
-                .get(episode?)
-                .filter(|election| election.winner.is_none())
-        };
-        let was_in_minority =
-            facts(state.server(self.record.node).election).is_some_and(|own| own.is_in_minority);
-        let action = self
-            .log
-            .current_action()
-            .filter(|&action| Some(action) > state.last_election);
-        let failure = facts(state.last_election).filter(|_| action.is_none());
-        let failures_before = failure.map_or(0, |previous| previous.failures_before + 1);
-        let cause = if is_transfer || self.begins_episode(state.input) {
+        let (state, node) = (&*self.state, self.record.node);
+        let is_provoked = is_transfer || self.begins_episode(state.input);
+        let is_first = state.servers.iter().all(|server| server.election.is_none());
+        let is_working = |leader| self.log.faults().obstacle(leader, node).is_none();
+        let has_leader = state.leader().is_some_and(is_working);
+        let cause = if is_provoked {
             self.log.owner(state.input)
-        } else if failure.is_some() {
-            state.last_election
         } else {
-            let has_no_leader = |action| {
-                state
-                    .effects
-                    .get(action)
-                    .is_some_and(|effect| !effect.leader_has_majority)
-            };
-            action.filter(|&action| {
-                has_no_leader(action) || was_in_minority && state.leader().is_some()
-            })
+            self.cause_of_election()
         };
-        let is_working = |leader| {
-            self.log
-                .faults()
-                .obstacle(leader, self.record.node)
-                .is_none()
-        };
-        let is_unprovoked = !is_transfer
-            && !was_in_minority
-            && !self.begins_episode(state.input)
-            && state.leader().is_some_and(is_working);
-        let follows_lost_heartbeat =
-            std::mem::take(&mut self.server(self.record.node).has_lost_heartbeat) && is_unprovoked;
-        let episode = self.begin_at_input(&ELECTION);
+        let episode = self.begin_at_input(self.election_kind());
         self.log.episode_mut(episode).joined_to = cause;
+        let has_lost_heartbeat = std::mem::take(&mut self.server(node).has_lost_heartbeat);
+        if !is_provoked && is_first {
+            self.tell(episode, Fact::FirstTimeout);
+        } else if !is_provoked && has_leader && has_lost_heartbeat {
+            self.tell(episode, Fact::TimeoutAfterLoss);
+        }
         let election = Election {
             term,
             is_in_minority,
-            failures_before,
-            follows_lost_heartbeat,
             ..Election::default()
         };
         self.state.elections.insert(episode, election);
@@ -276,28 +257,56 @@ impl Observer<'_, '_> {
         episode
     }
 
+    /// An election without a winner, or an action that ended a leadership or this server's isolation.
+    fn cause_of_election(&self) -> Option<EpisodeId> {
+        let state = &*self.state;
+        let latest = self.log.current_action().max(state.last_election)?;
+        let own = state
+            .server(self.record.node)
+            .election
+            .and_then(|own| state.elections.get(own));
+        let is_cause = match state.effects.get(latest) {
+            Some(effect) => {
+                let ends_leadership = effect.leader.is_some() && !effect.leader_has_majority;
+                ends_leadership || !effect.had_majority || own.is_some_and(|own| own.is_in_minority)
+            }
+            None => !state.elections.get(latest)?.is_won,
+        };
+        is_cause.then_some(latest)
+    }
+
+    /// Updates the kind of an election without a winner, and tells when it has failed.
     fn classify(&mut self, episode: EpisodeId) {
-        let Some(election) = self
-            .state
-            .elections
-            .get(episode)
-            .filter(|election| election.winner.is_none())
-        else {
+        let election = self.state.elections.get(episode);
+        let Some(election) = election.filter(|election| !election.is_won) else {
             return;
         };
-        let kind = match election.has_failed() {
-            false => self.election_kind(),
-            true if election.is_in_minority => &IN_MINORITY,
-            true if election.is_split() => &SPLIT_VOTE,
-            true => &FAILED,
+        let is_failure = |kind| [&FAILED, &SPLIT_VOTE].contains(&kind);
+        let kind = match self.log.episode(episode).kind {
+            _ if election.is_in_minority => &IN_MINORITY,
+            _ if !election.has_failed() => self.election_kind(),
+            known if is_failure(known) => return,
+            _ if election.is_split() => &SPLIT_VOTE,
+            _ => &FAILED,
         };
-        let has_round = !election.is_in_minority
-            && election
-                .campaigns
-                .iter()
-                .any(|campaign| campaign.heard != 0);
-        let episode = self.log.episode_mut(episode);
-        (episode.kind, episode.round) = (kind, has_round.then_some(Hue::Grey));
+        let is_heard = election
+            .campaigns
+            .iter()
+            .any(|campaign| campaign.heard != 0);
+        let entry = self.log.episode_mut(episode);
+        entry.kind = kind;
+        entry.round = (is_heard && !election.is_in_minority).then_some(Hue::Grey);
+        if is_failure(kind)
+            && let Some(failure) = election.failure()
+        {
+            self.tell(episode, failure);
+        }
+    }
+
+    pub(super) fn review_campaign(&mut self, candidate: NodeId) {
+        if let Some((episode, ..)) = self.campaign(candidate) {
+            self.classify(episode);
+        }
     }
 
     fn election_kind(&self) -> &'static EpisodeKind {
@@ -309,9 +318,8 @@ impl Observer<'_, '_> {
     }
 
     pub(super) fn end_campaign(&mut self, server: NodeId) {
-        let id = self.id;
         if let Some((episode, _, campaign)) = self.campaign(server) {
-            campaign.end = Some(id);
+            campaign.has_ended = true;
             self.classify(episode);
         }
     }
@@ -351,7 +359,10 @@ impl Observer<'_, '_> {
             VoteReason::NotVoter => Some(MissingVote::NotVoter),
         };
         campaign.heard |= 1 << voter;
-        self.classify(episode);
+        // Other refusals are reviewed at their reply. These may get none.
+        if matches!(vote.reason, VoteReason::HasLeader(_) | VoteReason::NotVoter) {
+            self.classify(episode);
+        }
     }
 
     /// `grant` has the term of a granted vote, and whether it is a PreVote.
@@ -365,16 +376,18 @@ impl Observer<'_, '_> {
         let Some((episode, term, campaign)) = self.campaign(candidate) else {
             return;
         };
-        let counts = grant == Some((term, campaign.is_prevote)) && campaign.votes & 1 << voter == 0;
+        let is_current = grant == Some((term, campaign.is_prevote));
+        let counts = is_current && campaign.votes & 1 << voter == 0;
         if counts {
             campaign.missing[usize::from(voter)] = loss;
         }
-        if loss.is_some() || !counts && campaign.send != send {
+        if loss.is_some() || !is_current && campaign.send != send {
             return self.classify(episode);
         }
-        campaign.answered |= 1 << voter;
-        if counts {
+        if is_current {
             campaign.votes |= 1 << voter;
+            let tally = counts.then(|| campaign.tally());
+            self.state.votes.push((self.id, tally));
             self.log.cite(self.id);
         }
         self.assign(self.id, Some(episode));
@@ -382,7 +395,7 @@ impl Observer<'_, '_> {
             .state
             .elections
             .get(episode)
-            .is_some_and(|election| election.winner.is_none())
+            .is_some_and(|election| !election.is_won)
         {
             self.log.decide(episode, self.id);
         }
@@ -396,9 +409,28 @@ impl Observer<'_, '_> {
         match status.role {
             Role::Leader if !was_leader => self.on_win(status.term),
             Role::Follower if was_leader => self.on_step_down(is_new_term),
-            Role::Follower => self.end_campaign(node),
+            Role::Follower => self.withdraw(status.term),
             _ => {}
         }
+    }
+
+    /// Ends a campaign. If another election is the cause, it is told there.
+    fn withdraw(&mut self, term: Term) {
+        let Some((own, ..)) = self.campaign(self.record.node) else {
+            return;
+        };
+        self.end_campaign(self.record.node);
+        let cause = self.log.owner(self.state.input);
+        let rival = cause.filter(|&cause| self.state.elections.get(cause).is_some());
+        let mut episode = rival.unwrap_or(own);
+        // The step of an election before the latest fault is finished.
+        if self.first_of(episode) < self.state.last_fault {
+            episode = self.log.begin(&WITHDRAWAL, self.id);
+            self.join_latest_cause(episode);
+        }
+        self.tell(episode, Fact::Withdrawal(term));
+        self.assign(self.state.input, cause.or(Some(episode)));
+        self.log.cite(self.state.input);
     }
 
     fn on_win(&mut self, term: Term) {
@@ -414,51 +446,19 @@ impl Observer<'_, '_> {
                 self.at(self.state.input).kind == RecordKind::Receive,
             );
         }
-        let Some(mut episode) = self.server(node).election else {
+        let Some((mut episode, _, campaign)) = self.campaign(node) else {
             return;
         };
-        self.end_campaign(node);
-        let (kind, is_after_fault) = (
-            self.election_kind(),
-            self.first_of(episode) < self.state.last_fault,
-        );
-        let Some(mut election) = self.state.elections.get_mut(episode) else {
-            return;
-        };
-        // A second winner, which only a broken protocol allows, and a win that a repair made
-        // possible are told separately.
-        if election.winner.is_some() || election.is_in_minority && is_after_fault {
-            let campaigns = election
-                .campaigns
-                .iter()
-                .filter(|campaign| campaign.server == node)
-                .cloned()
-                .collect();
-            episode = self.log.begin(kind, self.id);
-            election = self.state.elections.insert(
-                episode,
-                Election {
-                    term,
-                    campaigns,
-                    ..Election::default()
-                },
-            );
-        }
-        election.winner = Some(node);
-        let failures = if election.failures_before <= FAILURES_TOLD_SINGLY {
-            election.failures_before
-        } else {
-            0
-        };
-        for failure in
-            std::iter::successors(Some(episode), |&later| self.log.episode(later).joined_to)
-                .skip(1)
-                .take(failures)
-        {
-            if let Some(failure) = self.state.elections.get_mut(failure) {
-                failure.precedes_win = true;
+        campaign.has_ended = true;
+        let (tally, kind) = (campaign.tally(), self.election_kind());
+        if let Some(election) = self.state.elections.get_mut(episode) {
+            election.is_in_minority = false;
+            // A second winner, which only a broken protocol allows, gets its own bar.
+            if std::mem::replace(&mut election.is_won, true) {
+                episode = self.log.begin(kind, self.id);
             }
         }
+        self.tell(episode, Fact::Win(term, tally));
         let won = self.log.episode_mut(episode);
         (won.kind, won.round) = (kind, Some(Hue::Amber));
         self.take_effects(episode);
@@ -483,7 +483,8 @@ impl Observer<'_, '_> {
             RecordKind::Timeout => (StepDown::NoMajority, self.begin_at_input(&STEP_DOWN)),
             _ => (StepDown::Removed, self.log.begin(&STEP_DOWN, self.id)),
         };
-        self.state.step_downs.insert(episode, reason);
+        self.tell(episode, Fact::StepDown(reason));
+        self.feature_uncommitted_appends();
         self.join_latest_cause(episode);
         self.take_effects(episode);
         self.log.decide(episode, self.id);
@@ -491,13 +492,6 @@ impl Observer<'_, '_> {
             StepDown::HigherTerm(_) => {
                 self.log.feature(input);
                 self.state.effects_owner = owner;
-                // The same message may begin a catch-up, which is told second.
-                if let Some(catch_up) = owner.filter(|&owner| self.first_of(owner) == input) {
-                    self.log.episode_mut(catch_up).first = self.id;
-                    self.log.assign(self.id, owner);
-                    self.log.decide(catch_up, self.id);
-                    self.log.join(catch_up, episode);
-                }
             }
             StepDown::Removed => self.log.episode_mut(episode).joined_to = owner,
             StepDown::NoMajority => {}

@@ -1,7 +1,7 @@
 //! Clients' commands, expired leases and wait timeouts. A job with several locks has an episode for
 //! each command.
 
-use super::Observer;
+use super::{Fact, Observer};
 use crate::protocol::locks::LockEffectKind;
 use crate::protocol::note::{HeldLocksNote, LockChange};
 use crate::protocol::{
@@ -10,6 +10,7 @@ use crate::protocol::{
 };
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::frame::Status;
+use lightcone_trace::hints::Hue;
 use lightcone_trace::{DropReason, NodeId, RecordId, RecordKind, drop_reason};
 use std::collections::VecDeque;
 
@@ -28,63 +29,20 @@ static SESSION_END: EpisodeKind =
 static WAIT_TIMEOUT: EpisodeKind = EpisodeKind::new("wait timeout", "wait timeouts")
     .folded_after(2)
     .headline();
-static LATE_ANSWER: EpisodeKind = EpisodeKind::new("late answer", "late answers");
-
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Topic {
-    #[default]
-    Request,
-    /// A request that the client could not send at first, or a job's later command.
-    NextCommand,
-    /// The rest of a request that was stuck in an earlier step.
-    Retry,
-    /// A command that takes effect again, which only a broken protocol allows.
-    Duplicate,
-    Expiry,
-    /// The end of a session after a restart, or after an expiry that an earlier step tells.
-    SessionEnd,
-    WaitTimeout,
-    LateAnswer,
-}
-
-/// What delays a request or a keep-alive.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Delay {
-    EarlierRequest,
-    Lost(RecordId),
-    /// A process that is "down", "paused" or "cut off".
-    Unavailable(NodeId, &'static str),
-    NoLeader,
-    NoMajority(NodeId),
-    Replication,
-}
 
 /// Something that happens to one client's locks.
 #[derive(Clone, Default)]
 pub(super) struct Operation {
-    pub(super) topic: Topic,
     pub(super) client: NodeId,
     /// `None` until it is sent.
     pub(super) ask: Option<ClientRequest>,
-    pub(super) delay: Option<Delay>,
-    /// The number of lost requests and answers.
-    pub(super) losses: u32,
-    pub(super) last_loss: Option<RecordId>,
-    has_timed_out: bool,
+    /// The first timeout that made the client send it again.
+    retry: Option<RecordId>,
     has_lost_replication: bool,
     /// The last leader that it reached.
-    pub(super) leader: Option<NodeId>,
+    leader: Option<NodeId>,
     /// The record that first applies its entry, or answers the read.
     pub(super) commit: Option<RecordId>,
-    pub(super) blockers: Vec<NodeId>,
-    /// A client that is granted a lock while it is paused.
-    pub(super) paused_holder: Option<NodeId>,
-    pub(super) lost_answer: Option<RecordId>,
-    /// The receipt of the answer to a read, or of one that was lost before.
-    pub(super) answer: Option<RecordId>,
-    /// The record that lists the locks that the client gives up with its session.
-    pub(super) given_up: Option<RecordId>,
-    pub(super) fails_request: bool,
 }
 
 #[derive(Clone, Default)]
@@ -101,19 +59,14 @@ pub(super) struct ClientState {
     pub(super) wait_timeout: Option<EpisodeId>,
     /// The last record that lists the locks it believes it holds.
     pub(super) belief: Option<RecordId>,
-    lost_keep_alive: Option<RecordId>,
+    /// Whether the awaited result was lost.
+    pub(super) has_missed_answer: bool,
 }
 
 impl ClientState {
-    fn position(&self, serial: u32) -> Option<usize> {
-        self.commands
-            .iter()
-            .rposition(|(known, _)| *known <= serial)
-            .filter(|&i| self.commands[i].0 == serial)
-    }
-
     pub(super) fn command(&self, serial: u32) -> Option<EpisodeId> {
-        Some(self.commands[self.position(serial)?].1)
+        let (known, episode) = self.commands.iter().rfind(|(known, _)| *known <= serial)?;
+        (*known == serial).then_some(*episode)
     }
 
     pub(super) fn current_command(&self) -> Option<EpisodeId> {
@@ -126,6 +79,7 @@ impl ClientState {
 
     pub(super) fn crash(&mut self) {
         self.jobs.clear();
+        self.has_missed_answer = false;
         (self.has_started_job, self.awaited, self.belief) = (false, None, None);
     }
 }
@@ -142,28 +96,25 @@ impl Observer<'_, '_> {
             .expect("a client refers only to operations")
     }
 
-    fn begin_operation(&mut self, topic: Topic, client: NodeId) -> EpisodeId {
-        let episode = self.begin_at_input(match topic {
-            Topic::Request | Topic::NextCommand | Topic::Retry | Topic::Duplicate => &REQUEST,
-            Topic::Expiry => &EXPIRY,
-            Topic::SessionEnd => &SESSION_END,
-            Topic::WaitTimeout => &WAIT_TIMEOUT,
-            Topic::LateAnswer => &LATE_ANSWER,
-        });
-        self.state.operations.insert(
-            episode,
-            Operation {
-                topic,
-                client,
-                ..Operation::default()
-            },
-        );
+    /// It is trivial until it has a fact.
+    fn begin_operation(&mut self, kind: &'static EpisodeKind, client: NodeId) -> EpisodeId {
+        let episode = self.begin_at_input(kind);
+        self.log.episode_mut(episode).is_trivial = true;
+        self.state
+            .operations
+            .insert(episode, Operation::default())
+            .client = client;
         episode
     }
 
-    /// Whether a fault, a repair or a new leader is told after an episode.
-    fn is_overtaken(&self, episode: EpisodeId) -> bool {
-        self.first_of(episode) < self.state.last_fault || Some(episode) < self.state.last_win
+    /// Tells what a client finds out. If it has just resumed, that is the effect of the action.
+    fn tell_news(&mut self, episode: EpisodeId, fact: Fact) {
+        let resumption = self.log.current_action().filter(|&action| {
+            let action = self.at(self.first_of(action));
+            action.kind == RecordKind::Resume
+                && (action.node, action.at_us) == (self.record.node, self.record.at_us)
+        });
+        self.tell(resumption.unwrap_or(episode), fact);
     }
 
     /// The episode of a command that is not committed yet. Opening a session counts towards the job
@@ -178,32 +129,12 @@ impl Observer<'_, '_> {
         episode.filter(|&episode| self.operation(episode).commit.is_none())
     }
 
-    fn note_delay(&mut self, episode: EpisodeId, delay: Delay) {
-        // Otherwise a request that reaches no leader would have no arrow.
-        if self.operation(episode).delay.is_none()
-            && matches!(delay, Delay::Lost(_) | Delay::Unavailable(..))
-        {
-            self.log.feature(self.id);
-        }
-        let is_overtaken = self.is_overtaken(episode);
-        let operation = self.operation(episode);
-        if operation.delay.is_none() || !is_overtaken {
-            if let Delay::Lost(loss) = delay {
-                operation.losses += 1;
-                operation.last_loss = Some(loss);
-            }
-            operation.delay.get_or_insert(delay);
-            if matches!(delay, Delay::NoMajority(_)) {
-                operation.delay = Some(delay);
-            }
-        }
-    }
-
     pub(super) fn on_client_request(&mut self) {
         let client = self.record.node;
-        let episode = self.begin_operation(Topic::Request, client);
+        let episode = self.begin_operation(&REQUEST, client);
+        self.tell(episode, Fact::Request);
         if !self.client(client).jobs.is_empty() {
-            self.operation(episode).delay = Some(Delay::EarlierRequest);
+            self.tell(episode, Fact::Postponed("finish an earlier request"));
         }
         self.client(client).jobs.push_back(episode);
     }
@@ -213,20 +144,19 @@ impl Observer<'_, '_> {
         let Some(mut episode) = self.client(node).current_command() else {
             return;
         };
-        let is_latest = episode as usize + 1 == self.log.episodes().len();
-        if self.client(node).has_started_job || !is_latest {
-            let previous =
-                std::mem::replace(&mut episode, self.begin_operation(Topic::NextCommand, node));
+        if self.client(node).has_started_job {
+            let previous = std::mem::replace(&mut episode, self.begin_operation(&REQUEST, node));
             self.log.join(episode, previous);
+            self.tell(episode, Fact::Request);
+        } else if self.first_of(episode) != self.state.input {
+            self.tell(episode, Fact::SentLate);
         }
         let operation = self.operation(episode);
-        operation.ask = Some(ask.clone());
-        operation
-            .delay
-            .take_if(|delay| *delay == Delay::EarlierRequest);
+        (operation.ask, operation.retry) = (Some(ask.clone()), None);
         let client = self.client(node);
         client.commands.push((serial, episode));
         (client.has_started_job, client.awaited) = (true, None);
+        client.has_missed_answer = false;
     }
 
     pub(super) fn on_ask_sent(&mut self, server: NodeId, serial: u32, ask: &ClientRequest) {
@@ -241,44 +171,17 @@ impl Observer<'_, '_> {
         self.assign(self.id, Some(episode));
         if !is_new && self.at(input).kind == RecordKind::Timeout {
             self.assign(input, Some(episode));
-            self.operation(episode).has_timed_out = true;
+            self.operation(episode).retry.get_or_insert(input);
         }
-        if self.log.faults().status(server) == Status::Paused {
-            self.note_delay(episode, Delay::Unavailable(server, "paused"));
+        if serial == 0 {
+            self.tell_once(episode, Fact::Postponed("open a new session"));
+        } else if self.log.faults().status(server) == Status::Paused {
+            self.tell_once(episode, Fact::PausedServer);
         }
-    }
-
-    /// The episode in which a command makes progress at this leader. If it was stuck in an earlier
-    /// step, that is a new one.
-    fn continue_command(&mut self, client: NodeId, serial: u32) -> Option<EpisodeId> {
-        let (node, position) = (self.record.node, self.client(client).position(serial)?);
-        let earlier = self.client(client).commands[position].1;
-        let is_overtaken = self.is_overtaken(earlier);
-        let operation = self.operation(earlier);
-        let was_stuck = operation.has_timed_out
-            || operation.delay.is_some()
-            || operation.leader.is_some_and(|leader| leader != node);
-        if !(was_stuck && is_overtaken) && operation.commit.is_none() {
-            return Some(earlier);
-        }
-        let ask = operation.ask.clone();
-        let topic = if operation.commit.is_some() {
-            Topic::Duplicate
-        } else {
-            Topic::Retry
-        };
-        let episode = self.begin_operation(topic, client);
-        self.operation(episode).ask = ask;
-        self.log.episode_mut(episode).joined_to = self
-            .log
-            .current_action()
-            .filter(|&action| action + 1 == episode);
-        self.client(client).commands[position].1 = episode;
-        Some(episode)
     }
 
     pub(super) fn on_ask(&mut self, client: NodeId, server: NodeId, serial: u32) {
-        let Some(mut episode) = self.open_command(client, serial) else {
+        let Some(episode) = self.open_command(client, serial) else {
             return;
         };
         if self.record.kind == RecordKind::Drop {
@@ -287,21 +190,23 @@ impl Observer<'_, '_> {
         if self.server(server).role != Role::Leader || serial == 0 {
             return;
         }
-        if self.state.reaches_majority(self.log, server) {
-            episode = self.continue_command(client, serial).unwrap_or(episode);
-        } else {
-            self.note_delay(episode, Delay::NoMajority(server));
-        }
         self.assign(self.id, Some(episode));
-        if self.operation(episode).leader.replace(server) != Some(server) {
-            self.log.feature(self.id);
+        let earlier = self.operation(episode).leader.replace(server);
+        if earlier == Some(server) {
+            return;
+        }
+        self.log.feature(self.id);
+        let retry = self.operation(episode).retry;
+        if !self.state.reaches_majority(self.log, server) {
+            self.tell(episode, Fact::ReachesMinorityLeader);
+        } else if retry.is_some_and(|timeout| timeout < self.record.cause) {
+            self.tell(episode, Fact::Retry);
         }
     }
 
     fn on_lost_try(&mut self, episode: EpisodeId) {
-        // A message that the user drops has its own step.
-        if self.operation(episode).leader.is_none() && drop_reason(self.record) != DropReason::Act {
-            self.note_delay(episode, Delay::Lost(self.id));
+        if self.operation(episode).leader.is_none() {
+            self.tell_loss(episode);
             self.log.cite(self.id);
         }
     }
@@ -322,13 +227,6 @@ impl Observer<'_, '_> {
         }
     }
 
-    pub(super) fn on_keep_alive(&mut self, client: NodeId) {
-        self.assign(self.id, None);
-        if self.record.kind == RecordKind::Drop {
-            self.client(client).lost_keep_alive = Some(self.id);
-        }
-    }
-
     pub(super) fn on_answer(
         &mut self,
         client: NodeId,
@@ -341,10 +239,7 @@ impl Observer<'_, '_> {
             .open_command(client, serial)
             .filter(|&open| serial > 0 || self.log.owner(self.record.cause) == Some(open));
         match (answer, open) {
-            (ClientReply::Table(_), Some(_)) if kind == RecordKind::Send => {
-                let Some(episode) = self.continue_command(client, serial) else {
-                    return;
-                };
+            (ClientReply::Table(_), Some(episode)) if kind == RecordKind::Send => {
                 self.operation(episode).commit = Some(self.id);
                 self.client(client).awaited = Some(episode);
                 if !self.cx.ctx.setup.broken.stale_reads {
@@ -352,16 +247,16 @@ impl Observer<'_, '_> {
                 }
             }
             _ if kind == RecordKind::Send => {}
-            (ClientReply::Alive, _) => {
-                self.client(client).lost_keep_alive = None;
-                self.on_keep_alive(client);
-            }
+            (ClientReply::Alive, _) => self.assign(self.id, None),
             (ClientReply::NotLeader(_) | ClientReply::NotVoter(_), Some(open))
                 if kind == RecordKind::Drop =>
             {
                 self.on_lost_try(open)
             }
-            (ClientReply::NotLeader(None), Some(open)) => self.note_delay(open, Delay::NoLeader),
+            // This adds nothing if another delay is told already.
+            (ClientReply::NotLeader(None), Some(open)) if self.state.facts(open).len() == 1 => {
+                self.tell_once(open, Fact::NoLeader)
+            }
             (
                 ClientReply::NotLeader(_)
                 | ClientReply::NotVoter(_)
@@ -397,14 +292,11 @@ impl Observer<'_, '_> {
                 .is_some_and(|(last, _)| *last == serial);
         let awaited = client.awaited.filter(|_| is_current);
         self.assign(id, awaited);
-        let Some(mut episode) = awaited else { return };
-        let last_fault = self.state.last_fault;
-        let has_resumed =
-            self.at(last_fault).kind == RecordKind::Resume && self.at(last_fault).node == node;
-        let is_loss = self.record.kind == RecordKind::Drop;
-        let operation = self.operation(episode);
-        if is_loss {
-            if *operation.lost_answer.get_or_insert(id) == id {
+        let Some(episode) = awaited else { return };
+        if self.record.kind == RecordKind::Drop {
+            let is_known = std::mem::replace(&mut self.client(node).has_missed_answer, true);
+            if !is_known && drop_reason(self.record) != DropReason::Act {
+                self.tell(episode, Fact::Loss);
                 self.log.feature(id);
             }
             return;
@@ -413,15 +305,11 @@ impl Observer<'_, '_> {
         if matches!(answer, ClientReply::Outcome(Outcome::Granted(_))) && note.is_none() {
             return;
         }
-        if operation.commit < Some(last_fault) && (has_resumed || operation.lost_answer.is_some()) {
-            episode = self.begin_operation(Topic::LateAnswer, node);
-            self.join_latest_cause(episode);
-        }
-        let lost_answer = self.operation(episode).lost_answer;
-        if lost_answer
-            .is_none_or(|loss| self.cx.history.trace.message(self.at(loss).message).to == node)
-        {
-            self.operation(episode).answer = Some(id);
+        let fault = self.at(self.state.last_fault);
+        let has_resumed = (fault.node, fault.at_us) == (node, self.record.at_us);
+        let is_late = std::mem::take(&mut self.client(node).has_missed_answer) || has_resumed;
+        if is_late && !matches!(answer, ClientReply::Table(_)) {
+            self.tell_news(episode, Fact::LateAnswer);
         }
         self.log.feature(id);
         self.client(node).awaited = None;
@@ -429,52 +317,28 @@ impl Observer<'_, '_> {
 
     /// The episode in which a client's session ends. The client and the leader each notice that on
     /// their own.
-    fn session_end(&mut self, client: NodeId, topic: Topic) -> EpisodeId {
+    fn session_end(&mut self, client: NodeId, kind: &'static EpisodeKind) -> EpisodeId {
         let known = self.client(client).expiry;
-        if let Some(episode) = known.filter(|&episode| !self.is_overtaken(episode)) {
-            return episode;
-        }
-        let is_told = known.is_some_and(|episode| !self.log.episode(episode).is_trivial);
-        let episode = self.begin_operation(if is_told { Topic::SessionEnd } else { topic }, client);
-        let leader = self.state.leader();
-        let obstacle = self.log.faults().obstacle(client, leader.unwrap_or(client));
-        let last_loss = self.client(client).lost_keep_alive;
-        let recent_loss = last_loss
-            .filter(|&loss| self.at(loss).at_us + self.cx.ctx.setup.lease_us > self.record.at_us);
-        self.operation(episode).delay = match (obstacle, leader) {
-            (Some(obstacle), _) => Some(Delay::Unavailable(client, obstacle)),
-            (_, None) => Some(Delay::NoLeader),
-            (_, Some(leader)) if !self.state.reaches_majority(self.log, leader) => {
-                Some(Delay::NoMajority(leader))
-            }
-            _ => recent_loss.map(Delay::Lost),
-        };
-        let cause = self
-            .log
-            .current_action()
-            .filter(|_| is_told || topic == Topic::SessionEnd);
-        let begun = self.log.episode_mut(episode);
-        (begun.is_trivial, begun.joined_to) = (true, cause);
-        self.client(client).expiry = Some(episode);
-        episode
+        // An expiry that a deposed leader proposed may have come to nothing.
+        let known = known.filter(|&known| {
+            !self.log.episode(known).is_trivial || self.first_of(known) > self.state.last_fault
+        });
+        let episode = known.unwrap_or_else(|| self.begin_operation(kind, client));
+        *self.client(client).expiry.insert(episode)
     }
 
     /// Tells that the client knows of the end of its session.
-    fn notice_session_end(&mut self, topic: Topic) -> Option<&mut Operation> {
+    fn notice_session_end(&mut self, fact: Fact) {
         // The record of a timer that the user fires stays in its action.
-        if self
+        let own = self
             .log
             .current_action()
-            .is_some_and(|action| self.first_of(action) == self.id)
-        {
-            return None;
-        }
-        let episode = self.session_end(self.record.node, topic);
-        self.log.episode_mut(episode).is_trivial = false;
+            .filter(|&action| self.first_of(action) == self.id);
+        let episode = own.unwrap_or_else(|| self.session_end(self.record.node, &EXPIRY));
+        self.tell_news(episode, fact);
         self.assign(self.id, Some(episode));
         self.log.feature(self.id);
         self.client(self.record.node).awaited = None;
-        Some(self.operation(episode))
     }
 
     pub(super) fn on_belief(&mut self, locks: &HeldLocksNote) {
@@ -493,22 +357,23 @@ impl Observer<'_, '_> {
             }
             LockChange::Granted { .. } | LockChange::Released => false,
         };
-        if has_ended && let Some(operation) = self.notice_session_end(Topic::Expiry) {
-            operation.given_up = before;
+        if has_ended {
+            self.notice_session_end(Fact::LeaseEnd { belief: before });
         }
     }
 
     pub(super) fn on_client_reply(&mut self, reply: &ClientReplyNote) {
         let client = self.client(reply.client);
-        client.jobs.pop_front();
+        let job = client.jobs.pop_front();
         client.has_started_job = false;
         if let Some(episode) = self.log.owner(self.state.input) {
             self.assign(self.id, Some(episode));
         }
-        if reply.outcome == Some(Outcome::Expired)
-            && let Some(operation) = self.notice_session_end(Topic::Expiry)
-        {
-            operation.fails_request = true;
+        if reply.outcome == Some(Outcome::Expired) {
+            self.notice_session_end(Fact::RequestExpired);
+        } else if let Some(read) = job.filter(|_| reply.table.is_some()) {
+            let server = self.at(self.at(self.state.input).cause).node;
+            self.tell(read, Fact::Read { server });
         }
     }
 
@@ -517,17 +382,14 @@ impl Observer<'_, '_> {
         match *command {
             Command::Noop | Command::Configure(_) => None,
             Command::Acquire { call, .. } | Command::Release { call, .. } => {
-                self.continue_command(call.client, call.serial)
+                self.client(call.client).command(call.serial)
             }
-            Command::Expire { client, .. } => Some(self.session_end(client, Topic::Expiry)),
-            Command::Register { client, .. } => Some(self.session_end(client, Topic::SessionEnd)),
+            Command::Expire { client, .. } => Some(self.session_end(client, &EXPIRY)),
+            Command::Register { client, .. } => Some(self.session_end(client, &SESSION_END)),
             Command::Withdraw { call } => {
                 let open = self.client(call.client).wait_timeout;
-                let open = open
-                    .filter(|&open| self.log.episode(open).is_trivial && !self.is_overtaken(open));
                 let episode =
-                    open.unwrap_or_else(|| self.begin_operation(Topic::WaitTimeout, call.client));
-                self.log.episode_mut(episode).is_trivial = true;
+                    open.unwrap_or_else(|| self.begin_operation(&WAIT_TIMEOUT, call.client));
                 self.client(call.client).wait_timeout = Some(episode);
                 Some(episode)
             }
@@ -565,7 +427,13 @@ impl Observer<'_, '_> {
 
     fn commit_operation(&mut self, episode: EpisodeId, applied: &AppliedEntry) {
         self.close_round(episode);
-        self.log.episode_mut(episode).is_trivial = false;
+        let outcome = applied.reply.map(|reply| reply.outcome);
+        if matches!(
+            outcome,
+            Some(Outcome::NotHeld | Outcome::Aborted | Outcome::Expired)
+        ) {
+            self.log.episode_mut(episode).round = Some(Hue::Grey);
+        }
         if !applied.cycles.is_empty() {
             self.log.episode_mut(episode).kind = &DEADLOCK;
         } else if matches!(*applied.entry.command, Command::Acquire { .. })
@@ -576,32 +444,33 @@ impl Observer<'_, '_> {
         {
             self.log.episode_mut(episode).kind = &ABORT;
         }
-        self.operation(episode).commit = Some(self.id);
+        let (id, mut blockers) = (self.id, Vec::new());
+        let is_repeated = self.operation(episode).commit.replace(id).is_some();
         if let Command::Acquire { call, resource, .. } | Command::Release { call, resource } =
             &*applied.entry.command
         {
-            let operation = self.operation(episode);
-            // The loss of one copy delays nothing if another arrives.
-            operation
-                .delay
-                .take_if(|delay| matches!(delay, Delay::Lost(_)) && !operation.has_timed_out);
-            self.operation(episode).blockers = self
+            blockers = self
                 .state
                 .locks
                 .blockers(call.client, resource)
                 .unwrap_or_default();
             self.client(call.client).awaited = Some(episode);
-            if self.operation(episode).has_lost_replication && self.follows_retransmission() {
-                self.note_delay(episode, Delay::Replication);
+            if is_repeated {
+                self.tell(episode, Fact::Duplicate);
+            } else if self.operation(episode).has_lost_replication && self.follows_retransmission()
+            {
+                self.tell(episode, Fact::SlowReplication);
             }
         }
+        self.tell(episode, Fact::Commit { blockers });
         for effect in applied.effects.iter() {
+            let client = effect.client;
             if effect.kind == LockEffectKind::Granted
-                && self.log.faults().status(effect.client) == Status::Paused
+                && self.log.faults().status(client) == Status::Paused
             {
-                self.operation(episode).paused_holder = Some(effect.client);
+                self.tell(episode, Fact::PausedHolder(client));
             }
-            self.client(effect.client).awaited =
+            self.client(client).awaited =
                 (effect.kind != LockEffectKind::Expired).then_some(episode);
         }
     }

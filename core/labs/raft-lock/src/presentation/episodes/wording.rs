@@ -1,22 +1,25 @@
-//! The sentences for episodes, and the closing sentence.
+//! The clauses for facts, and the closing sentence.
 
 mod cluster;
 mod elections;
+mod messages;
 mod requests;
 
-use super::{Cx, RaftNarrator, note_at};
+pub(super) use messages::name_message;
+
+use super::{Cx, Fact, RaftNarrator, note_at};
 use crate::protocol::locks::{Resource, deadlock};
 use crate::protocol::log::config::servers_in;
-use crate::protocol::{AppliedEntry, LockTable, Message, Mode, Note, Request, setup};
+use crate::protocol::{AppliedEntry, Command, LockTable, Mode, Note, Request, setup};
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::labels::short_name;
 use lightcone_protocol::episodes::{
-    EpisodeId, EpisodeLog, Wording, count_in_words, join_with_and, loss_reason,
+    Clause, EpisodeId, EpisodeLog, Wording, agree, count_in_words, join_with_and, short_list,
 };
 use lightcone_spec::Values;
 use lightcone_trace::{NodeId, Record, RecordId};
 
-/// Longer lists of locks or clients end with a count.
+/// More locks than this are only counted.
 const LISTED_MAX: usize = 3;
 
 pub(super) struct Writer<'a, 'b> {
@@ -25,28 +28,14 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) log: &'a EpisodeLog,
 }
 
-/// "a, b, c and 4 more".
-fn short_list(mut items: Vec<String>) -> String {
-    if items.len() > LISTED_MAX + 1 {
-        let rest = format!("{} more", items.len() - LISTED_MAX);
-        items.truncate(LISTED_MAX);
-        items.push(rest);
-    }
-    join_with_and(items)
-}
-
 /// "lock a", "locks a and b".
 fn lock_names(locks: &[&str]) -> String {
-    let names = locks.iter().map(|lock| short_name(lock)).collect();
+    let mut names = locks.iter().map(|lock| short_name(lock));
     format!(
         "{} {}",
         agree(locks.len(), "lock", "locks"),
-        short_list(names)
+        short_list(&mut names)
     )
-}
-
-fn agree<'a>(count: usize, singular: &'a str, plural: &'a str) -> &'a str {
-    if count == 1 { singular } else { plural }
 }
 
 /// "x, y, and z".
@@ -55,28 +44,6 @@ fn join_clauses(clauses: &[String]) -> String {
         [others @ .., last] if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
         _ => clauses.concat(),
     }
-}
-
-pub(super) fn name_message(message: &Message) -> Option<&'static str> {
-    Some(match message {
-        Message::RequestVote { pre: false, .. } => "the vote request",
-        Message::Vote {
-            granted: true,
-            pre: false,
-            ..
-        } => "the vote",
-        Message::Vote { granted: false, .. } | Message::AppendReply { result: Err(_), .. } => {
-            "the refusal"
-        }
-        Message::RequestVote { .. } => "the PreVote request",
-        Message::Vote { .. } => "the PreVote answer",
-        Message::AppendEntries { entries, .. } if entries.is_empty() => "a heartbeat",
-        Message::AppendEntries { entries, .. } => agree(entries.len(), "the entry", "the entries"),
-        Message::AppendReply { .. } => "the acknowledgement",
-        Message::InstallSnapshot { .. } => "the snapshot",
-        Message::KeepAlive { .. } => "a keep-alive",
-        _ => return None,
-    })
 }
 
 impl<'b> Writer<'_, 'b> {
@@ -88,20 +55,32 @@ impl<'b> Writer<'_, 'b> {
         self.cx.ctx.name(node)
     }
 
+    /// The process at the other end of a record's message.
+    fn peer(&self, id: RecordId) -> &str {
+        let record = self.at(id);
+        let route = self.cx.history.trace.message(record.message);
+        self.name(if route.from == record.node {
+            route.to
+        } else {
+            route.from
+        })
+    }
+
+    /// A clause whose subject is the record's process.
+    fn clause(&self, id: RecordId, verb: &'static str, rest: impl Into<String>) -> Clause {
+        Clause::new(id, self.name(self.at(id).node), verb, rest)
+    }
+
     fn names(&self, nodes: &[NodeId]) -> String {
-        short_list(nodes.iter().map(|&node| self.name(node).into()).collect())
+        short_list(&mut nodes.iter().map(|&node| self.name(node).into()))
     }
 
     fn server_names(&self, mask: u16) -> String {
         join_with_and(servers_in(mask).map(|server| self.name(server)))
     }
 
-    fn loss_reason(&self, loss: RecordId) -> String {
-        loss_reason(self.cx.history.trace, &self.cx.ctx.names, self.at(loss))
-    }
-
-    fn applied(&self, commit: Option<RecordId>) -> Option<&'b AppliedEntry> {
-        if let Note::Applied(applied) = note_at(self.cx, commit?)? {
+    fn applied(&self, commit: RecordId) -> Option<&'b AppliedEntry> {
+        if let Note::Applied(applied) = note_at(self.cx, commit)? {
             Some(applied)
         } else {
             None
@@ -124,45 +103,99 @@ impl<'b> Writer<'_, 'b> {
         setup::parse_request(self.cx.ctx, request.node, request.operation.name, args).ok()
     }
 
-    /// A heading for an episode that needs none in the step of its cause.
-    fn minor_heading(&self, episode: EpisodeId, heading: &'static str) -> &'static str {
-        let is_sequel = self.log.episode(episode).joined_to.is_some_and(|cause| {
-            let mut between = (cause + 1..episode).map(|other| self.log.episode(other));
-            between.all(|other| {
-                other.is_trivial || other.joined_to >= Some(cause) && other.kind.told_singly > 0
-            })
-        });
-        if is_sequel { "" } else { heading }
+    pub(super) fn clauses(&self, episode: EpisodeId) -> Vec<Clause> {
+        let mut clauses = Vec::new();
+        for &(id, ref fact) in self.state.facts(episode) {
+            if let Fact::Commit { blockers } = fact {
+                clauses.extend(self.describe_commit(id, blockers).unwrap_or_default());
+            } else {
+                let clause = self
+                    .election_clause(id, fact)
+                    .or_else(|| self.cluster_clause(episode, id, fact))
+                    .or_else(|| self.request_clause(episode, id, fact));
+                clauses.extend(clause);
+            }
+            if let Some(flaw) = self.flaw(id, fact) {
+                clauses.push(Clause::sentence(id, format!("Broken on purpose: {flaw}.")));
+            }
+        }
+        clauses
     }
 
-    pub(super) fn describe(&self, episode: EpisodeId) -> Option<Wording> {
-        self.describe_operation(episode)
-            .or_else(|| self.describe_election(episode))
-            .or_else(|| self.describe_step_down(episode))
-            .or_else(|| self.describe_catch_up(episode))
-            .or_else(|| self.describe_server_request(episode))
+    /// What a switch changes about a fact.
+    fn flaw(&self, id: RecordId, fact: &Fact) -> Option<&'static str> {
+        let setup = &self.cx.ctx.setup;
+        let (broken, skipped, locks) = (&setup.broken, &setup.skipped_checks, &setup.locks);
+        Some(match fact {
+            Fact::Win(2.., _) if broken.no_election_restriction => "voters do not compare logs",
+            Fact::CatchUp { dropped: 1.., .. } if skipped.truncate_on_stale => {
+                "every append truncates the log"
+            }
+            Fact::CatchUp { .. } if skipped.no_log_check => "the preceding entry is not checked",
+            Fact::OldTermCommit(_) => "no entry of its own term is needed",
+            Fact::Members(_) if broken.no_joint_consensus => "there is no joint consensus",
+            Fact::Members(_) if broken.no_catch_up => "new voters need not catch up first",
+            Fact::Members(_) if broken.overlapping_changes => "changes may overlap",
+            Fact::Duplicate if locks.no_dedupe => "duplicates are not detected",
+            Fact::Read { .. } if broken.stale_reads => "no majority confirms a read",
+            Fact::Commit { .. } => match *self.applied(id)?.entry.command {
+                Command::Expire { .. } if broken.no_local_expiry => {
+                    "clients do not time their leases"
+                }
+                _ if locks.victim_outside_cycle && !self.applied(id)?.cycles.is_empty() => {
+                    "the victim need not be in the cycle"
+                }
+                _ => return None,
+            },
+            _ => return None,
+        })
+    }
+
+    /// An episode is named after its result.
+    pub(super) fn describe(&self, episode: EpisodeId) -> Wording {
+        let (clauses, entry) = (self.clauses(episode), self.log.episode(episode));
+        let decided = clauses
+            .iter()
+            .filter(|clause| clause.record <= entry.deciding);
+        let heading = match decided.rev().find_map(|clause| clause.heading.clone()) {
+            Some(heading) if self.state.elections.get(episode).is_none() => heading,
+            _ => self
+                .election_heading(episode)
+                .unwrap_or_else(|| capitalised(entry.kind.singular)),
+        };
+        Wording::of(heading, clauses)
     }
 
     pub(super) fn describe_repetition(&self, episodes: &[EpisodeId]) -> Option<Wording> {
-        self.describe_operations(episodes)
-            .or_else(|| self.describe_elections(episodes))
-            .or_else(|| {
-                let count = capitalised(&count_in_words(
-                    episodes.len(),
-                    "",
-                    self.log.episode(episodes[0]).kind.plural,
-                ));
-                let text = self
-                    .describe_catch_ups(episodes)
-                    .or_else(|| self.describe_server_requests(episodes));
-                let step_downs = || {
-                    format!(
-                        "A leader steps down {}.",
-                        count_in_words(episodes.len(), "", "times")
-                    )
-                };
-                Some(Wording::new(count, text.unwrap_or_else(step_downs)))
-            })
+        if let Some(wording) = self
+            .describe_operations(episodes)
+            .or_else(|| self.describe_minority(episodes))
+        {
+            return Some(wording);
+        }
+        let plural = self.log.episode(episodes[0]).kind.plural;
+        let count = capitalised(&count_in_words(episodes.len(), "", plural));
+        let mut facts: Vec<_> = episodes
+            .iter()
+            .flat_map(|&id| self.state.facts(id))
+            .collect();
+        facts.sort_by_key(|(id, _)| *id);
+        let last = facts
+            .into_iter()
+            .rev()
+            .find_map(|&(id, ref fact)| match fact {
+                Fact::Win(..) | Fact::Defeat(..) | Fact::SplitVote { .. } | Fact::StepDown(_) => {
+                    self.election_clause(id, fact)
+                }
+                Fact::Members(_) | Fact::CatchUp { .. } | Fact::Snapshot(_) => {
+                    self.cluster_clause(episodes[0], id, fact)
+                }
+                _ => None,
+            })?;
+        Some(Wording::new(
+            &count,
+            format!("{count} follow. Most recently, {}", last.text()),
+        ))
     }
 
     /// Clauses that say who holds and who waits. A lock that none of its holders believes it holds
@@ -188,7 +221,7 @@ impl<'b> Writer<'_, 'b> {
                 a.queue.is_empty() && b.queue.is_empty() && owners(a) == owners(b)
             })
             .collect();
-        if groups.len() > LISTED_MAX + 1 {
+        if groups.len() > LISTED_MAX {
             let waiters = table.resources.values().map(|lock| lock.queue.len()).sum();
             let held = count_in_words(table.resources.len(), "", "locks are held");
             let waits =
@@ -279,11 +312,21 @@ impl<'b> Writer<'_, 'b> {
             let command = client
                 .current_command()
                 .and_then(|episode| state.operations.get(episode));
-            if command.is_some_and(|command| {
-                command.commit.is_none() || command.lost_answer > command.answer
-            }) {
+            if command.is_some_and(|command| command.commit.is_none() || client.has_missed_answer) {
                 unanswered.push(node);
             }
+        }
+        let unsent: usize = state
+            .clients
+            .iter()
+            .map(|client| client.jobs.len().saturating_sub(1))
+            .sum();
+        if unsent > 0 {
+            clauses.push(count_in_words(
+                unsent,
+                "later request is unsent",
+                "later requests are unsent",
+            ));
         }
         if !unanswered.is_empty() {
             clauses.push(format!(

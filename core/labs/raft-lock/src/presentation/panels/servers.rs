@@ -80,8 +80,19 @@ fn describe_uncommitted_entry(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) 
         .filter(|(_, (log, _))| log.term_at(index) == Some(term))
         .map(|(node, _)| node);
     let holders = join_names(ctx, &holders.collect::<Vec<NodeId>>(), "and");
+    let prospect = if logs.iter().any(|(_, commit)| *commit >= index) {
+        format!("Another entry {index} is committed, so this one will be overwritten")
+    } else if logs
+        .iter()
+        .any(|(log, commit)| log.term_at(*commit) > Some(term))
+    {
+        // Terms never decrease along a log.
+        "An earlier entry of a later term is committed, so this one will be overwritten".into()
+    } else {
+        "A commit needs answers from a majority".into()
+    };
     Some(format!(
-        "Entry {index} of term {term} is on {holders}. A commit needs answers from a majority."
+        "Entry {index} of term {term} is on {holders}. {prospect}."
     ))
 }
 

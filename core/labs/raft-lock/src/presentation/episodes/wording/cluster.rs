@@ -1,14 +1,13 @@
 //! Catch-ups, changes of members, transfers, and the effects of faults.
 
 use super::{Writer, agree};
-use crate::presentation::episodes::cluster::{ActionEffect, CatchUp, ServerRequest};
-use crate::presentation::episodes::note_at;
+use crate::presentation::episodes::cluster::ActionEffect;
+use crate::presentation::episodes::{Fact, note_at};
 use crate::protocol::note::ReconfigureResult;
 use crate::protocol::server::membership::MembershipEdit;
-use crate::protocol::{Command, Message, Note, Request, ServerReplyNote};
-use lightcone_base::format::capitalised;
-use lightcone_protocol::episodes::{EpisodeId, Wording, count_in_words};
-use lightcone_trace::{Action, NONE, Record, RecordKind};
+use crate::protocol::{Config, Message, Note, Request, ServerReplyNote};
+use lightcone_protocol::episodes::{Clause, EpisodeId, count_in_words};
+use lightcone_trace::{Action, NONE, Record, RecordId, RecordKind};
 
 fn entries(count: u32) -> String {
     count_in_words(count as usize, "entry", "entries")
@@ -35,205 +34,127 @@ fn effect_of_loss(message: &Message) -> &'static str {
 }
 
 impl Writer<'_, '_> {
-    pub(super) fn describe_catch_up(&self, episode: EpisodeId) -> Option<Wording> {
-        let CatchUp {
-            servers,
-            overwritten,
-            leader,
-            new,
-            dropped,
-            snapshot,
-            ..
-        } = *self.state.catch_ups.get(episode)?;
-        let (server, leader) = (self.server_names(servers), self.name(leader));
-        let text = match (dropped, snapshot, new) {
-            (1.., ..) if !servers.is_power_of_two() => {
-                let others = servers & !overwritten;
-                let rest = if others == 0 {
-                    String::new()
-                } else {
-                    format!(", and sends {} missing ones", self.server_names(others))
-                };
-                format!(
-                    "{leader} overwrites entries on {}{rest}.",
-                    self.server_names(overwritten)
-                )
-            }
-            (_, Some(_), _) if !servers.is_power_of_two() => {
-                format!("{leader} sends {server} a snapshot or missing entries.")
-            }
-            _ if !servers.is_power_of_two() => {
-                format!("{leader} sends {server} entries that they lack.")
-            }
-            (1.., _, 0) => format!(
-                "An append from {leader} makes {server} delete {}.",
-                entries(dropped)
-            ),
-            (1.., ..) => format!(
-                "{leader} overwrites {} in {server}'s log.",
-                entries(dropped)
-            ),
-            (_, Some(index), 0) => {
-                format!("{leader} sends {server} a snapshot up to entry {index}.")
-            }
-            (_, Some(index), _) => {
-                format!(
-                    "{leader} sends {server} a snapshot up to entry {index}, and {}.",
-                    entries(new)
-                )
-            }
-            (.., 1) => format!("{server} gets a missing entry from {leader}."),
-            _ => format!(
-                "{server} gets {} from {leader}.",
-                count_in_words(new as usize, "", "missing entries")
-            ),
+    pub(super) fn cluster_clause(
+        &self,
+        episode: EpisodeId,
+        id: RecordId,
+        fact: &Fact,
+    ) -> Option<Clause> {
+        let from_leader = |verb, what: String| {
+            self.clause(id, verb, format!("{what} from {}", self.peer(id)))
+                .shared()
         };
-        let heading = match snapshot {
-            _ if dropped > 0 => "Overwrite",
-            Some(_) => "Snapshot",
-            None => self.minor_heading(episode, "Catch-up"),
-        };
-        Some(Wording::new(heading, text))
-    }
-
-    pub(super) fn describe_catch_ups(&self, episodes: &[EpisodeId]) -> Option<String> {
-        let (mut servers, mut dropped) = (0u16, 0);
-        for &episode in episodes {
-            let catch_up = self.state.catch_ups.get(episode)?;
-            servers |= if catch_up.dropped > 0 {
-                catch_up.overwritten
-            } else {
-                catch_up.servers
-            };
-            dropped += catch_up.dropped;
-        }
-        let (names, count) = (self.server_names(servers), servers.count_ones() as usize);
-        Some(match dropped {
-            0 => format!("{names} {} up.", agree(count, "catches", "catch")),
-            _ => format!(
-                "{} of {names} are overwritten.",
-                capitalised(&entries(dropped))
+        Some(match *fact {
+            Fact::CatchUp { new, dropped: 0 } => {
+                let missing = count_in_words(new as usize, "missing entry", "missing entries");
+                from_leader("get", missing).headed("Catch-up")
+            }
+            Fact::CatchUp { new: 0, dropped } => {
+                from_leader("delete", format!("{} after an append", entries(dropped)))
+                    .headed("Overwrite")
+            }
+            Fact::CatchUp { new, dropped } => {
+                let change = format!("{} with {}", entries(dropped), entries(new));
+                from_leader("overwrite", change).headed("Overwrite")
+            }
+            Fact::Snapshot(index) => {
+                from_leader("install", format!("a snapshot up to entry {index}")).headed("Snapshot")
+            }
+            Fact::MinorityAppend(new) => {
+                let new = count_in_words(new as usize, "uncommitted entry", "uncommitted entries");
+                from_leader("store", new).headed("Replication")
+            }
+            Fact::OldTermCommit(index) => {
+                self.clause(id, "commit", format!("entry {index} of an earlier term"))
+            }
+            Fact::Members(config) => self
+                .clause(id, "commit", self.describe_config(config))
+                .headed("Members"),
+            Fact::TimeoutNow => self.clause(
+                id,
+                "tell",
+                format!("{} to start an election", self.peer(id)),
             ),
+            Fact::ServerRequest => match self.server_task(episode) {
+                Some((heading, task)) => self
+                    .clause(id, "be", format!("asked to {task}"))
+                    .headed(heading),
+                None => self.clause(id, "report", "its metrics").headed("Metrics"),
+            },
+            Fact::ServerReply => self.describe_server_reply(episode, id)?,
+            _ => return None,
         })
     }
 
-    fn describe_committed_members(&self, request: &ServerRequest) -> Option<String> {
-        let Command::Configure(config) = *self.applied(request.commit)?.entry.command else {
-            return None;
-        };
+    fn describe_config(&self, config: Config) -> String {
         if config.is_joint() {
-            return Some("Old and new voters now decide jointly.".into());
+            return "the joint configuration of old and new voters".into();
         }
-        let start = if request.joint_commit.is_some() {
-            "After joint consensus,"
-        } else {
-            "Now"
-        };
         let learners = match config.learners.count_ones() as usize {
             0 => String::new(),
             count => {
-                format!(
-                    "; {} {}",
-                    self.server_names(config.learners),
-                    agree(count, "is a learner", "are learners")
-                )
+                let role = agree(count, "is a learner", "are learners");
+                format!("; {} {role}", self.server_names(config.learners))
             }
         };
-        Some(format!(
-            "{start} {}{learners}.",
+        format!(
+            "a configuration: {}{learners}",
             self.describe_voters(config.voters)
-        ))
-    }
-
-    pub(super) fn describe_server_request(&self, episode: EpisodeId) -> Option<Wording> {
-        let request = self.state.server_requests.get(episode)?;
-        let name = self.name(self.at(self.log.episode(episode).first).node);
-        let members = self.describe_committed_members(request);
-        let (heading, task) = match self.request(episode) {
-            Some(Request::Metrics) => {
-                return Some(Wording::new(
-                    "Metrics",
-                    format!("{name} reports its metrics."),
-                ));
-            }
-            Some(Request::Transfer(to)) => ("Transfer", format!("hand over to {}", self.name(to))),
-            Some(Request::Members(edit)) => (
-                "Members",
-                match edit {
-                    MembershipEdit::AddVoter(server) => {
-                        format!("add {}", self.server_names(server))
-                    }
-                    MembershipEdit::AddLearner(server) => {
-                        format!("make {} a learner", self.server_names(server))
-                    }
-                    MembershipEdit::Remove(server) => {
-                        format!("remove {}", self.server_names(server))
-                    }
-                    MembershipEdit::SetVoters(voters) => {
-                        format!("change the voters to {}", self.server_names(voters))
-                    }
-                },
-            ),
-            _ => {
-                return Some(Wording::new(
-                    "Members",
-                    format!("{name} commits a change of members. {}", members?),
-                ));
-            }
-        };
-        let result = match request.reply.and_then(|reply| note_at(self.cx, reply)) {
-            Some(Note::Served(reply)) => match **reply {
-                ServerReplyNote::Members { result, .. } => match result {
-                    ReconfigureResult::Done if members.is_some() => "",
-                    ReconfigureResult::Done => ", and reports that this is done",
-                    ReconfigureResult::NotLeader => ", but it is not the leader",
-                    ReconfigureResult::Busy => ", but it is busy with another change",
-                    ReconfigureResult::LastVoter => ", but that would leave no voter",
-                    ReconfigureResult::TooSlow => ", but a new server does not catch up in time",
-                    ReconfigureResult::Unknown => ", but steps down before it is done",
-                },
-                ServerReplyNote::Transfer { result, .. } => match result {
-                    "not the leader" => ", but it is not the leader",
-                    "it leads already" => ", which changes nothing",
-                    "not a voter" => ", which is not a voter",
-                    "another transfer is under way" => ", but it is busy with another transfer",
-                    "timed out" => ", but the transfer times out",
-                    "stepped down" => ", and tells it to start an election",
-                    _ => ", but steps down before it is done",
-                },
-                ServerReplyNote::Metrics(_) => "",
-            },
-            _ => ", and has not finished yet",
-        };
-        let loss = request
-            .loss
-            .map(|loss| format!("TimeoutNow is lost {}.", self.loss_reason(loss)));
-        let text = format!(
-            "{name} is asked to {task}{result}. {}",
-            members.or(loss).unwrap_or_default()
-        );
-        Some(Wording::new(heading, text.trim_end()))
-    }
-
-    pub(super) fn describe_server_requests(&self, episodes: &[EpisodeId]) -> Option<String> {
-        self.state.server_requests.get(episodes[0])?;
-        let count = capitalised(&count_in_words(
-            episodes.len(),
-            "",
-            self.log.episode(episodes[0]).kind.plural,
-        ));
-        let mut requests = episodes
-            .iter()
-            .rev()
-            .filter_map(|&episode| self.state.server_requests.get(episode));
-        let members = requests
-            .find_map(|request| self.describe_committed_members(request))
-            .unwrap_or_default();
-        Some(
-            format!("{count} are attempted. {members}")
-                .trim_end()
-                .into(),
         )
+    }
+
+    /// The heading and the words for a transfer or a change of members.
+    fn server_task(&self, episode: EpisodeId) -> Option<(&'static str, String)> {
+        let edit = match self.request(episode)? {
+            Request::Transfer(to) => {
+                return Some(("Transfer", format!("hand over to {}", self.name(to))));
+            }
+            Request::Members(edit) => edit,
+            Request::Metrics | Request::Client(..) => return None,
+        };
+        let names = |servers| self.server_names(servers);
+        let task = match edit {
+            MembershipEdit::AddVoter(server) => format!("add {}", names(server)),
+            MembershipEdit::AddLearner(server) => format!("make {} a learner", names(server)),
+            MembershipEdit::Remove(server) => format!("remove {}", names(server)),
+            MembershipEdit::SetVoters(voters) => format!("change the voters to {}", names(voters)),
+        };
+        Some(("Members", task))
+    }
+
+    /// A success needs no words if a commit or a step-down shows it.
+    fn describe_server_reply(&self, episode: EpisodeId, id: RecordId) -> Option<Clause> {
+        let Note::Served(reply) = note_at(self.cx, id)? else {
+            return None;
+        };
+        let (verb, reason) = match **reply {
+            ServerReplyNote::Members { result, .. } => match result {
+                ReconfigureResult::Done if self.log.episode(episode).round.is_some() => {
+                    return None;
+                }
+                ReconfigureResult::Done => {
+                    return Some(self.clause(id, "report", "that the change is done"));
+                }
+                ReconfigureResult::NotLeader => ("refuse", "it is not the leader"),
+                ReconfigureResult::Busy => ("refuse", "it is busy with another change"),
+                ReconfigureResult::LastVoter => ("refuse", "no voter would be left"),
+                ReconfigureResult::TooSlow => ("abandon", "a new server has not caught up in time"),
+                ReconfigureResult::Unknown => ("abandon", "its leadership ends"),
+            },
+            ServerReplyNote::Transfer { result, .. } => match result {
+                "stepped down" => return None,
+                "not the leader" => ("refuse", "it is not the leader"),
+                "it leads already" => ("ignore", "it leads already"),
+                "not a voter" => ("refuse", "that server is not a voter"),
+                "another transfer is under way" => ("refuse", result),
+                "timed out" => ("abandon", "the transfer has timed out"),
+                _ => ("abandon", "its leadership ends"),
+            },
+            ServerReplyNote::Metrics(_) => return None,
+        };
+        let (_, task) = self.server_task(episode)?;
+        let clause = self.clause(id, verb, format!("the request to {task}, because {reason}"));
+        Some(clause.briefly(format!("the request, because {reason}")))
     }
 
     pub(crate) fn describe_effect(&self, action: EpisodeId, has_sequel: bool) -> Option<String> {
@@ -253,7 +174,13 @@ impl Writer<'_, '_> {
                 Some("It keeps its locks for now, but cannot renew its lease.".into())
             }
             Crash | Pause if !is_server => Some("It holds no lock.".into()),
-            Restart if !is_server => (!has_sequel).then(|| "It asks for a new session.".into()),
+            Restart if !is_server => Some("It asks for a new session.".into()),
+            Restart if self.cx.ctx.setup.broken.term_not_persisted => {
+                Some("Broken on purpose: it has not saved its term.".into())
+            }
+            Restart if self.cx.ctx.setup.broken.vote_not_persisted => {
+                Some("Broken on purpose: it remembers no vote.".into())
+            }
             Resume if !is_server => None,
             Partition if effect.leader_has_majority && !holders.is_empty() => Some(format!(
                 "{} cannot renew {}.",

@@ -1,16 +1,32 @@
 //! Who gets a lock, who waits, and who loses one.
 
-use super::{LISTED_MAX, Writer, agree, join_clauses, lock_names};
-use crate::presentation::episodes::requests::{Delay, Operation, Topic};
-use crate::presentation::labels;
+use super::{LISTED_MAX, Writer, join_clauses, lock_names, name_message};
+use crate::presentation::episodes::{Fact, note_at};
 use crate::protocol::locks::{LockEffect, LockEffectKind};
 use crate::protocol::{
-    AppliedEntry, ClientReply, ClientRequest, Command, Job, Message, Mode, Outcome, Request,
+    AppliedEntry, ClientRequest, Command, Job, Message, Mode, Note, Outcome, Request,
 };
 use lightcone_base::format::capitalised;
-use lightcone_lab_common::labels::short_name;
-use lightcone_protocol::episodes::{EpisodeId, Wording, count_in_words, join_with_and};
-use lightcone_trace::{DropReason, NodeId, RecordId, drop_reason};
+use lightcone_protocol::episodes::{
+    Clause, EpisodeId, Wording, count_in_words, join_with_and, loss_reason,
+};
+use lightcone_trace::{NodeId, RecordId};
+use std::collections::BTreeSet;
+
+fn lock_in_mode(lock: &str, mode: Mode) -> String {
+    let prefix = if mode == Mode::Shared { "shared " } else { "" };
+    format!("{prefix}{}", lock_names(&[lock]))
+}
+
+/// What follows "asks" or "the request".
+pub(super) fn purpose(ask: &ClientRequest) -> String {
+    match ask {
+        ClientRequest::Acquire(lock, mode) => format!("for {}", lock_in_mode(lock, *mode)),
+        ClientRequest::Release(lock) => format!("to release {}", lock_names(&[lock])),
+        ClientRequest::Locks => "for the lock table".into(),
+        ClientRequest::Register => "for a new session".into(),
+    }
+}
 
 fn effects_of(applied: &AppliedEntry, kind: LockEffectKind) -> impl Iterator<Item = &LockEffect> {
     applied
@@ -30,494 +46,342 @@ fn aborted_clients(applied: &AppliedEntry) -> Vec<NodeId> {
 /// The locks that an abort or expiry takes from their holders, or else those whose queues it
 /// leaves.
 fn lost_locks(applied: &AppliedEntry, kind: LockEffectKind, were_held: bool) -> Vec<&str> {
-    effects_of(applied, kind)
-        .filter(|effect| (effect.token > 0) == were_held)
-        .map(|effect| &*effect.resource)
-        .collect()
-}
-
-/// Empty, or such as " and loses lock a".
-fn aborted_locks(applied: &AppliedEntry) -> String {
-    match &lost_locks(applied, LockEffectKind::Aborted, true)[..] {
-        locks @ [_, ..] if aborted_clients(applied).len() == 1 => {
-            format!(" and loses {}", lock_names(locks))
-        }
-        _ => String::new(),
-    }
+    let effects = effects_of(applied, kind).filter(|effect| (effect.token > 0) == were_held);
+    let locks: BTreeSet<&str> = effects.map(|effect| &*effect.resource).collect();
+    locks.into_iter().collect()
 }
 
 impl Writer<'_, '_> {
-    pub(super) fn describe_operation(&self, episode: EpisodeId) -> Option<Wording> {
-        let operation = self.state.operations.get(episode)?;
-        let (name, applied) = (self.name(operation.client), self.applied(operation.commit));
-        let (heading, mut text) = match operation.topic {
-            Topic::Request | Topic::NextCommand | Topic::Retry | Topic::Duplicate => {
-                self.describe_command(episode, operation)?
-            }
-            Topic::Expiry => ("Lease expires", self.describe_session_end(operation)),
-            Topic::SessionEnd => (
-                self.minor_heading(episode, "Session ends"),
-                self.describe_session_end(operation),
-            ),
-            Topic::WaitTimeout => {
-                let awaited = lock_names(&lost_locks(applied?, LockEffectKind::Aborted, false));
-                (
-                    "Wait timeout",
-                    format!(
-                        "{name} has waited too long for {awaited}, so it is aborted{}.",
-                        aborted_locks(applied?)
-                    ),
-                )
-            }
-            Topic::LateAnswer => {
-                let answer = match self.answer(operation.answer)? {
-                    ClientReply::Outcome(outcome) => {
-                        labels::outcome_name(*outcome).replace('-', " ")
-                    }
-                    ClientReply::Table(table) => {
-                        join_clauses(&self.describe_table(&table.machine, |_, _| true))
-                    }
-                    _ => "aborted".into(),
-                };
-                (
-                    self.minor_heading(episode, "Answer"),
-                    format!("{name} finally gets its answer: {answer}."),
-                )
-            }
+    /// The [`purpose`] of an episode's command, which may not have been sent yet.
+    fn task(&self, episode: EpisodeId) -> Option<String> {
+        let Some(Request::Client(job, _)) = self.request(episode) else {
+            return self
+                .state
+                .operations
+                .get(episode)?
+                .ask
+                .as_ref()
+                .map(purpose);
         };
-        text.extend(applied.and_then(|applied| self.describe_grants(operation.client, applied)));
-        text.extend(
-            operation
-                .paused_holder
-                .map(|client| format!(" {} is paused and does not know yet.", self.name(client))),
-        );
-        if let Some(loss) = operation
-            .lost_answer
-            .filter(|&loss| drop_reason(self.at(loss)) != DropReason::Act)
-        {
-            let client = self.name(self.cx.history.trace.message(self.at(loss).message).to);
-            let answer = if operation.answer > Some(loss) {
-                "first answer"
-            } else {
-                "answer"
-            };
-            text += &format!(
-                " The {answer} to {client} is lost {}.",
-                self.loss_reason(loss)
-            );
-        }
-        Some(Wording::new(heading, text))
-    }
-
-    fn answer(&self, receipt: Option<RecordId>) -> Option<&ClientReply> {
-        if let Message::Answer { answer, .. } = self.cx.history.message(self.at(receipt?))? {
-            Some(answer)
-        } else {
-            None
-        }
-    }
-
-    /// A sentence about the other clients that get a lock.
-    fn describe_grants(&self, client: NodeId, applied: &AppliedEntry) -> Option<String> {
-        let grants: Vec<&LockEffect> = effects_of(applied, LockEffectKind::Granted)
-            .filter(|grant| grant.client != client)
-            .collect();
-        let describe = |grants: &[&LockEffect]| {
-            let clients: Vec<NodeId> = grants.iter().map(|grant| grant.client).collect();
-            format!(
-                "{} {} lock {}",
-                self.names(&clients),
-                agree(clients.len(), "gets", "share"),
-                short_name(&grants[0].resource)
-            )
-        };
-        let clauses: Vec<String> = grants
-            .chunk_by(|a, b| a.resource == b.resource)
-            .map(describe)
-            .collect();
-        match clauses.len() {
-            0 => None,
-            1..=LISTED_MAX => Some(format!(" {}.", join_clauses(&clauses))),
-            count => Some(format!(" Waiting clients get {count} locks.")),
-        }
-    }
-
-    /// Empty, or a sentence after a space.
-    fn describe_delay(&self, operation: &Operation) -> String {
-        let at_first = if operation.commit.is_some() {
-            " at first"
-        } else {
-            ""
-        };
-        match operation.delay {
-            None => String::new(),
-            Some(Delay::EarlierRequest) => " It must finish an earlier request first.".into(),
-            Some(Delay::Lost(loss)) => {
-                let (reason, route) = (
-                    self.loss_reason(loss),
-                    self.cx.history.trace.message(self.at(loss).message),
-                );
-                let retry = if operation.commit.is_some() {
-                    ", so it retries"
-                } else {
-                    ""
-                };
-                match operation.losses as usize {
-                    count @ 2.. => {
-                        let losses = format!(
-                            "At first, {}",
-                            count_in_words(count, "", "requests or replies are lost")
-                        );
-                        match self.loss_reason(operation.last_loss.unwrap_or(loss)) {
-                            last if last != reason => {
-                                format!(" {losses}: one {reason}, and another {last}.")
-                            }
-                            _ if count == 2 => format!(" {losses} {reason}."),
-                            _ => format!(" {losses}, at least two of them {reason}."),
-                        }
-                    }
-                    _ if self.answer(Some(loss)).is_some() => {
-                        format!(
-                            " A redirect from {} is lost {reason}{retry}.",
-                            self.name(route.from)
-                        )
-                    }
-                    _ if drop_reason(self.at(loss)) == DropReason::Crashed => {
-                        format!(" Its message is lost {reason}{retry}.")
-                    }
-                    _ => format!(
-                        " Its message to {} is lost {reason}{retry}.",
-                        self.name(route.to)
-                    ),
-                }
-            }
-            Some(Delay::Unavailable(server, state)) => {
-                format!(" It tries {}, which is {state}.", self.name(server))
-            }
-            Some(Delay::NoLeader) => format!(" It finds no leader{at_first}."),
-            Some(Delay::NoMajority(leader)) => {
-                format!(" It tries {}, which has no majority.", self.name(leader))
-            }
-            Some(Delay::Replication) => " Message loss between the servers delays it.".into(),
-        }
-    }
-
-    /// A heading, and what follows "asks".
-    fn describe_task(
-        &self,
-        episode: EpisodeId,
-        operation: &Operation,
-    ) -> Option<(&'static str, String)> {
-        let acquire = |locks: &[&str], mode| {
-            (
-                "Lock",
-                format!(
-                    "for {}{}",
-                    if mode == Mode::Shared { "shared " } else { "" },
-                    lock_names(locks)
-                ),
-            )
-        };
-        let job = match (operation.ask.clone(), self.request(episode)) {
-            (Some(ClientRequest::Acquire(lock, mode)), _) => Job::Acquire(lock, mode),
-            (Some(ClientRequest::Release(lock)), _) => Job::Release(lock),
-            (Some(_), _) => Job::Locks,
-            (None, Some(Request::Client(job, _))) => job,
-            (None, _) => return None,
-        };
-        Some(match job {
-            Job::Acquire(lock, mode) => acquire(&[&lock], mode),
+        Some(purpose(&match job {
+            Job::Acquire(lock, mode) => ClientRequest::Acquire(lock, mode),
             Job::Work {
                 resources, mode, ..
-            } => acquire(
-                &resources.iter().map(|lock| &**lock).collect::<Vec<_>>(),
-                mode,
-            ),
-            Job::Release(lock) => ("Release", format!("to release {}", lock_names(&[&lock]))),
-            Job::Locks => ("Read", "for the lock table".into()),
-        })
+            } => ClientRequest::Acquire(resources.first()?.clone(), mode),
+            Job::Release(lock) => ClientRequest::Release(lock),
+            Job::Locks => ClientRequest::Locks,
+        }))
     }
 
-    fn describe_command(
+    pub(super) fn request_clause(
         &self,
         episode: EpisodeId,
-        operation: &Operation,
-    ) -> Option<(&'static str, String)> {
-        let (name, delay) = (self.name(operation.client), self.describe_delay(operation));
-        let (heading, task) = self.describe_task(episode, operation)?;
-        let asks = match operation.topic {
-            Topic::Duplicate => format!("{name}'s request {task} takes effect again"),
-            Topic::Retry => format!("{name}'s request {task} gets through"),
-            _ => format!("{name} asks {task}"),
-        };
-        let Some(commit) = operation.commit else {
-            return Some((
+        id: RecordId,
+        fact: &Fact,
+    ) -> Option<Clause> {
+        let task = self.task(episode);
+        let (heading, verb, rest) = match *fact {
+            Fact::Request => ("Request", "ask", task?),
+            Fact::Postponed(duty) => ("Request", "must", format!("first {duty}")),
+            Fact::SentLate => ("Request", "now send", format!("its request {}", task?)),
+            Fact::PausedServer => (
                 "Request",
-                match operation.leader {
-                    _ if !delay.is_empty() => format!("{asks}.{delay}"),
-                    Some(leader) => {
-                        format!(
-                            "{asks}. {} has the request, but no majority has confirmed it yet.",
-                            self.name(leader)
-                        )
-                    }
-                    None => format!("{asks}, and has no answer yet."),
-                },
-            ));
-        };
-        let leader = self.name(self.at(commit).node);
-        let Some(applied) = self.applied(operation.commit) else {
-            let result = match self.answer(operation.answer) {
-                Some(ClientReply::Table(table)) => {
-                    let sender = self.name(
-                        self.cx
-                            .history
-                            .trace
-                            .message(self.at(operation.answer?).message)
-                            .from,
-                    );
-                    format!(
-                        "{sender} answers that {}",
-                        join_clauses(&self.describe_table(&table.machine, |_, _| true))
-                    )
-                }
-                _ => format!("{leader} sends it"),
-            };
-            return Some((heading, format!("{asks}.{delay} {result}.")));
-        };
-        if !aborted_clients(applied).is_empty() {
-            return Some(self.describe_abort(operation, applied, &asks, &delay));
-        }
-        let is_plain = delay.is_empty()
-            && operation.topic != Topic::Retry
-            && operation.topic != Topic::Duplicate;
-        let text = match applied.reply.map(|reply| reply.outcome) {
-            Some(Outcome::Granted(_)) if applied.effects.is_empty() => {
-                format!("{asks}.{delay} It already holds it, so {leader} grants it again.")
+                "try",
+                format!("{}, which is paused", self.peer(id)),
+            ),
+            Fact::NoLeader => (
+                "No leader",
+                "hear",
+                format!("that {} knows no leader", self.peer(id)),
+            ),
+            Fact::ReachesMinorityLeader => {
+                let rest = format!("{}'s request, but cannot reach a majority", self.peer(id));
+                ("No majority", "receive", rest)
             }
-            Some(Outcome::Granted(_)) if is_plain && operation.topic == Topic::NextCommand => {
-                format!("{asks}, and gets it.")
+            Fact::Retry => {
+                let name = self.name(self.at(id).node);
+                let clause = Clause::new(
+                    id,
+                    self.peer(id),
+                    "reach",
+                    format!("{name} with a retry of its request {}", task?),
+                );
+                return Some(
+                    clause
+                        .briefly(format!("{name} with a retry"))
+                        .headed("Retry"),
+                );
             }
-            Some(Outcome::Granted(_)) if !is_plain => {
-                format!("{asks}.{delay} {leader} grants the lock.")
-            }
-            Some(Outcome::Granted(_)) => {
-                format!("{asks}. {leader} commits the request and grants it.")
-            }
-            Some(Outcome::Queued) if is_plain => {
-                return Some((
-                    "Wait",
-                    format!("{asks}, and {}.", self.describe_wait(operation)),
+            Fact::SlowReplication => ("Replication", "have", "had to resend an entry".into()),
+            Fact::Loss => return Some(self.describe_loss(id)?.headed("Loss")),
+            Fact::Duplicate => ("Duplicate", "apply", format!("the request {} again", task?)),
+            Fact::PausedHolder(client) => {
+                return Some(Clause::new(
+                    id,
+                    self.name(client),
+                    "be",
+                    "paused and does not know yet",
                 ));
+            }
+            Fact::LateAnswer => {
+                let answer = name_message(self.cx.history.message(self.at(id))?);
+                (
+                    "Answer",
+                    "finally get",
+                    format!("{answer} from {}", self.peer(id)),
+                )
+            }
+            Fact::Read { server } => {
+                let Note::Replied(reply) = note_at(self.cx, id)? else {
+                    return None;
+                };
+                let table = self.describe_table(&reply.table.as_ref()?.machine, |_, _| true);
+                (
+                    "Read",
+                    "get",
+                    format!("{}'s answer: {}", self.name(server), join_clauses(&table)),
+                )
+            }
+            Fact::LeaseEnd { belief } => {
+                let locks = lock_names(&self.believed_locks(belief));
+                (
+                    "Lease expires",
+                    "give",
+                    format!("up {locks}, because its lease has expired"),
+                )
+            }
+            Fact::RequestExpired => (
+                "Lease expires",
+                "abandon",
+                "its request along with its expired session".into(),
+            ),
+            _ => return None,
+        };
+        Some(self.clause(id, verb, rest).headed(heading))
+    }
+
+    fn describe_loss(&self, id: RecordId) -> Option<Clause> {
+        let (history, record) = (&self.cx.history, self.at(id));
+        let route = history.trace.message(record.message);
+        let (from, to) = (self.name(route.from), self.name(route.to));
+        let reason = loss_reason(history.trace, &self.cx.ctx.names, record);
+        let message = match history.message(record)? {
+            Message::Ask { .. } => format!("{from}'s message to {to}"),
+            other => format!("{} from {from} to {to}", capitalised(&name_message(other))),
+        };
+        Some(Clause::new(id, message, "be", format!("lost {reason}")))
+    }
+
+    /// The command's own result, and what follows for other clients.
+    pub(super) fn describe_commit(&self, id: RecordId, blockers: &[NodeId]) -> Option<Vec<Clause>> {
+        let applied = self.applied(id)?;
+        let (client, mut clauses) = match *applied.entry.command {
+            Command::Acquire {
+                call,
+                ref resource,
+                mode,
+            } => {
+                let lock = lock_in_mode(resource, mode);
+                let mut clauses = self
+                    .describe_aborts(id, call.client, &lock)
+                    .unwrap_or_default();
+                if let Some(mut result) = self.describe_result(id, call.client, &lock, blockers) {
+                    // An abort names the step.
+                    result.heading.take_if(|_| !clauses.is_empty());
+                    clauses.push(result);
+                }
+                if effects_of(applied, LockEffectKind::Granted)
+                    .any(|grant| grant.client == call.client)
+                {
+                    let grant = format!("{lock} to {}", self.name(call.client));
+                    let grant = self.clause(id, "grant", grant);
+                    let follows_abort = !aborted_clients(applied).is_empty();
+                    clauses.push(if follows_abort {
+                        grant
+                    } else {
+                        grant.briefly("it")
+                    });
+                }
+                (call.client, clauses)
+            }
+            Command::Release { call, ref resource } => {
+                let lock = lock_names(&[resource]);
+                (
+                    call.client,
+                    vec![self.describe_result(id, call.client, &lock, blockers)?],
+                )
+            }
+            Command::Withdraw { call } => {
+                let lock = lock_names(&lost_locks(applied, LockEffectKind::Aborted, false));
+                (call.client, self.describe_aborts(id, call.client, &lock)?)
+            }
+            Command::Expire { client, .. } | Command::Register { client, .. } => {
+                (client, self.describe_session_end(id, client, applied))
+            }
+            Command::Noop | Command::Configure(_) => return None,
+        };
+        let grants = effects_of(applied, LockEffectKind::Granted);
+        let grants: Vec<_> = grants.filter(|grant| grant.client != client).collect();
+        let by_lock = grants.chunk_by(|a, b| a.resource == b.resource);
+        match by_lock.clone().count() {
+            ..=LISTED_MAX => clauses.extend(by_lock.map(|grants| {
+                let clients: Vec<NodeId> = grants.iter().map(|grant| grant.client).collect();
+                let lock = lock_in_mode(&grants[0].resource, grants[0].mode);
+                self.clause(id, "grant", format!("{lock} to {}", self.names(&clients)))
+                    .shared()
+            })),
+            count => {
+                clauses.push(self.clause(id, "grant", format!("{count} locks to waiting clients")))
+            }
+        }
+        Some(clauses)
+    }
+
+    fn describe_result(
+        &self,
+        id: RecordId,
+        client: NodeId,
+        lock: &str,
+        blockers: &[NodeId],
+    ) -> Option<Clause> {
+        let (name, applied) = (self.name(client), self.applied(id)?);
+        let (heading, verb, rest) = match applied.reply.map(|reply| reply.outcome) {
+            Some(Outcome::Aborted) => return None,
+            Some(Outcome::Granted(_)) if applied.effects.is_empty() => (
+                "Lock",
+                "grant",
+                format!("{lock} again to {name}, which already holds it"),
+            ),
+            Some(Outcome::Granted(_)) if !aborted_clients(applied).is_empty() => return None,
+            Some(Outcome::Granted(_)) => {
+                let clause = self.clause(id, "commit", format!("{name}'s request for {lock}"));
+                return Some(clause.briefly("the request").headed("Lock"));
+            }
+            Some(Outcome::Queued) if blockers.is_empty() => {
+                ("Wait", "queue", format!("{name} for {lock}"))
             }
             Some(Outcome::Queued) => {
-                return Some((
-                    "Wait",
-                    format!(
-                        "{asks}.{delay} {name} then {}.",
-                        self.describe_wait(operation)
-                    ),
-                ));
+                let others = self.names(blockers);
+                let clause = Clause::new(id, name, "wait", format!("for {lock} behind {others}"));
+                return Some(clause.briefly(format!("for {others}")).headed("Wait"));
             }
-            Some(Outcome::Released) if is_plain && !applied.effects.is_empty() => {
-                format!(
-                    "{name} releases {}.",
-                    lock_names(&[&applied.effects[0].resource])
-                )
+            Some(Outcome::Released) => {
+                let clause = self.clause(id, "commit", format!("{name}'s release of {lock}"));
+                return Some(clause.briefly("the release").headed("Release"));
             }
-            Some(Outcome::Released) => format!("{asks}.{delay} {leader} commits the release."),
             Some(Outcome::Kept(count)) => {
-                format!(
-                    "{asks}.{delay} It keeps the lock until {}.",
-                    count_in_words(count as usize, "more release", "more releases")
+                let rest = count_in_words(count as usize, "more release", "more releases");
+                (
+                    "Release",
+                    "leave",
+                    format!("{lock} with {name} until {rest}"),
                 )
             }
-            Some(Outcome::NotHeld) => {
-                format!("{asks}.{delay} It does not hold the lock, so nothing changes.")
-            }
-            _ => format!("{asks}.{delay} Its session has ended, so nothing changes."),
-        };
-        Some((heading, text))
-    }
-
-    fn describe_wait(&self, operation: &Operation) -> String {
-        if operation.blockers.is_empty() {
-            "is queued".into()
-        } else {
-            format!("waits for {}", self.names(&operation.blockers))
-        }
-    }
-
-    fn describe_abort(
-        &self,
-        operation: &Operation,
-        applied: &AppliedEntry,
-        asks: &str,
-        delay: &str,
-    ) -> (&'static str, String) {
-        let (name, victims, loses) = (
-            self.name(operation.client),
-            aborted_clients(applied),
-            aborted_locks(applied),
-        );
-        let names = self.names(&victims);
-        let result = match applied.reply.map(|reply| reply.outcome) {
-            Some(Outcome::Granted(_)) => format!(" {name}'s request is granted."),
-            Some(Outcome::Queued) => format!(" {name} {}.", self.describe_wait(operation)),
-            _ => String::new(),
-        };
-        let abort = match &applied.cycles[..] {
-            [] if victims == [operation.client] => {
-                format!("{name} may not wait for an older client, so it is aborted")
-            }
-            [] => format!(
-                "{name} is older, so {names} {} aborted",
-                agree(victims.len(), "is", "are")
+            Some(Outcome::NotHeld) => (
+                "Not held",
+                "find",
+                format!("that {name} does not hold {lock}, so nothing is released"),
             ),
-            [cycle] if !self.cx.ctx.setup.locks.victim_outside_cycle => {
-                format!(
-                    "{names} is {}, so it is aborted",
-                    if cycle.len() == 2 {
-                        "younger"
-                    } else {
-                        "the youngest"
-                    }
-                )
-            }
-            _ => format!("{names} {} aborted", agree(victims.len(), "is", "are")),
+            _ => (
+                "Refused",
+                "refuse",
+                format!("{name}'s request about {lock}, because its session has ended"),
+            ),
         };
-        let (heading, cycle) = if applied.cycles.is_empty() {
-            ("Abort", "")
-        } else {
-            ("Deadlock", ", which closes a cycle")
-        };
-        (
-            heading,
-            format!("{asks}{cycle}.{delay} {abort}{loses}.{result}"),
-        )
+        Some(self.clause(id, verb, rest).headed(heading))
     }
 
-    fn describe_session_end(&self, operation: &Operation) -> String {
-        let name = self.name(operation.client);
-        let mut sentences = Vec::new();
-        if operation.topic == Topic::Expiry {
-            let reason = match operation.delay {
-                Some(Delay::Unavailable(_, state)) => format!(" while it is {state}"),
-                Some(Delay::NoLeader) => " while there is no leader".into(),
-                Some(Delay::NoMajority(leader)) => {
-                    format!(" while {} has no majority", self.name(leader))
-                }
-                Some(Delay::Lost(loss)) => {
-                    format!(" after a renewal is lost {}", self.loss_reason(loss))
-                }
-                _ => String::new(),
-            };
-            sentences.push(format!("{name}'s lease expires{reason}."));
+    /// Why a client's request for a lock causes aborts, and who loses what.
+    fn describe_aborts(&self, id: RecordId, client: NodeId, lock: &str) -> Option<Vec<Clause>> {
+        let (name, applied) = (self.name(client), self.applied(id)?);
+        let victims = Some(aborted_clients(applied)).filter(|victims| !victims.is_empty())?;
+        let names = self.names(&victims);
+        let cause = |verb, rest: String| Clause::new(id, name, verb, rest).headed("Abort");
+        let cause = match *applied.entry.command {
+            Command::Withdraw { .. } => {
+                cause("have", format!("waited too long for {lock}")).headed("Wait timeout")
+            }
+            _ if !applied.cycles.is_empty() => {
+                cause("close", format!("a cycle by waiting for {lock}"))
+                    .briefly("a cycle")
+                    .headed("Deadlock")
+            }
+            _ if victims == [client] => {
+                cause("may", format!("not wait for {lock} behind an older client"))
+                    .briefly("not wait for an older client")
+            }
+            _ => cause("be", format!("older than {names} and wants {lock}"))
+                .briefly(format!("older than {names}")),
+        };
+        let rank = match &applied.cycles[..] {
+            _ if self.cx.ctx.setup.locks.victim_outside_cycle => "",
+            [cycle] if cycle.len() == 2 => " as the younger one",
+            [_] => " as the youngest",
+            _ => "",
+        };
+        let mut clauses = vec![cause, self.clause(id, "abort", names + rank)];
+        if let locks @ [_, ..] = &lost_locks(applied, LockEffectKind::Aborted, true)[..] {
+            clauses.push(self.clause(id, "take", format!("back {}", lock_names(locks))));
         }
-        let given_up = self.believed_locks(operation.given_up);
-        let locks = (!given_up.is_empty()).then(|| lock_names(&given_up));
-        let lost = join_with_and(
-            locks
-                .as_deref()
-                .into_iter()
-                .chain(operation.fails_request.then_some("its request")),
-        );
-        if !lost.is_empty() && operation.topic == Topic::Expiry {
-            sentences.push(format!("It gives up {lost}."));
-        } else if !lost.is_empty() {
-            sentences.push(format!(
-                "{name} notices that its lease has expired, and gives up {lost}."
-            ));
+        Some(clauses)
+    }
+
+    fn describe_session_end(
+        &self,
+        id: RecordId,
+        client: NodeId,
+        applied: &AppliedEntry,
+    ) -> Vec<Clause> {
+        let name = self.name(client);
+        let (heading, entry) = match *applied.entry.command {
+            Command::Register { .. } => ("Session ends", format!("{name}'s new session")),
+            _ => ("Lease expires", format!("the expiry of {name}'s lease")),
+        };
+        let mut clauses = vec![self.clause(id, "commit", entry).headed(heading)];
+        for (were_held, verb, words) in [(true, "take", "back"), (false, "cancel", "the wait for")]
+        {
+            if let locks @ [_, ..] = &lost_locks(applied, LockEffectKind::Expired, were_held)[..] {
+                clauses.push(self.clause(id, verb, format!("{words} {}", lock_names(locks))));
+            }
         }
-        if let (Some(commit), Some(applied)) = (operation.commit, self.applied(operation.commit)) {
-            let result = match &lost_locks(applied, LockEffectKind::Expired, true)[..] {
-                [] => {
-                    format!(
-                        "cancels its wait for {}",
-                        lock_names(&lost_locks(applied, LockEffectKind::Expired, false))
-                    )
-                }
-                locks => format!("takes back {}", lock_names(locks)),
-            };
-            let leader = self.name(self.at(commit).node);
-            sentences.push(match *applied.entry.command {
-                Command::Register { .. } => {
-                    format!("{name} opens a new session, so {leader} {result}.")
-                }
-                _ if sentences.is_empty() => {
-                    format!("{leader} commits the expiry of {name}'s lease and {result}.")
-                }
-                _ => format!("{leader} commits the expiry and {result}."),
-            });
-        }
-        sentences.join(" ")
+        clauses
     }
 
     pub(super) fn describe_operations(&self, episodes: &[EpisodeId]) -> Option<Wording> {
-        const NOUNS: [[&str; 2]; 7] = [
-            ["grant", "grants"],
-            ["wait", "waits"],
-            ["release", "releases"],
-            ["read", "reads"],
-            ["abort", "aborts"],
-            ["lost message", "lost messages"],
-            ["request still open", "requests still open"],
-        ];
-        let (mut totals, mut clients, mut unsent) = ([0; NOUNS.len()], Vec::new(), 0);
-        let is_request = matches!(
-            self.state.operations.get(episodes[0])?.topic,
-            Topic::Request | Topic::NextCommand | Topic::Retry | Topic::Duplicate
-        );
+        let (mut clients, mut open) = (Vec::new(), 0);
+        let [mut grants, mut waits, mut releases, mut reads, mut aborts] = [0; 5];
         for &episode in episodes {
             let operation = self.state.operations.get(episode)?;
-            let applied = self.applied(operation.commit);
-            let count = |kind| applied.map_or(0, |applied| effects_of(applied, kind).count());
-            let counts = [
-                count(LockEffectKind::Granted),
-                usize::from(!operation.blockers.is_empty()),
-                count(LockEffectKind::Released),
-                usize::from(operation.commit.is_some() && applied.is_none()),
-                applied.map_or(0, |applied| aborted_clients(applied).len()),
-                operation.losses as usize + usize::from(operation.lost_answer.is_some()),
-                usize::from(operation.ask.is_some() && operation.commit.is_none()),
-            ];
-            totals
-                .iter_mut()
-                .zip(counts)
-                .for_each(|(total, count)| *total += count);
-            if is_request && operation.ask.is_none() {
-                unsent += 1;
-            } else if let Err(position) = clients.binary_search(&operation.client) {
+            open += usize::from(operation.commit.is_none());
+            if let Err(position) = clients.binary_search(&operation.client) {
                 clients.insert(position, operation.client);
             }
+            for (id, fact) in self.state.facts(episode) {
+                reads += usize::from(matches!(fact, Fact::Read { .. }));
+                if let Fact::Commit { blockers } = fact {
+                    let applied = self.applied(*id)?;
+                    grants += effects_of(applied, LockEffectKind::Granted).count();
+                    waits += usize::from(!blockers.is_empty());
+                    releases += effects_of(applied, LockEffectKind::Released).count();
+                    aborts += aborted_clients(applied).len();
+                }
+            }
         }
-        let (kind, names) = (self.log.episode(episodes[0]).kind, self.names(&clients));
-        if unsent == episodes.len() {
-            let count = capitalised(&count_in_words(unsent, "", "requests"));
-            return Some(Wording::new(&count, format!("{count} wait to be sent.")));
-        }
-        // A request that had to wait is counted where it is sent.
-        let count = episodes.len() - unsent;
-        let heading = capitalised(&count_in_words(count, kind.singular, kind.plural));
-        let results = totals
-            .into_iter()
-            .zip(NOUNS)
-            .filter(|(total, _)| *total > 0);
-        let results = join_with_and(
-            results.map(|(total, [singular, plural])| count_in_words(total, singular, plural)),
-        );
-        let clients = match (is_request, kind.is_headline) {
-            (true, true) => String::new(),
-            (true, false) => format!(" from {names}"),
-            (false, _) => format!(" of {names}"),
-        };
+        let totals = [
+            (grants, "grant", "grants"),
+            (waits, "wait", "waits"),
+            (releases, "release", "releases"),
+            (reads, "read", "reads"),
+            (aborts, "abort", "aborts"),
+            (open, "not committed", "not committed"),
+        ];
+        let totals = totals.into_iter().filter(|(total, ..)| *total > 0);
+        let results =
+            join_with_and(totals.map(|(total, one, many)| count_in_words(total, one, many)));
+        let kind = self.log.episode(episodes[0]).kind;
+        let count = capitalised(&count_in_words(episodes.len(), kind.singular, kind.plural));
         let with = if results.is_empty() { "" } else { ", with " };
-        Some(Wording::new(
-            &heading,
-            format!(
-                "{heading}{clients} {}{with}{results}.",
-                agree(count, "follows", "follow")
-            ),
-        ))
+        let text = format!("{count} of {} follow{with}{results}.", self.names(&clients));
+        Some(Wording::new(count, text))
     }
 }
