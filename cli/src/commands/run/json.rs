@@ -95,10 +95,11 @@ fn step_json(story: &Story, step: &KeyEvent, end: RecordId) -> String {
     };
     let told = story.step_at(step.id).map(|index| &story.steps[index]);
     let clauses: Vec<String> =
-        match told.filter(|told| told.text == step.step.says && step.is_automatic()) {
+        match told.filter(|told| told.text_until(end) == step.step.says && step.is_automatic()) {
             Some(told) => told
                 .sentences
                 .iter()
+                .filter(|sentence| sentence.record <= end)
                 .map(|sentence| clause(sentence.record, &sentence.text))
                 .collect(),
             // An author's sentence is one clause.

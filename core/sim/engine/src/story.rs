@@ -51,6 +51,15 @@ impl StoryStep {
     /// More does not fit under a slide.
     pub const WORDS_MAX: usize = 45;
 
+    /// The sentences that are true by a record.
+    pub fn text_until(&self, record: RecordId) -> String {
+        let told = self
+            .sentences
+            .iter()
+            .filter(|sentence| sentence.record <= record);
+        sentences(&Vec::from_iter(told.map(|sentence| sentence.text.clone())))
+    }
+
     pub fn cites(&self, record: RecordId) -> bool {
         self.clauses.iter().any(|clause| clause.record == record)
     }

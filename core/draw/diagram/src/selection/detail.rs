@@ -16,8 +16,10 @@ use std::sync::Arc;
 /// The most crossings of arrows in a clear picture: where some of them are only repetition, and
 /// otherwise.
 const CROSSINGS_MAX: [usize; 2] = [30, 70];
-/// The most arrows that can be followed among the outlines and losses of a partition.
+/// The most arrows that can be followed among the losses of a partition.
 const PARTITIONED_ARROWS_MAX: usize = 50;
+/// The most arrows that are worth drawing although they are part of no automatic step.
+const UNTOLD_ARROWS_MAX: usize = 8;
 
 /// How much a view that hides bookkeeping shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -113,9 +115,16 @@ impl DetailChooser<'_> {
         {
             return true;
         }
+        let is_authored = content.view.excerpt.is_authored(self.run);
+        let untold = content
+            .arrows
+            .iter()
+            .filter(|drawn| self.story.step_of(drawn.arrow.end).is_none());
+        if !is_authored && untold.count() > UNTOLD_ARROWS_MAX {
+            return true;
+        }
         let limit = CROSSINGS_MAX[usize::from(!self.has_repetition())];
-        (self.has_repetition() || !content.view.excerpt.is_authored(self.run))
-            && content.has_more_crossings_than(limit)
+        (self.has_repetition() || !is_authored) && content.has_more_crossings_than(limit)
     }
 
     fn has_repetition(&self) -> bool {

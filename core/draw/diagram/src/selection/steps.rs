@@ -125,8 +125,17 @@ impl ResolvedSteps {
                 .events
                 .binary_search_by_key(&step.first, |event| event.id)
             {
-                let event = KeyEvent::automatic(step.first, &step.text);
-                resolved.events.insert(position, event);
+                // An author's step takes over from its event on.
+                let end = resolved
+                    .events
+                    .get(position)
+                    .map_or(step.end, |next| next.id - 1);
+                let text = step.text_until(end);
+                if !text.is_empty() {
+                    resolved
+                        .events
+                        .insert(position, KeyEvent::automatic(step.first, &text));
+                }
             }
         }
         run.scenario()

@@ -2,9 +2,7 @@
 
 use super::{Blocker, Fact, FactKind, ItemWriter, LOCAL_EVENT, MESSAGE, NodeSet, Route};
 use lightcone_base::format::capitalised;
-use lightcone_protocol::episodes::{
-    Clause, EpisodeId, EpisodeLog, Prominence, Wording, loss_reason,
-};
+use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Wording, loss_reason};
 use lightcone_trace::{DropReason, Record, drop_reason};
 
 impl ItemWriter<'_> {
@@ -65,30 +63,7 @@ impl ItemWriter<'_> {
         };
         let mut clauses = vec![opening(verb, &rest)];
         clauses.extend(self.progress(&facts, comments));
-        Self::wording(
-            log,
-            id,
-            Self::heading(episode, &capitalised(verb), &item),
-            clauses,
-        )
-    }
-
-    /// Like [`Wording::of`], but `heading` applies until another episode interrupts this one.
-    pub fn wording(
-        log: &EpisodeLog,
-        id: EpisodeId,
-        heading: String,
-        mut clauses: Vec<Clause>,
-    ) -> Wording {
-        let interruption = (log.episode(id).first..log.record_count()).find(|&record| {
-            log.owner(record) != Some(id) && log.prominence(record) == Prominence::Featured
-        });
-        for clause in &mut clauses {
-            if interruption.is_none_or(|record| clause.record < record) {
-                clause.heading = None;
-            }
-        }
-        Wording::of(heading, clauses)
+        Wording::of(Self::heading(episode, &capitalised(verb), &item), clauses)
     }
 
     /// How far the item that an episode creates gets in it.

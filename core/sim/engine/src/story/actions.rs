@@ -162,12 +162,30 @@ impl StepWriter<'_> {
                     self.run.store.display_reason(refusal)
                 ),
             ),
+            (RecordKind::Partition, Some(Detail::Act(action))) if self.was_partitioned(id) => {
+                let (heading, text) = self.describe_action(action);
+                (
+                    heading,
+                    format!("A new partition replaces the old one. {text}"),
+                )
+            }
             (_, Some(Detail::Act(action))) => self.describe_action(action),
             _ => (
                 "Loss",
                 format!("The network drops {}.", self.name_message(record.message)),
             ),
         }
+    }
+
+    fn was_partitioned(&self, before: RecordId) -> bool {
+        let latest = (0..before)
+            .rev()
+            .find_map(|id| match self.accepted_action(id)? {
+                Action::Partition(_) => Some(true),
+                Action::Heal | Action::Settle => Some(false),
+                _ => None,
+            });
+        latest.unwrap_or(false)
     }
 
     fn name_action(&self, action: &Action) -> String {

@@ -86,15 +86,18 @@ impl Divider<'_> {
     fn split<'a>(&self, entries: &[Entry<'a>]) -> Vec<Vec<Entry<'a>>> {
         let mut steps: Vec<Vec<Entry<'a>>> = Vec::new();
         for handled in entries.chunk_by(|a, b| self.input(a) == self.input(b)) {
-            if let Some(step) = steps.last_mut()
-                && self.continues(step, handled)
-                && self.fits(step, handled)
+            let mut step = match steps
+                .last_mut()
+                .filter(|step| self.continues(step, handled))
             {
-                step.extend(handled);
-                continue;
-            }
+                Some(step) if self.fits(step, handled) => {
+                    step.extend(handled);
+                    continue;
+                }
+                Some(full) => self.take_simultaneous(full, handled),
+                None => Vec::new(),
+            };
             // A handler takes several steps only if there is too much to say for one.
-            let mut step = Vec::new();
             for cited in handled.chunk_by(|a, b| a.clause.record == b.clause.record) {
                 if !step.is_empty() && !self.fits(&step, cited) {
                     steps.push(std::mem::take(&mut step));
@@ -104,6 +107,21 @@ impl Divider<'_> {
             steps.push(step);
         }
         steps
+    }
+
+    /// Removes the end of a full step if it happens in the same instant as `next`, and fits with it.
+    fn take_simultaneous<'a>(
+        &self,
+        full: &mut Vec<Entry<'a>>,
+        next: &[Entry<'a>],
+    ) -> Vec<Entry<'a>> {
+        let time = |entry: &Entry<'_>| self.run.trace().record(entry.clause.record).at_us;
+        let earlier_count = full.partition_point(|entry| time(entry) < time(&next[0]));
+        if earlier_count > 0 && self.fits(&full[earlier_count..], next) {
+            full.split_off(earlier_count)
+        } else {
+            Vec::new()
+        }
     }
 
     fn input(&self, entry: &Entry<'_>) -> RecordId {
@@ -230,9 +248,12 @@ impl Divider<'_> {
         let heading_of = |entry: &Entry<'_>| {
             let own = entries.iter().filter(|other| other.is_from(entry.passage));
             let is_whole = own.clone().count() == entry.passage.clauses.len();
+            let opening = &entry.passage.clauses[0];
+            let keeps_heading =
+                opening.heading.is_none() && own.clone().any(|other| other.clause == opening);
             let partial = own.rev().find_map(|other| other.clause.heading.as_ref());
             partial
-                .filter(|_| !is_whole)
+                .filter(|_| !is_whole && !keeps_heading)
                 .unwrap_or(&entry.passage.heading)
                 .clone()
         };

@@ -55,15 +55,23 @@ impl StepWriter<'_> {
     }
 
     /// A repetition counts what has ended. So a repeated episode that is still going on when
-    /// another group begins is counted after that group.
+    /// another one begins or ends is counted afterwards.
     fn regroup_repetitions(&self, groups: Vec<EpisodeGroup>) -> Vec<EpisodeGroup> {
         let (folded, mut groups): (Vec<_>, Vec<_>) =
             groups.into_iter().partition(|group| group.is_folded);
         let start = |group: &EpisodeGroup| self.log.episode(group.episodes[0]).first;
-        let mut repetitions = vec![Vec::new(); groups.len() + 1];
+        let told_singly = groups
+            .iter()
+            .flat_map(|group| &group.episodes)
+            .map(|&id| self.log.episode(id));
+        let mut borders: Vec<RecordId> = told_singly
+            .flat_map(|episode| [episode.first, episode.end])
+            .collect();
+        borders.sort_unstable();
+        let mut repetitions = vec![Vec::new(); borders.len() + 1];
         for id in folded.into_iter().flat_map(|group| group.episodes) {
             let end = self.log.episode(id).end;
-            repetitions[groups.partition_point(|group| start(group) < end)].push(id);
+            repetitions[borders.partition_point(|&border| border < end)].push(id);
         }
         repetitions.retain(|episodes| !episodes.is_empty());
         groups.extend(repetitions.into_iter().map(|episodes| EpisodeGroup {

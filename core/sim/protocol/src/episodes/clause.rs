@@ -71,6 +71,7 @@ impl Clause {
     }
 
     /// If an episode takes several steps, each has the heading of its last clause that has one.
+    /// The first keeps that of the episode, unless the first clause has its own.
     pub fn headed(mut self, heading: impl Into<String>) -> Clause {
         self.heading = Some(heading.into());
         self
@@ -204,6 +205,8 @@ impl<'a> Draft<'a> {
                 .all(|subject| !self.subjects.contains(subject));
         if is_alike {
             self.subjects.extend(&next.subjects);
+            // P2 comes before P10.
+            self.subjects.sort_by_key(|name| (name.len(), *name));
             self.record = next.record;
         }
         is_alike

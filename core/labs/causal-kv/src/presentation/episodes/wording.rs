@@ -157,9 +157,7 @@ impl Episodes {
         let comments = |fact: &Fact| Vec::from_iter(self.comment(cx, fact));
         clauses.extend(self.writer(cx).progress(&self.tracker.facts(id), &comments));
         let (verb, object) = verb_and_object(&request);
-        Some(ItemWriter::wording(
-            log,
-            id,
+        Some(Wording::of(
             ItemWriter::heading(episode, verb, &object),
             clauses,
         ))
