@@ -6,7 +6,7 @@ mod gif;
 pub use gif::GifWriter;
 
 use crate::drawing::{Drawing, Font, largest};
-use crate::steps::{Step, draw_sentence, extend_to_arrivals, steps_of, views_at};
+use crate::steps::{Step, draw_sentence, steps_of, views_at};
 use crate::view::{View, ViewSource};
 use diagram::DiagramSeries;
 use lightcone_diagram::scene::{Point, Rect, Scene};
@@ -59,7 +59,10 @@ pub fn lay_out_slides(
 ) -> Result<Vec<Slide>, String> {
     let story = Arc::new(Story::of(source.run));
     let mut steps = steps_of(source.run, &story);
-    extend_to_arrivals(&mut steps, source.run);
+    // The outcome under the last automatic step is about the end of the run.
+    if let Some(last) = steps.last_mut().filter(|last| last.event.is_automatic()) {
+        (last.end, last.end_us) = (source.run.position(), source.run.now_us());
+    }
     let (views, _) = views_at(source, view_title, &steps)?;
     let drawings = draw_views(&views, view_title);
     let view_x =

@@ -52,38 +52,6 @@ pub(crate) fn steps_of(run: &Run, story: &Story) -> Vec<Step> {
         .collect()
 }
 
-/// Lets the messages that each step has just sent travel, so that a diagram has their arrows. After
-/// an author's step they stop short of the first arrival, which the sentence may not tell.
-pub(crate) fn extend_to_arrivals(steps: &mut [Step], run: &Run) {
-    let (mut cursor, trace) = (run.fork(), run.trace());
-    for index in 0..steps.len().min(STEPS_MAX) {
-        let limit_us = steps.get(index + 1).map_or(run.now_us(), |next| {
-            trace.record(next.event.id).at_us.saturating_sub(1)
-        });
-        let step = &mut steps[index];
-        cursor.seek(step.end);
-        let just_sent = cursor
-            .frame()
-            .in_flight
-            .into_iter()
-            .filter(|flight| flight.sent_us == step.end_us && !flight.link);
-        let arrivals = just_sent.map(|flight| flight.arrive_us);
-        let until_us = if step.event.is_automatic() {
-            arrivals.max()
-        } else {
-            arrivals.min().map(|us| us.saturating_sub(1))
-        };
-        let until_us = until_us.unwrap_or(0).min(limit_us);
-        if until_us > step.end_us {
-            (step.end, step.end_us) = (trace.count_until(until_us), until_us);
-        }
-    }
-    // The outcome under the last automatic step is about the end of the run.
-    if let Some(last) = steps.last_mut().filter(|last| last.event.is_automatic()) {
-        (last.end, last.end_us) = (run.position(), run.now_us());
-    }
-}
-
 /// The view at the end of each step, and how it marks what has changed.
 pub(crate) fn views_at(
     source: ViewSource<'_>,

@@ -95,6 +95,10 @@ impl<'a> DiagramSeries<'a> {
             ..framed(&self.base, &framing, cursor_px)
         };
         view.excerpt.events.truncate(step + 1);
+        // Their sentences are gone, so their numbers would only crowd the lanes.
+        for earlier in &mut view.excerpt.events[..step] {
+            earlier.step.figure = false;
+        }
         let mut scene = lay_out(&self.run, &self.index, &view, &frame);
         scene.items.extend(self.footer.items.iter().cloned());
         scene

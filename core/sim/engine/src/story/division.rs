@@ -139,7 +139,8 @@ impl Divider<'_> {
     /// Whether the entries of the next handler belong to a step.
     fn continues(&self, step: &[Entry<'_>], next: &[Entry<'_>]) -> bool {
         let (first, entry) = (&step[0], &next[0]);
-        let [start, input] = [first, entry].map(|entry| self.run.trace().record(self.input(entry)));
+        let [latest, input] =
+            [&step[step.len() - 1], entry].map(|entry| self.run.trace().record(self.input(entry)));
         if self.run.is_chosen_by_hand(input) && !entry.passage.is_folded {
             return false;
         }
@@ -153,8 +154,8 @@ impl Divider<'_> {
             return false;
         }
         if entry.opens_group {
-            return start.at_us == input.at_us
-                && [start.kind, input.kind] == [RecordKind::Request; 2];
+            return latest.at_us == input.at_us
+                && [latest.kind, input.kind] == [RecordKind::Request; 2];
         }
         // Similar episodes that interrupt each other would otherwise take a step for each clause.
         !first.opens_group && self.kind(first) == self.kind(entry)

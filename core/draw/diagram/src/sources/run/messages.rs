@@ -19,6 +19,10 @@ const MINOR_ALPHA: f32 = 0.35;
 const LABELLED_ARROWS_MAX: usize = 900;
 /// How far the arrow of a held message reaches towards its receiver.
 const HELD_FRACTION: f32 = 0.85;
+/// A still picture must show where a message in transit is going. So its arrow is at least this long
+/// on the axis, and stops this share of the lanes' spacing before its receiver.
+const STILL_LENGTH_MIN: f32 = 24.0;
+const STILL_GAP: f32 = 0.35;
 const DOT_RADIUS: f32 = 3.6;
 /// The side of the square around a cross that other arrows should stay out of.
 const CROSS_ROOM: f32 = 14.0;
@@ -97,7 +101,7 @@ impl RunRow<'_> {
         // too.
         let scenario = self.run.scenario();
         let is_in_tray = scenario.setup.ends_holding()
-            && self.view.seen_us.is_some()
+            && self.view.now_us.is_some()
             && scenario.lab.script_profile().rows.is_none();
         is_listed
             && !is_in_tray
@@ -292,22 +296,22 @@ impl RunRow<'_> {
         } else {
             now_us.min(flight.arrive_us.max(flight.sent_us))
         };
+        let is_still = self.view.now_us.is_none() && self.view.seen_us.is_some();
         let x = self
             .x_of_now()
             .unwrap_or_else(|| self.projection.x_of_time(now_us as f64))
-            .max(from.0 + 0.5);
+            .max(from.0 + if is_still { STILL_LENGTH_MIN } else { 0.5 });
         let fraction = (now_us - flight.sent_us) as f32
             / (flight.arrive_us.max(flight.sent_us + 1) - flight.sent_us) as f32;
-        let to = (
-            x,
-            from.1
-                + (self.lane_y(receiver) - from.1)
-                    * if is_held {
-                        HELD_FRACTION
-                    } else {
-                        fraction.clamp(0.03, 0.93)
-                    },
-        );
+        let way = self.lane_y(receiver) - from.1;
+        let fraction = if is_still {
+            (1.0 - STILL_GAP * self.painter.lane_spacing / way.abs()).max(0.5)
+        } else if is_held {
+            HELD_FRACTION
+        } else {
+            fraction.clamp(0.03, 0.93)
+        };
+        let to = (x, from.1 + way * fraction);
         let frame_hint = MessageHint::new(Hue::Grey).faint();
         let hint = flight
             .message

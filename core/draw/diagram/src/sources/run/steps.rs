@@ -108,6 +108,9 @@ impl RunRow<'_> {
         if !event.is_automatic() {
             return false;
         }
+        if !event.step.figure {
+            return true;
+        }
         // Its sentence names the event, and a number beside it would look like a Lamport clock.
         if self.index.hints.run.features_clocks && event.user_name(self.run).is_some() {
             return true;
