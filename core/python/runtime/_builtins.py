@@ -33,6 +33,11 @@ def record(*values: object, sep: str | None = " ", end: str | None = "", file: A
     _native.write((" " if sep is None else sep).join(map(str, values)) + (end or "").rstrip("\n"))
 
 
+def narrate(sentence: object, heading: object = "") -> None:
+    """Words the current handler's part of a step."""
+    _native.narrate(sentence, heading)
+
+
 def stable_hash(value: Any) -> int:
     """Replaces `hash`, which depends on addresses and on the machine's word size."""
     own = hash(value)
@@ -150,6 +155,7 @@ def names() -> dict[str, Any]:
         __import__=_importer.program_import,
         choose=choose,
         chance=chance,
+        narrate=narrate,
         print=record,
         hash=stable_hash,
         id=_native.identity,

@@ -17,7 +17,9 @@ NAME_HINTS = {
     "sleep": "use timer() to do something later",
     "compile": "pass the text to eval() or exec() instead",
 }
-VIEW_DECORATORS = ("show_table", "show_ring", "show_cut")
+VIEW_DECORATORS = ("show_table", "show_ring", "show_cut", "show_outcome")
+# In a function, an error's text is part of a saved run's hash, so newer names must not change it.
+NOT_SUGGESTED = (*VIEW_DECORATORS, "narrate")
 ANYSYSTEM_ADVICE = {
     "use timer()": "use ctx.set_timer()",
     "use send()": "use ctx.send()",
@@ -47,9 +49,8 @@ def name_hint(name: str, frame: Any) -> str:
         return "; " + NAME_HINTS[name]
     if name in dir(frame.f_locals.get("self")):
         return f". Did you mean: 'self.{name}'?"
-    # The decorators are of no use in a function, where the error's text is also part of a saved run's hash.
     is_top_level = frame.f_code.co_name == "<module>"
-    built_in = [known for known in frame.f_builtins if is_top_level or known not in VIEW_DECORATORS]
+    built_in = [known for known in frame.f_builtins if is_top_level or known not in NOT_SUGGESTED]
     return suggestion(name, [*frame.f_locals, *frame.f_globals, *built_in])
 
 

@@ -7,7 +7,7 @@ import _builtins
 import _native
 import _scenarios
 from _errors import VIEW_DECORATORS, at_line, check_result, suggestion
-from _namespace import Namespace
+from _namespace import Namespace, code_objects
 
 TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
 if TYPE_CHECKING:
@@ -138,13 +138,18 @@ class Program:
         from _views import View
 
         view = View(decorator.removeprefix("show_"), title, summary(function), function)
-        taken = [*BUILT_IN_VIEWS, *(other.title for other in self.views if other.kind != "cut")]
+        taken = [*BUILT_IN_VIEWS, *(other.title for other in self.views if other.is_panel)]
         title, number = view.title, 1
-        while view.kind != "cut" and view.title in taken:
+        while view.is_panel and view.title in taken:
             number += 1
             view.title = f"{title} {number}"
         self.views.append(view)
         return function
+
+    def narrates(self) -> bool:
+        """Whether the program uses the built-in `narrate`, and no function or method of its own with that name."""
+        codes = code_objects(self.module_code)
+        return any("narrate" in code.co_names for code in codes) and all(code.co_name != "narrate" for code in codes)
 
     def choose_processes(self, declared: Any) -> Any:
         """The value that `PROCESSES = declared` assigns."""
@@ -443,6 +448,7 @@ class Program:
             "default_clocks": self.default_clocks(),
             "scenarios": scenarios,
             "views": [view.describe() for view in self.views],
+            "narrates": self.narrates(),
             "routine": self.option("ROUTINE", list, '["heartbeat"]'),
             "has_messages_first": self.globals.get("MESSAGES_FIRST") is True,
             "has_scenarios": bool(self.functions("scenario_")),

@@ -1,4 +1,4 @@
-"""Calls the functions that are marked with `@show_table`, `@show_ring` or `@show_cut`, and checks their results."""
+"""Calls the functions that are marked with `@show_table` and the like, and checks their results."""
 
 from _errors import suggestion
 from _variables import brief, shorten
@@ -15,7 +15,8 @@ ARROWS_MAX = 1_000
 LABEL_CHARS_MAX = 40
 CELL_CHARS_MAX = 160
 SENTENCE_CHARS_MAX = 300
-RING_KEYS = ("size", "nodes", "keys", "links", "links_label", "path", "path_label")
+RING_KEYS = ("size", "nodes", "keys", "links", "links_label", "path", "path_label", "down")
+PLURALS = {"is": "are", "has": "have"}
 # One turn in the units of `RingPosition`.
 TURN = 2**32
 
@@ -30,6 +31,7 @@ class Message:
 class View:
     def __init__(self, kind: str, title: str, caption: str, function: Any) -> None:
         self.kind, self.caption, self.function = kind, caption, function
+        self.is_panel = kind in ("table", "ring")
         name = getattr(function, "__name__", kind).replace("_", " ").strip().capitalize()
         self.title = text(title, LABEL_CHARS_MAX) or text(name, LABEL_CHARS_MAX) or kind.capitalize()
         code = getattr(getattr(function, "__wrapped__", function), "__code__", None)
@@ -56,12 +58,16 @@ class View:
             down = [name for name in disks if name not in processes and error.args == (name,)]
             if not down:
                 raise
-            return {"sentence": f"{down[0]} is down."}
+            # The closing sentence is followed by the processes that are down in any case.
+            return {"sentence": f"{down[0]} is down." if self.is_panel else ""}
+        if self.kind == "outcome":
+            return {"sentence": text(outcome(result), SENTENCE_CHARS_MAX)}
         if result is None:
             raise TypeError("the function returns nothing")
         has_sentence = isinstance(result, tuple) and len(result) == 2 and isinstance(result[1], str)
         value, sentence = result if has_sentence else (result, "")
-        content = ring(value) if self.kind == "ring" else table(value)
+        crashed = [name for name in disks if name not in processes]
+        content = ring(value, crashed) if self.kind == "ring" else table(value)
         return {self.kind: content, "sentence": text(sentence, SENTENCE_CHARS_MAX)}
 
 
@@ -70,6 +76,23 @@ def text(value: Any, limit: int) -> str:
         value = f"{value:.10g}"
     written = "–" if value is None else value if type(value) is str else brief(value)
     return shorten(" ".join(written.split()), limit)
+
+
+def outcome(result: Any) -> str:
+    """A text as it is, or a sentence for each phrase in a dict such as {"P1": "is blocked"}."""
+    if result is None or isinstance(result, str):
+        return result or ""
+    if not isinstance(result, dict):
+        raise TypeError('an outcome is a sentence, or a dict such as {"P1": "is the leader"}')
+    sentences = []
+    for phrase in dict.fromkeys(filter(None, result.values())):
+        names = [str(name) for name in result if result[name] == phrase]
+        verb, _, rest = str(phrase).partition(" ")
+        if len(names) > 1 and verb in PLURALS:
+            sentences.append(f"{', '.join(names[:-1])} and {names[-1]} {PLURALS[verb]} {rest}.")
+        else:
+            sentences += [f"{name} {phrase}." for name in names]
+    return " ".join(sentences)
 
 
 def require_at_most(limit: int, items: Any, what: str) -> None:
@@ -106,7 +129,7 @@ def node_indices(names: Any, nodes: list[Any]) -> list[int]:
     return [nodes.index(name) for name in names]
 
 
-def ring(parts: Any) -> dict[str, Any]:
+def ring(parts: Any, crashed: list[str]) -> dict[str, Any]:
     if not isinstance(parts, dict) or "size" not in parts or "nodes" not in parts:
         raise TypeError('a ring is a dict such as {"size": 8, "nodes": {"P1": 0, "P2": 5}}')
     for key in parts:
@@ -119,12 +142,16 @@ def ring(parts: Any) -> dict[str, Any]:
         raise TypeError('a ring\'s path is a list of nodes, such as ["P1", "P2"]')
     if not isinstance(links, list | tuple) or not all(isinstance(p, list | tuple) and len(p) == 2 for p in links):
         raise TypeError('a ring\'s links are a list of pairs, such as [("P1", "P2")]')
+    down = parts.get("down", crashed)
+    if not isinstance(down, list | tuple):
+        raise TypeError('the nodes that are down are a list, such as ["P1"]')
     require_at_most(ARROWS_MAX, [*links, *path[1:]], "arrows")
     return {
         # A position on a larger ring is rounded, so its number cannot be written.
         "size": int(size) if size <= TURN // 2 else None,
         "nodes": points(parts["nodes"], "nodes", size),
         "keys": points(parts.get("keys", {}), "keys", size),
+        "down": [index for index, name in enumerate(parts["nodes"]) if name in down],
         "links": [node_indices(link, list(parts["nodes"])) for link in links],
         "path": node_indices(path, list(parts["nodes"])),
         "links_label": text(parts.get("links_label", ""), LABEL_CHARS_MAX),

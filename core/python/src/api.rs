@@ -17,6 +17,8 @@ const EFFECTS_MAX: usize = 10_000;
 /// Their total size.
 const EFFECT_BYTES_MAX: usize = 16 << 20;
 const NAME_CHARS_MAX: usize = 100;
+/// Calls of `narrate` that are kept for one handler. More would fill several steps.
+const SENTENCES_MAX: usize = 12;
 
 /// The handler that is running.
 pub(crate) struct RunningHandler {
@@ -38,6 +40,7 @@ struct CallState {
     /// `self.state` as last reported, in JSON.
     reported_state: String,
     effects: Vec<(u32, Effect)>,
+    narration: Vec<(String, String)>,
     effect_usage: Usage,
     annotation_usage: Usage,
     /// The last change of state beyond the limit, which the band has to show.
@@ -184,6 +187,7 @@ pub(crate) fn define_all(module: &PyObject, vm: &VirtualMachine) -> PyResult<()>
         vm,
     )?;
     define_function(module, "write", record_print, vm)?;
+    define_function(module, "narrate", record_sentence, vm)?;
     define_function(module, "report_state", report_state, vm)?;
     define_function(module, "line", current_line, vm)?;
     define_function(module, "now", now, vm)?;
@@ -479,6 +483,23 @@ pub(crate) fn record_print(text: PyObjectRef, vm: &VirtualMachine) -> PyResult<(
         },
         vm,
     )
+}
+
+/// Records a call of `narrate`.
+fn record_sentence(text: PyObjectRef, heading: PyObjectRef, vm: &VirtualMachine) -> PyResult<()> {
+    let text = json::without_addresses(&text.str(vm)?.to_string_lossy());
+    let heading = json::without_addresses(&heading.str(vm)?.to_string_lossy());
+    CALL_STATE.with_borrow_mut(|current| {
+        if current.narration.len() < SENTENCES_MAX {
+            current.narration.push((text, heading));
+        }
+    });
+    Ok(())
+}
+
+/// The sentences of the current call, with their headings.
+pub(crate) fn take_narration() -> Vec<(String, String)> {
+    CALL_STATE.with_borrow_mut(|current| std::mem::take(&mut current.narration))
 }
 
 /// A process's `state` in JSON; `null` if it has none.

@@ -29,6 +29,8 @@ pub(crate) struct Description {
     pub(crate) default_clocks: Option<String>,
     pub(crate) scenarios: Vec<Scenario>,
     pub(crate) views: Vec<View>,
+    /// Whether it calls `narrate` anywhere.
+    pub(crate) narrates: bool,
     /// The message kinds and timers that never stop.
     pub(crate) routine: Vec<String>,
     pub(crate) has_messages_first: bool,
@@ -98,6 +100,7 @@ pub(crate) enum ViewKind {
     Table,
     Ring,
     Cut,
+    Outcome,
 }
 
 /// A function with a decorator such as `@show_table`.
@@ -212,7 +215,7 @@ pub(crate) fn needs_events(description: &Description) -> bool {
 pub(crate) fn panel_views(description: &Description) -> impl Iterator<Item = (u32, &View)> {
     (0..)
         .zip(&description.views)
-        .filter(|(_, view)| view.kind != ViewKind::Cut)
+        .filter(|(_, view)| matches!(view.kind, ViewKind::Table | ViewKind::Ring))
 }
 
 pub(crate) fn cut_views(description: &Description) -> impl Iterator<Item = (u32, &View)> {

@@ -30,6 +30,9 @@ def deliver(what: Any) -> None:
 def reply(what: Any = None, *, to: int | None = None) -> None:
     """Answers an operation."""
 
+def narrate(sentence: str, heading: str = "") -> None:
+    """Says what this handler does, for the steps and for Why?. It never affects the run."""
+
 def request() -> int | None:
     """The current operation, for a later reply(value, to=…)."""
 
@@ -76,6 +79,9 @@ def show_ring(title: str | _Function) -> _Function:
 
 def show_cut(title: str | _Function) -> _Function:
     """Above a function of one process: draws a cut just before the event that first makes it true."""
+
+def show_outcome(function: _Function) -> _Function:
+    """Above a function of processes, disks or messages: its result is the run's closing sentence."""
 
 type _Time = float | dict[str, int]
 

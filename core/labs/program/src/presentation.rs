@@ -16,8 +16,8 @@ use lightcone_base::format::shorten;
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_base::random::in_range;
 use lightcone_protocol::{
-    BandFn, Context, Debugger, DiagramHints, DynamicRole, Extensions, Presentation, ProcessView,
-    TracePrefix,
+    BandFn, Context, Debugger, DiagramHints, DynamicRole, Extensions, Narration, Presentation,
+    ProcessView, TracePrefix,
 };
 use lightcone_spec::Value;
 use lightcone_trace::frame::{Field, Panel, RingDetails};
@@ -196,6 +196,17 @@ impl Presentation for Python {
         title: &str,
     ) -> RingDetails {
         views::ring_details(prefix, processes, title).unwrap_or_default()
+    }
+
+    fn narration(note: &Note) -> Option<&Narration> {
+        note.narration.as_deref()
+    }
+
+    fn closing_sentence(
+        prefix: &TracePrefix<'_, Self>,
+        processes: &[ProcessView<'_, Self>],
+    ) -> Option<String> {
+        views::closing_sentence(prefix, processes)
     }
 
     fn handler_findings(ctx: &Context<Self>, process: &ProcessView<'_, Self>) -> Vec<String> {

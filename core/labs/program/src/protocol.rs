@@ -18,7 +18,7 @@ use lightcone_python_rpc::{
 use lightcone_spec::{LabSpec, Values};
 use lightcone_trace::frame::Band;
 use lightcone_trace::{NodeId, RecordId};
-use note::{Note, NoteContent, Request, new_note};
+use note::{Note, NoteContent, Request, new_narration, new_note};
 use setup::{Settings, no_program_error};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -293,6 +293,7 @@ impl HandlerCall<'_> {
         let failed = |e: Failure| HandlerResult {
             line: e.line,
             effects: vec![],
+            narration: vec![],
             disk: DiskUpdate::Unchanged,
             memory: Err(e),
         };
@@ -335,7 +336,11 @@ impl HandlerCall<'_> {
             .iter_mut()
             .rev()
             .find_map(|effect| effect.note.as_mut());
-        last.unwrap_or(&mut first).is_last = true;
+        let last = last.unwrap_or(&mut first);
+        last.is_last = true;
+        if lab.description.narrates && self.state.memory.is_some() {
+            last.narration = Some(new_narration(result.narration));
+        }
         disk.last_step = Some(Rc::new((step, before)));
         self.out.annotate_input(Some(first), Some(disk));
     }

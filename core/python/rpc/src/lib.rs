@@ -359,6 +359,9 @@ pub struct HandlerResult {
     pub line: u32,
     /// Each effect with its line. A handler that fails keeps those before the error.
     pub effects: Vec<(u32, Effect)>,
+    /// The sentence and the heading of each call of `narrate`. They are no effects, so that they
+    /// count towards no limit that could change a run.
+    pub narration: Vec<(String, String)>,
     pub disk: DiskUpdate,
     pub memory: Result<MemoryUpdate, Failure>,
 }

@@ -97,6 +97,7 @@ impl Program {
             _ => DiskUpdate::Unchanged,
         };
         let memory = catch_failure(saved, line, vm);
+        let narration = api::take_narration();
         let mut effects = api::end_call();
         effects
             .iter_mut()
@@ -117,6 +118,7 @@ impl Program {
         Some(HandlerResult {
             line,
             effects,
+            narration,
             disk,
             memory,
         })

@@ -10,6 +10,7 @@ mod hints;
 mod in_transit;
 mod labels;
 mod names;
+mod narration;
 mod play_out;
 #[cfg(test)]
 mod tests;

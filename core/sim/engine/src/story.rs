@@ -12,6 +12,7 @@ mod passages;
 mod summary;
 
 pub(crate) use actions::explain_action;
+pub(crate) use division::handler_of;
 
 use crate::Run;
 use causal::CausalNarrator;
@@ -164,12 +165,23 @@ impl StoryBuilder {
         }
     }
 
+    /// The causal narrator reads whole handlers, so it starts again if its last one has grown.
+    fn has_half_a_handler(&self, run: &Run, end: RecordId) -> bool {
+        let next = self.log.record_count();
+        matches!(self.narrator, AnyNarrator::Causal(_))
+            && next < end
+            && *handler_of(run.trace(), next).start() < next
+    }
+
     fn read_new_records(&mut self, run: &Run) {
         let end = run
             .trace()
             .count_until(run.scenario().until_us)
             .min(Story::RECORDS_MAX);
-        if self.trace_revision != run.trace().revision() || end < self.log.record_count() {
+        if self.trace_revision != run.trace().revision()
+            || end < self.log.record_count()
+            || self.has_half_a_handler(run, end)
+        {
             *self = StoryBuilder::new(run);
         }
         let (log, records) = (Arc::make_mut(&mut self.log), run.store.records());
@@ -179,11 +191,7 @@ impl StoryBuilder {
                     .machine
                     .find_episodes(&mut **narrator, records, end, log)
             }
-            AnyNarrator::Causal(narrator) => {
-                while log.record_count() < end {
-                    log.add_record(records, |id, log| narrator.observe(run, id, log));
-                }
-            }
+            AnyNarrator::Causal(narrator) => narrator.read(run, end, log),
         }
     }
 }

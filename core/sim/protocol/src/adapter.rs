@@ -904,6 +904,22 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::ring_details(&prefix, &Self::process_views(protocol_state), title)
     }
 
+    fn narration(&self, note: NoteId) -> Option<&crate::Narration> {
+        P::narration(self.note(note))
+    }
+
+    fn closing_sentence(
+        &self,
+        protocol_state: &dyn DynState,
+        records: RecordsView<'_>,
+        end: RecordId,
+    ) -> Option<String> {
+        P::closing_sentence(
+            &self.prefix(records, end),
+            &Self::process_views(protocol_state),
+        )
+    }
+
     fn unabridged_views(
         &self,
         protocol_state: &dyn DynState,

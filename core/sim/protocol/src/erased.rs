@@ -422,6 +422,21 @@ pub trait DynProtocol: DynClone {
         RingDetails::default()
     }
 
+    #[doc(hidden)]
+    fn narration(&self, _note: NoteId) -> Option<&crate::Narration> {
+        None
+    }
+
+    #[doc(hidden)]
+    fn closing_sentence(
+        &self,
+        _protocol_state: &dyn DynState,
+        _records: RecordsView<'_>,
+        _end: RecordId,
+    ) -> Option<String> {
+        None
+    }
+
     /// Like [`DynProtocol::views`], with all rows of the lab's table.
     fn unabridged_views(
         &self,

@@ -53,7 +53,7 @@ pub use lab::{
 };
 pub use meter::Meter;
 pub use past_search::{MessageFilter, PastSearch};
-pub use presentation::{BandFn, Presentation};
+pub use presentation::{BandFn, Narration, Presentation};
 pub use script_profile::{DynamicRole, RowSend, ScriptProfile};
 pub use situation::{Situation, SituationSetup, TimingAdvice};
 pub use trace_prefix::TracePrefix;

@@ -232,6 +232,21 @@ pub trait Presentation: Protocol {
         RingDetails::default()
     }
 
+    /// A handler's own words, from the note of its last record.
+    #[doc(hidden)]
+    fn narration(_note: &Self::Note) -> Option<&Narration> {
+        None
+    }
+
+    /// A program's own words for how things stand.
+    #[doc(hidden)]
+    fn closing_sentence(
+        _prefix: &TracePrefix<'_, Self>,
+        _processes: &[ProcessView<'_, Self>],
+    ) -> Option<String> {
+        None
+    }
+
     /// Names and values for the run's `metrics`.
     fn metrics(
         _ctx: &Context<Self>,
@@ -313,4 +328,14 @@ pub trait Presentation: Protocol {
     fn outlook(_ctx: &Context<Self>, _link: LinkSettings) -> Option<TimingAdvice> {
         None
     }
+}
+
+/// What a program's handler says about itself.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+#[doc(hidden)]
+pub struct Narration {
+    /// Empty if it has nothing to say, although other handlers do.
+    pub sentences: Vec<String>,
+    pub heading: Option<String>,
 }

@@ -276,8 +276,12 @@ fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
     }
 }
 
-/// What a program's handler decided and changed. Playback does not wait for that.
+/// What a program's handler says, or else what it decided and changed. Playback does not wait for
+/// the latter.
 fn explain_handler(s: &Session, id: RecordId) -> Option<String> {
+    if let Some(text) = s.run().narrated_text(id) {
+        return Some(text);
+    }
     let is_due =
         !s.playback.is_playing() && s.run().trace().record(id).kind != RecordKind::Violation;
     let handler = is_due.then(|| s.debugger().handler(id))??;

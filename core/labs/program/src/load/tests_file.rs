@@ -83,6 +83,7 @@ pub(crate) fn describe_with_tests(
         routine,
         anysystem,
         views,
+        narrates,
         ..
     } = program_description;
     let both = Description {
@@ -97,6 +98,7 @@ pub(crate) fn describe_with_tests(
         routine,
         anysystem,
         views,
+        narrates,
         ..tests_description
     };
     Ok((program, tests, both))

@@ -1,7 +1,8 @@
 //! The tables, rings and cuts that a program describes. They are evaluated only for display, so a
 //! call that is stopped never interrupts the run.
 
-use crate::description::{View, cut_views, panel_views};
+use crate::description::{View, ViewKind, cut_views, panel_views};
+use crate::protocol::note::with_full_stop;
 use crate::protocol::{Python, stored_process};
 use lightcone_base::json::{JsonObject, millis_text};
 use lightcone_protocol::{Context, HintContext, Interrupt, ProcessView, TracePrefix};
@@ -76,6 +77,8 @@ struct Ring {
     size: Option<u64>,
     nodes: Vec<RingPoint>,
     keys: Vec<RingPoint>,
+    /// Positions in `nodes`.
+    down: Vec<usize>,
     links: Vec<(u16, u16)>,
     links_label: String,
     path: Vec<u16>,
@@ -215,7 +218,13 @@ fn table_panel(ctx: &Context<Python>, view: &View, table: Table, conclusion: Str
     }
 }
 
-fn ring_panel(ctx: &Context<Python>, view: &View, Ring { nodes, keys, .. }: Ring) -> Panel {
+fn ring_panel(
+    ctx: &Context<Python>,
+    view: &View,
+    Ring {
+        nodes, keys, down, ..
+    }: Ring,
+) -> Panel {
     let key = |RingPoint { name, at }| {
         let owner = (0..)
             .zip(nodes.iter().map(|node| node.at))
@@ -234,7 +243,12 @@ fn ring_panel(ctx: &Context<Python>, view: &View, Ring { nodes, keys, .. }: Ring
         points: vec![at],
         ..RingMember::default()
     };
-    let members = nodes.into_iter().map(member).collect();
+    let mut members: Vec<_> = nodes.into_iter().map(member).collect();
+    for (index, member) in members.iter_mut().enumerate() {
+        if down.contains(&index) {
+            (member.says, member.mark) = ("down".into(), Highlight::Bad);
+        }
+    }
     Panel::Ring {
         title: view.title.clone(),
         says: view.caption.clone(),
@@ -274,6 +288,19 @@ pub(crate) fn ring_details(
     (details.links, details.links_label) = (ring.links, ring.links_label);
     (details.path, details.path_label) = (ring.path, ring.path_label);
     Some(details)
+}
+
+pub(crate) fn closing_sentence(
+    prefix: &TracePrefix<'_, Python>,
+    processes: &[ProcessView<'_, Python>],
+) -> Option<String> {
+    let views = &prefix.ctx.setup.lab.description.views;
+    let index = views
+        .iter()
+        .rposition(|view| view.kind == ViewKind::Outcome)?;
+    Some(content(prefix, processes, index as u32).sentence)
+        .filter(|text| !text.is_empty())
+        .map(with_full_stop)
 }
 
 /// Asks each cut that has not reached the record's lane whether its handler has passed it.

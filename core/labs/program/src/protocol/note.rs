@@ -2,7 +2,12 @@
 
 use crate::interpreter::memory::Memory;
 use borsh::BorshSerialize;
+use lightcone_base::format::shorten;
+use lightcone_protocol::Narration;
 use std::rc::Rc;
+
+/// A step has no room for more.
+const SENTENCE_CHARS_MAX: usize = 400;
 
 #[derive(Clone, Debug, BorshSerialize)]
 pub(crate) struct Note {
@@ -21,6 +26,9 @@ pub(crate) struct Note {
     /// the cut in it.
     #[borsh(skip)]
     pub(crate) memory: Option<Box<Memory>>,
+    /// On the last record, so that it is not told if a crash cuts the handler short.
+    #[borsh(skip)]
+    pub(crate) narration: Option<Box<Narration>>,
 }
 
 #[derive(Clone, Debug, BorshSerialize)]
@@ -40,6 +48,7 @@ pub(crate) fn new_note(line: u32, content: NoteContent) -> Note {
         is_progress: false,
         request: None,
         memory: None,
+        narration: None,
     }
 }
 
@@ -48,4 +57,31 @@ pub(crate) struct Request {
     pub(crate) operation: String,
     /// A JSON object.
     pub(crate) args: String,
+}
+
+/// Tidies the sentences and headings that a handler has passed to `narrate`. The last heading wins.
+pub(crate) fn new_narration(calls: Vec<(String, String)>) -> Box<Narration> {
+    let tidy = |text: String| {
+        let words = Vec::from_iter(text.split_whitespace());
+        shorten(&words.join(" "), SENTENCE_CHARS_MAX).to_string()
+    };
+    let mut narration = Narration::default();
+    for (sentence, heading) in calls {
+        let (sentence, heading) = (tidy(sentence), tidy(heading));
+        if sentence.is_empty() {
+            continue;
+        }
+        narration.sentences.push(with_full_stop(sentence));
+        if !heading.is_empty() {
+            narration.heading = Some(heading);
+        }
+    }
+    Box::new(narration)
+}
+
+pub(crate) fn with_full_stop(mut sentence: String) -> String {
+    if !sentence.ends_with(['.', '!', '?', '…']) {
+        sentence.push('.');
+    }
+    sentence
 }

@@ -121,6 +121,19 @@ def second(processes):
 }
 
 #[test]
+fn a_ring_marks_the_nodes_that_are_down() {
+    for (part, expected) in [("", ["", "down"]), ("'down': ['P1']", ["down", ""])] {
+        let run = run_with(&format!(
+            "@show_ring\ndef ring(): return {{'size': 2, 'nodes': {{'P1': 0, 'P2': 1}}, {part}}}"
+        ));
+        let Panel::Ring { members, .. } = &run.views()[0] else {
+            panic!("{:?}", failures(&run))
+        };
+        assert_eq!([&members[0].says, &members[1].says], expected);
+    }
+}
+
+#[test]
 fn a_key_belongs_to_the_next_node_of_a_ring() {
     let run = run_with(
         r#"

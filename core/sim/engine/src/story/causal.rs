@@ -1,401 +1,203 @@
-//! Episodes from causality alone, for programs and for labs without a narrator.
+//! Episodes for programs and for labs without a narrator.
 //!
-//! An episode is a request, a timer or the start, with the messages that it causes. It continues in
-//! a new episode after a fault, when its chain of messages grows long, and when a process's
-//! outcomes would otherwise be told out of order.
+//! An episode is a series of handlers with no action between them. If a program narrates, they have
+//! the same heading. Otherwise, they follow from the first one's messages.
 
-mod clauses;
+mod handler;
 mod wording;
 
+use super::handler_of;
 use crate::Run;
+use handler::Handler;
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap};
-use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{Action, MessageId, NONE, NodeId, RecordId, RecordKind};
-use std::collections::BTreeMap;
+use lightcone_trace::{MessageId, NONE, NodeId, RecordId, RecordKind};
+use std::collections::{BTreeMap, BTreeSet};
 
-static START: EpisodeKind = EpisodeKind::new("start", "starts");
 static REQUEST: EpisodeKind = EpisodeKind::new("request", "requests").headline();
-/// A timer or a message that leads to an outcome.
-static CHANGE: EpisodeKind = EpisodeKind::new("change", "changes").folded_after(6);
-/// One that leads only to new messages, or only to repeated ones.
-static ROUND: EpisodeKind = EpisodeKind::new("round", "rounds").folded_after(2);
-static RETRY: EpisodeKind = EpisodeKind::new("retry", "retries").folded_after(1);
+/// What a program has put in its own words, which are worth more steps than ours.
+static PHASE: EpisodeKind = EpisodeKind::new("phase", "phases").folded_after(24);
+static ROUND: EpisodeKind = EpisodeKind::new("round", "rounds").folded_after(6);
+/// A timer that does the same as before.
+static RETRY: EpisodeKind = EpisodeKind::new("timeout", "timeouts").folded_after(0);
 
-/// An episode with more messages is drawn as a round.
-const ARROWS_MAX: u32 = 3;
-/// A chain of messages is cut after this many hops for each process, which is enough for an
-/// election on a ring.
-const LAPS_MAX: usize = 3;
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Fact {
-    Sent(MessageId),
-    SentToPaused(MessageId),
-    Lost(RecordId),
-    /// A position in the trace's bands.
-    State(usize),
-    Delivered(RecordId),
-    Replied(RecordId),
-    Noted(RecordId),
-}
-
-#[derive(Clone, Default)]
-struct Thread {
-    facts: Vec<Fact>,
-    sent_count: u32,
-    in_flight: u32,
-    /// The ends of its first arrows, until they are featured.
-    arrivals: Vec<RecordId>,
-    has_reply: bool,
-    has_loss: bool,
-    has_outcome: bool,
-    continuation: Option<EpisodeId>,
-}
-
-#[derive(Clone, Copy, Default)]
-struct MessageInfo {
-    /// The length of the chain that leads to it within its episode.
-    hops: usize,
-    is_routine: bool,
-    is_lost: bool,
-}
-
-#[derive(Clone, Copy, Default)]
-struct ProcessInfo {
-    /// The input that it is handling, and the message if that is one.
-    input: RecordId,
-    trigger: MessageInfo,
-    /// The start of the episode with its latest request or outcome.
-    last_told: RecordId,
-    /// The position of its latest change in the trace's bands.
-    band: Option<usize>,
-}
+/// An episode with more handlers is drawn as a round.
+const ARROWS_MAX: usize = 3;
+/// An episode has at most this many handlers, or one for each process, so that an endless chain of
+/// messages can be folded.
+const HANDLERS_MAX: usize = 6;
 
 #[derive(Clone, Default)]
 pub(super) struct CausalNarrator {
-    threads: EpisodeMap<Thread>,
-    processes: Vec<ProcessInfo>,
-    messages: Vec<MessageInfo>,
-    /// The latest message of each kind on each link.
-    last_sent: BTreeMap<(NodeId, NodeId, &'static str), MessageId>,
+    /// Those that are told. The loss of a message counts as a handler.
+    handlers: EpisodeMap<Vec<Handler>>,
+    /// The episode that the next handler may continue.
+    open: Option<EpisodeId>,
+    /// The gists of the handlers since the last action or outcome.
+    told: BTreeSet<String>,
+    routine: BTreeSet<MessageId>,
+    arrived: BTreeSet<MessageId>,
     next_band: usize,
-    start: Option<EpisodeId>,
-    last_fault: RecordId,
-    /// The latest fault that an episode has been joined to.
-    explained_fault: Option<EpisodeId>,
-    last_request: RecordId,
-    deliveries: Vec<RecordId>,
-    /// Both are in order of time.
-    requests: Vec<RecordId>,
-    replies: Vec<RecordId>,
+    /// The position of each process's latest change in the trace's bands.
+    bands: BTreeMap<NodeId, usize>,
 }
 
 impl CausalNarrator {
-    pub(super) fn observe(&mut self, run: &Run, id: RecordId, log: &mut EpisodeLog) {
-        let record = run.trace().record(id);
-        self.processes
-            .resize(run.names().len(), ProcessInfo::default());
-        let is_action = log
-            .current_action()
-            .is_some_and(|action| log.episode(action).first == id);
-        if is_action
-            && !matches!(
-                run.action_of(id),
-                Some(Action::Workload(_) | Action::Request(_))
-            )
-        {
-            self.last_fault = id;
-        }
-        match record.kind {
-            RecordKind::Boot
-            | RecordKind::Restart
-            | RecordKind::Request
-            | RecordKind::Timeout
-            | RecordKind::Receive => {
-                self.observe_input(run, id, log);
-            }
-            RecordKind::Send => self.observe_send(run, id, log),
-            RecordKind::Drop if record.message != NONE => {
-                self.observe_loss(run, id, is_action, log)
-            }
-            RecordKind::Deliver => {
-                self.deliveries.push(id);
-                self.add_outcome(run, id, Fact::Delivered(id), log);
-            }
-            RecordKind::Reply => {
-                self.replies.push(id);
-                self.add_outcome(run, id, Fact::Replied(id), log);
-            }
-            // Without bands, a state record's label is all that is known about the state.
-            RecordKind::State if self.next_band == 0 && !run.is_program() => {
-                self.add_outcome(run, id, Fact::Noted(id), log)
-            }
-            RecordKind::Local => self.add_outcome(run, id, Fact::Noted(id), log),
-            _ => {}
-        }
-        let bands = &run.trace().bands;
-        while self.next_band < bands.len() && bands.at(self.next_band).record <= id {
-            let change = bands.at(self.next_band);
-            self.processes[usize::from(change.node)].band = Some(self.next_band);
-            if !is_action || self.processes[usize::from(change.node)].input == id {
-                self.add_outcome(run, id, Fact::State(self.next_band), log);
-            }
-            self.next_band += 1;
-        }
-    }
-
-    fn thread(&mut self, episode: EpisodeId) -> &mut Thread {
-        if self.threads.get(episode).is_none() {
-            self.threads.insert(episode, Thread::default());
-        }
-        self.threads
-            .get_mut(episode)
-            .expect("a missing thread was inserted above")
-    }
-
-    fn observe_input(&mut self, run: &Run, id: RecordId, log: &mut EpisodeLog) {
-        let record = run.trace().record(id);
-        let mut trigger = self
-            .messages
-            .get(record.message as usize)
-            .copied()
-            .unwrap_or_default();
-        match record.kind {
-            RecordKind::Boot => {
-                let start = *self.start.get_or_insert_with(|| {
-                    let start = log.begin(&START, id);
-                    log.episode_mut(start).is_trivial = true;
-                    start
-                });
-                log.assign(id, Some(start));
-            }
-            RecordKind::Request => {
-                log.begin(&REQUEST, id);
-                log.feature(id);
-                self.requests.push(id);
-                (
-                    self.last_request,
-                    self.processes[usize::from(record.node)].last_told,
-                ) = (id, id);
-            }
-            RecordKind::Receive if trigger.is_routine => log.assign(id, None),
-            RecordKind::Receive => {
-                trigger.hops = self.end_arrow(id, log.owner(id), trigger.hops, log)
-            }
-            _ => {}
-        }
-        let process = &mut self.processes[usize::from(record.node)];
-        (process.input, process.trigger) = (id, trigger);
-    }
-
-    /// Begins an episode, which is trivial until something new happens in it.
-    fn begin(
-        &mut self,
-        first: RecordId,
-        previous: Option<EpisodeId>,
-        log: &mut EpisodeLog,
-    ) -> EpisodeId {
-        let episode = log.begin(&RETRY, first);
-        log.episode_mut(episode).is_trivial = true;
-        log.feature(first);
-        if let Some(previous) = previous {
-            self.thread(previous).continuation = Some(episode);
-        }
-        episode
-    }
-
-    /// Makes an episode worth telling. The first one after a fault is told in the fault's step.
-    fn reveal(&mut self, episode: EpisodeId, kind: &'static EpisodeKind, log: &mut EpisodeLog) {
-        let fault = log
-            .current_action()
-            .filter(|&action| log.episode(action).first == self.last_fault);
-        let told = log.episode_mut(episode);
-        if *told.kind == RETRY || *told.kind == ROUND && *kind == CHANGE {
-            told.kind = kind;
-        }
-        if std::mem::take(&mut told.is_trivial)
-            && told.first > self.last_fault
-            && self.explained_fault != fault
-        {
-            (told.joined_to, self.explained_fault) = (fault, fault);
-        }
-    }
-
-    /// Puts a message's arrival or loss into the episode that its send has led to. Returns the hops
-    /// within that one.
-    fn end_arrow(
-        &mut self,
-        id: RecordId,
-        origin: Option<EpisodeId>,
-        hops: usize,
-        log: &mut EpisodeLog,
-    ) -> usize {
-        let Some(origin) = origin else { return 0 };
-        let mut episode = origin;
-        while let Some(next) = self.thread(episode).continuation {
-            episode = next;
-        }
-        let first = log.episode(episode).first;
-        let laps = if first < self.last_request {
-            LAPS_MAX - 1
-        } else {
-            LAPS_MAX
-        };
-        if first < self.last_fault || episode == origin && hops > laps * self.processes.len() {
-            episode = self.begin(id, Some(episode), log);
-        }
-        log.assign(id, Some(episode));
-        let thread = self.thread(origin);
-        thread.continuation = Some(episode).filter(|latest| *latest != origin);
-        thread.in_flight = thread.in_flight.saturating_sub(1);
-        if thread.sent_count <= ARROWS_MAX {
-            thread.arrivals.push(id);
-            // While a message is in flight, the episode may still become a round.
-            if thread.in_flight == 0 || episode != origin {
-                thread
-                    .arrivals
-                    .drain(..)
-                    .for_each(|arrival| log.feature(arrival));
-            }
-        }
-        if episode == origin { hops } else { 0 }
-    }
-
-    fn observe_loss(&mut self, run: &Run, id: RecordId, is_action: bool, log: &mut EpisodeLog) {
-        let message = run.trace().record(id).message;
-        let Some(info) = self.messages.get_mut(message as usize) else {
-            return;
-        };
-        info.is_lost = true;
-        let (is_routine, origin) = (
-            info.is_routine,
-            log.owner(run.trace().message(message).send),
-        );
-        if is_action {
-            if let Some(thread) = origin
-                .filter(|_| !is_routine)
-                .and_then(|origin| self.threads.get_mut(origin))
-            {
-                thread.in_flight = thread.in_flight.saturating_sub(1);
-                thread
-                    .arrivals
-                    .drain(..)
-                    .for_each(|arrival| log.feature(arrival));
-            }
-            return;
-        }
-        log.assign(id, None);
-        self.end_arrow(id, origin.filter(|_| !is_routine), 0, log);
-        let Some(episode) = log.owner(id) else { return };
-        let thread = self.thread(episode);
-        thread.facts.push(Fact::Lost(id));
-        let kind = if thread.sent_count == 0 {
-            &ROUND
-        } else {
-            &RETRY
-        };
-        if !std::mem::replace(&mut thread.has_loss, true) {
-            log.feature(id);
-        }
-        self.reveal(episode, kind, log);
-    }
-
-    fn observe_send(&mut self, run: &Run, id: RecordId, log: &mut EpisodeLog) {
-        let (record, spec) = (run.trace().record(id), &run.scenario().lab.spec().diagram);
-        let ProcessInfo { input, trigger, .. } = self.processes[usize::from(record.node)];
-        log.assign(id, None);
-        self.messages
-            .resize(record.message as usize, MessageInfo::default());
-        for message in record.message..record.message + u32::from(record.count) {
-            let (kind, to) = (run.message_kind(message), run.trace().message(message).to);
-            let is_routine = spec.routine.contains(&kind)
-                || trigger.is_routine && spec.routine_replies.contains(&kind);
-            self.messages.push(MessageInfo {
-                hops: trigger.hops + 1,
-                is_routine,
-                is_lost: false,
-            });
-            if is_routine {
-                continue;
-            }
-            let episode = log
-                .owner(input)
-                .unwrap_or_else(|| self.begin(input, None, log));
-            log.assign(id, Some(episode));
-            let previous = self.last_sent.insert((record.node, to, kind), message);
-            // Labels are costly, so they are compared only while the episode may be a mere
-            // repetition.
-            if *log.episode(episode).kind == RETRY || log.episode(episode).is_trivial {
-                match previous.filter(|&previous| {
-                    run.display_message_label(previous) == run.display_message_label(message)
-                }) {
-                    Some(previous) if self.messages[previous as usize].is_lost => {
-                        self.reveal(episode, &RETRY, log)
+    /// Adds the records before `end` to the log.
+    pub(super) fn read(&mut self, run: &Run, end: RecordId, log: &mut EpisodeLog) {
+        let trace = run.trace();
+        while log.record_count() < end {
+            let input = log.record_count();
+            let last = (end - 1).min(*handler_of(trace, input).end());
+            for _ in input..=last {
+                log.add_record(run.store.records(), |id, log| {
+                    if trace.record(id).kind == RecordKind::Request {
+                        log.begin(&REQUEST, id);
                     }
-                    Some(_) => {}
-                    None => self.reveal(episode, &ROUND, log),
-                }
+                });
             }
-            let thread = self.thread(episode);
-            thread.facts.push(Fact::Sent(message));
-            (thread.sent_count, thread.in_flight) = (thread.sent_count + 1, thread.in_flight + 1);
-            if thread.sent_count > ARROWS_MAX {
-                log.episode_mut(episode).round = Some(Hue::Blue);
-                if !thread.has_outcome {
-                    log.decide(episode, id);
-                }
+            let first_band = self.next_band;
+            while self.next_band < trace.bands.len()
+                && trace.bands.at(self.next_band).record <= last
+            {
+                self.bands
+                    .insert(trace.bands.at(self.next_band).node, self.next_band);
+                self.next_band += 1;
             }
-            if log.faults().status(to) == Status::Paused {
-                thread.facts.push(Fact::SentToPaused(message));
-                self.reveal(episode, &RETRY, log);
+            let record = trace.record(input);
+            let mut handler = Handler {
+                input,
+                last,
+                bands: first_band..self.next_band,
+                sent: Vec::new(),
+                is_duplicate: record.kind == RecordKind::Receive
+                    && !self.arrived.insert(record.message),
+            };
+            self.sort_messages(run, &mut handler);
+            self.observe(run, handler, log);
+        }
+    }
+
+    /// Sorts the messages that a handler sends into routine ones and others.
+    fn sort_messages(&mut self, run: &Run, handler: &mut Handler) {
+        let (trace, spec) = (run.trace(), &run.scenario().lab.spec().diagram);
+        let answers_routine = self.routine.contains(&trace.record(handler.input).message);
+        let records = handler.records().map(|id| trace.record(id));
+        for send in records.filter(|record| record.kind == RecordKind::Send) {
+            for message in send.message..send.message + u32::from(send.count) {
+                let kind = run.message_kind(message);
+                if spec.routine.contains(&kind)
+                    || answers_routine && spec.routine_replies.contains(&kind)
+                {
+                    self.routine.insert(message);
+                } else {
+                    handler.sent.push(message);
+                }
             }
         }
     }
 
-    /// The episode for an outcome of a process. It never begins before that of the process's
-    /// previous outcome.
-    fn episode_for_outcome(&mut self, run: &Run, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
-        let node = run.trace().record(id).node;
-        let ProcessInfo {
-            input, last_told, ..
-        } = self.processes[usize::from(node)];
-        let previous = log.owner(input);
-        let episode = previous
-            .filter(|&episode| log.episode(episode).first >= last_told)
-            .unwrap_or_else(|| {
-                self.processes[usize::from(node)].trigger.hops = 0;
-                self.begin(input, previous, log)
-            });
-        self.processes[usize::from(node)].last_told = log.episode(episode).first;
-        log.assign(id, Some(episode));
-        episode
+    fn observe(&mut self, run: &Run, handler: Handler, log: &mut EpisodeLog) {
+        use RecordKind::{Drop, Request, Restart, Timeout};
+        let record = run.trace().record(handler.input);
+        let cause = log.owner(handler.input);
+        let action = cause.filter(|&episode| log.episode(episode).first == handler.input);
+        let episode = if action.is_some() {
+            self.told.clear();
+            self.open = action.filter(|_| record.kind == Request);
+            action.filter(|_| matches!(record.kind, Request | Restart | Timeout))
+        } else if record.kind == Drop {
+            self.episode_for_loss(run, &handler, log)
+        } else {
+            self.episode_for_input(run, &handler, log)
+        };
+        for effect in handler.records().skip(1) {
+            log.assign(effect, episode);
+        }
+        match episode {
+            Some(episode) => self.add(run, episode, handler, log),
+            // The arrow of a message that was told is drawn, even if nothing comes of it.
+            None if cause.is_some() => log.cite(handler.input),
+            None => {}
+        }
     }
 
-    fn add_outcome(&mut self, run: &Run, id: RecordId, fact: Fact, log: &mut EpisodeLog) {
-        let (episode, kind) = (
-            self.episode_for_outcome(run, id, log),
-            run.trace().record(id).kind,
-        );
-        let thread = self.thread(episode);
-        thread.facts.push(fact);
-        if let (Fact::State(change), RecordKind::Boot) = (fact, kind) {
-            // Initial states are worth telling only if they differ.
-            if run.trace().bands.at(change).band != run.trace().bands.at(0).band {
-                self.reveal(episode, &START, log);
+    fn episode_for_loss(
+        &mut self,
+        run: &Run,
+        loss: &Handler,
+        log: &mut EpisodeLog,
+    ) -> Option<EpisodeId> {
+        let message = run.trace().record(loss.input).message;
+        if message == NONE || self.routine.contains(&message) {
+            return None;
+        }
+        let is_new = self.told.insert(loss.gist(run)?);
+        log.owner(loss.input)
+            .or_else(|| is_new.then(|| log.begin(&ROUND, loss.input)))
+    }
+
+    /// `None` if the handler is not worth telling.
+    fn episode_for_input(
+        &mut self,
+        run: &Run,
+        handler: &Handler,
+        log: &mut EpisodeLog,
+    ) -> Option<EpisodeId> {
+        if handler.has_outcome(run) {
+            self.told.clear();
+        } else if !handler.is_duplicate && !self.told.insert(handler.gist(run)?) {
+            if run.trace().record(handler.input).kind == RecordKind::Timeout
+                && !handler.sent.is_empty()
+            {
+                self.open = None;
+                return Some(log.begin(&RETRY, handler.input));
             }
-            return;
+            return None;
         }
-        if !thread.has_reply {
-            log.decide(episode, id);
+        let is_narrated = run.narration(handler.input).is_some();
+        let continues = |&open: &EpisodeId| {
+            let earlier = self.handlers_of(open);
+            let is_related = earlier[0].heading(run) == handler.heading(run)
+                || !is_narrated && log.owner(handler.input) == Some(open);
+            is_related && earlier.len() < HANDLERS_MAX.max(run.names().len())
+        };
+        let kind = if is_narrated { &PHASE } else { &ROUND };
+        self.open = self
+            .open
+            .filter(continues)
+            .or_else(|| Some(log.begin(kind, handler.input)));
+        self.open
+    }
+
+    fn add(&mut self, run: &Run, episode: EpisodeId, handler: Handler, log: &mut EpisodeLog) {
+        log.assign(handler.input, Some(episode));
+        if self.handlers_of(episode).len() <= ARROWS_MAX {
+            log.feature(handler.input);
+        } else {
+            log.episode_mut(episode).round = Some(Hue::Blue);
         }
-        thread.has_outcome = true;
-        thread.has_reply |= kind == RecordKind::Reply;
-        log.episode_mut(episode).end = id;
-        if matches!(kind, RecordKind::Deliver | RecordKind::Reply) {
-            log.feature(id);
+        for id in handler.records() {
+            match run.trace().record(id).kind {
+                RecordKind::Deliver | RecordKind::Reply => log.feature(id),
+                _ => log.cite(id),
+            }
         }
-        log.cite(self.processes[usize::from(run.trace().record(id).node)].input);
-        self.reveal(episode, &CHANGE, log);
+        if run.trace().record(handler.input).kind != RecordKind::Drop {
+            log.decide(episode, handler.input);
+        }
+        let told = log.episode_mut(episode);
+        told.end = handler.last;
+        // Initial states are worth telling only if they differ.
+        told.is_trivial =
+            (told.is_trivial || told.first == handler.input) && handler.is_plain_start(run);
+        match self.handlers.get_mut(episode) {
+            Some(handlers) => handlers.push(handler),
+            None => _ = self.handlers.insert(episode, vec![handler]),
+        }
+    }
+
+    fn handlers_of(&self, episode: EpisodeId) -> &[Handler] {
+        self.handlers.get(episode).map_or(&[], Vec::as_slice)
     }
 }
