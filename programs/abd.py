@@ -76,6 +76,9 @@ class Process:
         self._count(me)
 
     def after_retry(self):
+        if self.heard:
+            narrate(f"{me} lacks a majority and repeats its "
+                    f"{self.state}.", "Retry")
         send(others, self.state, **self.fields)
         timer("retry", settings["retry_ms"])
 
@@ -91,10 +94,13 @@ class Process:
         """Asks a majority for their copies."""
         # The number tells this query's answers from older ones.
         self.disk["queries"] = self.disk.get("queries", 0) + 1
+        narrate(f"{me} asks the others for their copies.", "Query")
         self._communicate("query", n=self.disk["queries"])
 
     def on_query(self, sender, n):
         send(sender, "copy", n=n, copy=self.disk["copy"])
+        narrate(f"{me} sends {sender} its copy, with label "
+                f"{self.disk['copy'][0]}.", "Copies")
 
     def on_copy(self, sender, n, copy):
         if self.state == "query" and n == self.disk["queries"]:
@@ -106,6 +112,8 @@ class Process:
 
     def _store(self):
         """Stores the operation's label and value at a majority."""
+        narrate(f"{me} keeps {self.value} with label {self.label} and "
+                "asks the others to store it.", "Store")
         self._keep(self.label, self.value)
         self._communicate("store", label=self.label, value=self.value)
 
@@ -116,6 +124,8 @@ class Process:
 
     def on_store(self, sender, label, value):
         self._keep(label, value)
+        narrate(f"{me} has label {self.disk['copy'][0]} now, and "
+                f"acknowledges to {sender}.", "Acks")
         send(sender, "ack", label=label)
 
     def on_ack(self, sender, label):
@@ -128,6 +138,9 @@ class Process:
         self.done = self.done[-3:]  # enough for the rules
 
         is_write = me.startswith("writer")
+        narrate(f"{me} has heard from a majority, and has "
+                f"{'written' if is_write else 'read'} {self.value}.",
+                "Result")
         reply("ok" if is_write else self.value, to=self.request)
         self.state = f"done: {self.value}"
         self.request = None
@@ -164,8 +177,10 @@ class Reader(Process):
 
     def _second_phase(self):
         if broken("no-write-back"):
+            narrate(f"{me} wrongly skips the write-back.")
             self._finish()
         else:
+            narrate(f"The newest value of a majority is {self.value}.")
             self._store()  # so no later read returns an older value
 
 
@@ -217,6 +232,20 @@ def finally_answered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.request is not None:
+        return "is waiting for a majority"
+    return f"has the value {p.disk['copy'][1]}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -226,13 +255,6 @@ def scenario_write_then_read():
     delay(0, "reader2", "reader1", 22)
     at(5, "writer", "write", "x")
     at(45, "reader1", "read")
-
-    step(5, "The writer sends x with the label 1.", "writer")
-    step(35, "A majority has x, so the write returns.", "writer")
-    step(45, "reader1 asks the others for their copies.", "reader1")
-    step(75, "reader1 writes back the newest copy, so that no later "
-         "read can miss it.", "reader1")
-    step(105, "A majority acknowledges; the read returns x.", "reader1")
     until(130)
 
 
@@ -243,16 +265,11 @@ def two_reads_during_a_write():
     at(25, "reader1", "read")
     partition(88, ["writer"])
     at(92, "reader2", "read")
-    step(5, "The isolated writer stores x only locally.", "writer")
 
 
 def scenario_unfinished_write():
     """reader1 writes x back, so reader2 sees it without the writer."""
     two_reads_during_a_write()
-
-    step(55, "reader1 learns x and writes it back.", "reader1")
-    step(122, "reader2 learns x from reader1.", "reader2")
-    step(152, "reader2 also returns x.", "reader2")
     until(165)
 
 
@@ -260,9 +277,6 @@ def scenario_new_then_old():
     """reader1 reads x, but later reader2 reads the initial value."""
     switch("no-write-back", violates="atomic")
     two_reads_during_a_write()
-
-    step(55, "reader1 returns x without storing it.", "reader1")
-    step(122, "reader2's majority has never stored x.", "reader2")
     until(135)
 
 
@@ -277,8 +291,4 @@ def scenario_two_writers():
     lose(80, "reader", "writer2")
     # A search does not start from a scenario that has a workload.
     workload(85, "reader", "read", count=1, every_ms=1)
-
-    step(5, "writer2 misses the write of x with label 1.", "writer1")
-    step(60, "y also has label 1, so the reader keeps x.", "reader")
-    step(147, "The read returns x, although y is newer.", "reader")
     until(160)

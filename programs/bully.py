@@ -87,23 +87,32 @@ class Process:
         rivals = [name for name in self.higher if name != skipped]
         if rivals:
             send(rivals, "election")
+            narrate(f"{me} starts an election and challenges "
+                    f"{' and '.join(rivals)}.", "Election")
             self._wait("election", timeouts=1)
         else:
             self._take_over()
 
     def on_election(self, sender):
         send(sender, "ok")
+        narrate(f"{me} answers {sender} with ok.", "Election")
         if self.coordinator:  # otherwise an election is under way
             self._campaign()
 
     def on_ok(self, sender):
         if self.state == "election":
             self._wait("waiting", timeouts=settings["patience"])
+            narrate(f"{me} gets an ok from {sender} and waits for the "
+                    "winner.", "Ok")
 
     def _take_over(self):
         if has_halt_round():
             if not broken("no-halt"):
                 send(self.lower, "halt")  # deposes the old coordinator
+                narrate(f"{me} halts all lower processes.", "Halt")
+            else:
+                narrate(f"{me} wrongly halts nobody before it takes "
+                        "over.", "No halt")
             self._wait("halting", timeouts=1)
         else:
             self._announce()
@@ -112,15 +121,18 @@ class Process:
         self.coordinator = None
         self.halted_by = sender
         self._wait("waiting", timeouts=settings["patience"])
+        narrate(f"{me} is halted by {sender}.")
 
     def _announce(self):
         self._follow(me)
         send(self.lower, "coordinator")
+        narrate(f"{me} declares itself the coordinator.", "Winner")
 
     def on_coordinator(self, sender):
         needs_halt = settings["halt_round"] and not broken("no-halt")
         if sender == self.halted_by or not needs_halt:
             self._follow(sender)
+            narrate(f"{me} accepts {sender} as the coordinator.")
 
     def _follow(self, coordinator):
         cancel("wait")
@@ -134,10 +146,12 @@ class Process:
 
     def after_wait(self):
         if self.state == "election":  # all higher processes are down
+            narrate(f"{me} gets no ok in time.")
             self._take_over()
         elif self.state == "halting":  # all lower ones have halted
             self._announce()
         else:  # the winner may have crashed
+            narrate(f"{me} hears of no winner in time.")
             self._campaign()
 
 
@@ -186,6 +200,22 @@ def finally_highest_wins(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(name, p):
+    if p.coordinator == name:
+        return "is acting as the coordinator"
+    if p.coordinator:
+        return f"is following {p.coordinator}"
+    return "is still without a coordinator"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -194,12 +224,6 @@ def scenario_course_version():
     title("Election, OK, coordinator")
     crash(5, everybody[-1])
     at(10, "P1", "elect")
-
-    step(10, "P1 suspects that the coordinator has crashed, and sends "
-         "election to all higher processes.", "P1")
-    step(30, "P2 answers ok and starts its own election.", "P2")
-    step(70, "P3 does not answer, so P2 becomes coordinator.", "P2")
-    step(90, "P1 follows P2.", "P1")
     until(100)
 
 
@@ -209,10 +233,6 @@ def scenario_partition():
     title("A partition gives two coordinators")
     partition(5, ["P1", "P2"])
     at(10, "P1", "elect")
-
-    step(10, "P1 cannot reach P3 and starts an election.", "P1")
-    step(30, "To P2, the partition looks like a crash of P3.", "P2")
-    step(70, "P2 takes over, but P3 is still coordinator.", "P2")
     until(100)
 
 
@@ -220,10 +240,6 @@ def scenario_false_alarm():
     """P2 starts an election, and the highest process wins again."""
     configure(halt_round=True)
     at(10, everybody[-2], "elect")
-
-    step(10, "P2 suspects P3, which is still running.", "P2")
-    step(30, "P3 answers ok and halts the lower processes.", "P3")
-    step(70, "P3 announces that it is coordinator again.", "P3")
     until(100)
 
 
@@ -236,10 +252,6 @@ def crash_with_halt_round():
 def scenario_coordinator_crashes():
     """P3 crashes, so P2 gets no answer and takes over."""
     crash_with_halt_round()
-
-    step(10, "P1 suspects P3 and starts an election.", "P1")
-    step(70, "P3 does not answer, so P2 halts P1.", "P2")
-    step(110, "Nobody follows P3 any more, so P2 takes over.", "P2")
     until(140)
 
 
@@ -247,10 +259,6 @@ def scenario_bully_returns():
     """P3 restarts and halts the others before it takes over."""
     crash_with_halt_round()
     restart(160, "P3")
-
-    step(110, "P2 replaces the crashed P3.", "P2")
-    step(160, "P3 restarts and halts the lower processes.", "P3")
-    step(200, "P2 has stepped down, so P3 takes over.", "P3")
     until(230)
 
 
@@ -259,8 +267,4 @@ def scenario_two_coordinators():
     switch("no-halt", violates="one-coordinator")
     crash_with_halt_round()
     restart(160, "P3")
-
-    step(110, "P2 replaces the crashed P3.", "P2")
-    step(160, "P3 restarts, but sends no halt.", "P3")
-    step(200, "P3 takes over while P2 is still coordinator.", "P3")
     until(230)

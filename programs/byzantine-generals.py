@@ -78,14 +78,20 @@ class Process:
         list. A short list repeats, and "nothing" sends no message."""
         if self.state == "loyal":
             self.state = "traitor"
+            narrate(f"{me} becomes a traitor.", "Traitor")
             is_list = isinstance(tells, (list, tuple))
             self.tells = tells if is_list else [str(tells)]
 
     def _tell_lieutenants(self, order, path):
         receivers = [name for name in self.peers if name not in path]
+        if self.state != "traitor":
+            verb = "gives" if me == "commander" else "relays"
+            narrate(f"{me} {verb} the order “{order}”.", "Orders")
         for name in receivers:
             if self.state == "traitor":
                 order = self._lie(name, order)
+                narrate(f"{me} tells {name} “{order}”.",
+                        "Traitor's orders")
             self._tell(name, order, path)
 
     def _tell(self, name, order, path):
@@ -106,6 +112,8 @@ class Process:
     def _decide(self, order):
         if self.state != "loyal":
             return
+
+        narrate(f"{me} decides on {order}.", "Decision")
 
         if order == "attack":
             self.state = "attack"
@@ -144,6 +152,10 @@ class Lieutenant(Process):
             timer("round", 3 * settings["max_delay_ms"])
 
         for path in permutations(self.peers, self.relays):
+            if path not in self.orders:
+                narrate(f"{me} misses an order from "
+                        f"{path[-1] if path else 'commander'}, and "
+                        "assumes retreat.")
             self._obtain(path, "retreat")  # if the order is missing
         self.relays += 1
 
@@ -159,6 +171,9 @@ class Lieutenant(Process):
 
         if self._has_all_orders(m):
             cancel("round")
+            if self.state == "loyal" and m == 1:
+                votes = sorted(map(str, self.orders.values()))
+                narrate(f"{me} counts {', '.join(votes)}.")
             self._decide(self._value((), m))
 
     def _has_all_orders(self, m):
@@ -225,19 +240,23 @@ def finally_decided(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "traitor":
+        return "is disloyal"
+    if p.state == "loyal":
+        return "is undecided"
+    return f"has decided on {p.state}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
-
-
-def scenario_all_loyal():
-    """The lieutenants relay the order and follow the majority."""
-    at(10, "commander", "command", "attack")
-
-    step(10, "The commander orders an attack.", "commander")
-    step(25, "The commander could be lying, so each lieutenant relays "
-         "the order to the others.", "lieutenant1")
-    step(40, "Each has three votes for attack, and follows the "
-         "majority.", "lieutenant2")
-    until(58)
 
 
 def betrayal(traitor, *tells, order="attack"):
@@ -250,24 +269,21 @@ def scenario_lying_lieutenant():
     """lieutenant3 relays a false order and is outvoted."""
     betrayal("lieutenant3", order="retreat")
 
-    step(25, "lieutenant3 tells lieutenant1 to attack.", "lieutenant3")
-    step(40, "Retreat still wins by two votes to one.", "lieutenant1")
-
 
 def scenario_lying_commander():
     """The commander's orders differ, but the lieutenants agree."""
     betrayal("commander")
 
-    step(10, "The commander gives different orders.", "commander")
-    step(40, "All count the same votes and retreat.", "lieutenant2")
+
+def scenario_all_loyal():
+    """The lieutenants relay the order and follow the majority."""
+    at(10, "commander", "command", "attack")
+    until(58)
 
 
 def scenario_silent_lieutenant():
     """A traitor cannot block the decision by sending nothing."""
     betrayal("lieutenant3", "nothing")
-
-    step(25, "lieutenant3 does not relay the order.", "lieutenant3")
-    step(105, "After a timeout, attack wins two to one.", "lieutenant1")
     until(125)
 
 
@@ -277,9 +293,6 @@ def scenario_three_generals():
     violates("agreement")
     betrayal("lieutenant2")
 
-    step(25, "lieutenant2 lies about the order.", "lieutenant2")
-    step(40, "With no majority, lieutenant1 disobeys.", "lieutenant1")
-
 
 def scenario_who_is_lying():
     """The paper's figure 2 looks like figure 1 to lieutenant1."""
@@ -287,18 +300,12 @@ def scenario_who_is_lying():
     configure(processes={"commander": 1, "lieutenant": 2})
     betrayal("commander", ["attack", "retreat"])
 
-    step(25, "lieutenant2 relays its order truthfully.", "lieutenant2")
-    step(40, "lieutenant1 cannot tell who has lied.", "lieutenant1")
-
 
 def scenario_only_three_generals():
     """With lieutenant3 down, one traitor makes lieutenant1 disobey."""
     violates("agreement")
     crash(1, "lieutenant3")
     betrayal("lieutenant2")
-
-    step(25, "lieutenant2 lies about the order.", "lieutenant2")
-    step(105, "The missing vote counts as retreat.", "lieutenant1")
     until(125)
 
 
@@ -306,7 +313,4 @@ def scenario_blind_obedience():
     """Without relaying, a lying commander splits the army."""
     switch("no-relay", violates="agreement")
     betrayal("commander")
-
-    step(10, "The commander gives different orders.", "commander")
-    step(25, "lieutenant1 obeys without comparing.", "lieutenant1")
     until(40)

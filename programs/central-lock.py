@@ -62,14 +62,25 @@ class Server:
         # There is no refusal: a client waits until it is first.
         if len(self.queue) == 1 or broken("no-queue"):
             send(sender, "grant")
+            narrate(f"{me} grants the lock to {sender}.", "Grant")
+            if len(self.queue) > 1:
+                narrate("That is wrong: the lock is taken.")
+        else:
+            narrate(f"{me} queues {sender} behind {self.queue[-2]}.",
+                    "Queued")
 
     def on_release(self, sender):
         if sender not in self.queue:  # a crash erased the queue
+            narrate(f"{me} ignores a release from {sender}, which is "
+                    "not in its queue.")
             return
 
         self.queue.remove(sender)
+        narrate(f"{me} takes the lock back from {sender}.", "Release")
         if self.queue and not broken("no-queue"):
             send(self.queue[0], "grant")
+            narrate(f"{me} grants the lock to {self.queue[0]}, the "
+                    "next in the queue.", "Grant")
 
 
 class Client:
@@ -88,6 +99,7 @@ class Client:
 
         self.state = "wanted"
         send("server", "request")
+        narrate(f"{me} asks for the lock.", "Request")
 
     def enter(self):
         """Acquires the lock, and releases it after work_ms."""
@@ -99,6 +111,7 @@ class Client:
         self.state = "held"
         self.entered_at.append(now())
         reply("granted")
+        narrate(f"{me} now holds the lock.", "Grant")
 
         if self.timed:
             exceptions = settings["work_ms_by_process"]
@@ -120,6 +133,7 @@ class Client:
     def _give_back(self):
         self.state = "released"
         send("server", "release")
+        narrate(f"{me} releases the lock.", "Release")
 
 
 # --- Rules ---
@@ -173,6 +187,24 @@ def finally_few_messages(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(name, p):
+    if name == "server":
+        return None
+    if p.state == "held":
+        return "has the lock"
+    if p.state == "wanted":
+        return "is still waiting for the lock"
+    return "is idle"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -184,11 +216,6 @@ def client1_takes_a_turn():
 def scenario_one_entry():
     """One entry takes a request, a grant and a release."""
     client1_takes_a_turn()
-
-    step(8, "client1 asks the server for the lock.", "client1")
-    step(23, "The lock is free, so the server grants it.", "server")
-    step(38, "client1 enters after one round trip.", "client1")
-    step(85, "The release arrives. The lock is free again.", "server")
     until(95)
 
 
@@ -196,11 +223,6 @@ def scenario_two_clients():
     """The server queues client2 until client1 releases the lock."""
     client1_takes_a_turn()
     at(42, "client2", "acquire")
-
-    step(38, "client1 gets the lock.", "client1")
-    step(57, "The server queues client2's request.", "server")
-    step(70, "client1 releases the lock.", "client1")
-    step(100, "client2 enters two message delays later.", "client2")
     until(120)
 
 
@@ -209,11 +231,6 @@ def scenario_order_of_arrival():
     delay(0, "client1", "server", 40)
     at(5, "client1", "acquire")
     at(15, "client2", "enter")
-
-    step(5, "client1 asks first, over a slow link.", "client1")
-    step(30, "client2's request arrives first and wins.", "server")
-    step(45, "The server queues client1's request.", "server")
-    step(95, "client1 enters after client2 has left.", "client1")
     until(110)
 
 
@@ -222,9 +239,6 @@ def scenario_no_queue():
     switch("no-queue", violates="one-at-a-time")
     at(8, "client1", "acquire")
     at(42, "client2", "acquire")
-
-    step(38, "client1 gets the lock and keeps it.", "client1")
-    step(57, "The server grants the lock a second time.", "server")
     until(90)
 
 
@@ -236,8 +250,4 @@ def scenario_server_crash():
     at(42, "client2", "acquire")
     crash(68, "server")
     settle(105)
-
-    step(57, "The server queues client2's request.", "server")
-    step(68, "The server crashes and loses its queue.", "server")
-    step(70, "client1's release cannot reach the server.", "client1")
     until(120)

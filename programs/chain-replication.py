@@ -71,10 +71,12 @@ class Client:
     def put(self, key="x", value="a"):
         """Sends an update to the head."""
         self._submit("put", key=key, value=value)
+        narrate(f"{me} asks the head to put {key} = {value}.")
 
     def get(self, key="x"):
         """Sends a query to the tail."""
         self._submit("get", key=key)
+        narrate(f"{me} asks the tail for {key}.")
 
     def _submit(self, kind, **fields):
         self.pending[self.number] = (request(), kind, fields)
@@ -93,6 +95,8 @@ class Client:
             self.replier = sender
             caller, _, _ = self.pending.pop(n)
             reply(value, to=caller)
+            narrate(f"{me} gets the reply {value} to request {n} from "
+                    f"{sender}.")
 
     def on_failed(self, sender, server):
         # A failed head loses puts, and a failed tail loses gets.
@@ -103,6 +107,8 @@ class Client:
         for n, (_, kind, fields) in self.pending.items():
             if kind in lost:
                 send(self._server(kind), kind, n=n, **fields)
+                narrate(f"{me} repeats request {n}, because {server} "
+                        "has failed.", "Repair")
 
 
 class Server:
@@ -126,6 +132,7 @@ class Server:
             self.state = "halted"
             cancel("heartbeat")
             send(others, "failed", server=me)
+            narrate(f"{me} halts and tells the others.")
 
     def on_put(self, sender, n, key, value):
         if self.state == "up":
@@ -141,9 +148,13 @@ class Server:
     def _forward(self, n, key, value):
         if me == self.chain[-1]:  # every live server has the update
             send(client_of(n), "reply", n=n)
+            narrate(f"{me}, the tail, has {key} = {value} and replies "
+                    f"to {client_of(n)}.")
             self.on_ack(me, len(self.hist))
         else:
             send(self._successor(), "put", n=n, key=key, value=value)
+            narrate(f"{me} has {key} = {value} and passes it to "
+                    f"{self._successor()}.")
 
     def on_ack(self, sender, count):
         self.acked = max(self.acked, count)
@@ -155,16 +166,20 @@ class Server:
         if self.state == "up":
             store = {name: value for _, name, value in self.hist}
             send(sender, "reply", n=n, value=store.get(key))
+            narrate(f"{me} answers that {key} = {store.get(key)}.")
 
     def on_failed(self, sender, server):
         was_next = server == self._successor()
         self.chain = [name for name in self.chain if name != server]
+        narrate(f"{me} removes {server} from the chain.", "Repair")
 
         if self.state == "up" and was_next and not broken("no-resend"):
             # The failed server may not have passed these on.
             unacknowledged = self.hist[self.acked:]  # the paper's Sent
             for n, key, value in unacknowledged:
                 self._forward(n, key, value)
+        elif self.state == "up" and was_next:
+            narrate(f"{me} wrongly resends nothing.")
 
 
 class Master:
@@ -183,6 +198,8 @@ class Master:
         self.removed.append(server)
         rest = [name for name in others if name not in self.removed]
         send(rest, "failed", server=server)
+        narrate(f"{me} has had no heartbeat from {server}, and "
+                "declares it failed.", "Timeout")
 
     def on_failed(self, sender, server):  # a server has halted
         self.removed.append(server)
@@ -247,6 +264,26 @@ def finally_answered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(name, p):
+    if name in named("client") and p.pending:
+        return "is still waiting for a reply"
+    if name not in named("server"):
+        return None
+    if p.state == "halted":
+        return "has halted"
+    if not p.hist:
+        return "has applied no update"
+    return f"has last applied {p.hist[-1][1]} = {p.hist[-1][2]}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -254,12 +291,6 @@ def scenario_put_then_get():
     """An update travels down the chain, and the tail answers."""
     at(5, "client", "put", "x", "a")
     at(85, "client", "get", "x")
-
-    step(20, "The head applies the update and forwards it.", "server1")
-    step(50, "Every server now has the update, so the tail replies. "
-         "Its ack travels back up the chain.", "server3")
-    step(100, "The tail answers the get alone, because it has every "
-         "finished update.", "server3")
     until(125)
 
 
@@ -268,9 +299,6 @@ def scenario_tail_fails():
     at(5, "client", "put", "x", "a")
     at(40, "server3", "halt")
     at(85, "client", "get", "x")
-
-    step(40, "The tail halts before the update arrives.", "server3")
-    step(55, "server2 becomes the tail and replies.", "server2")
     until(125)
 
 
@@ -278,7 +306,6 @@ def middle_halts():
     at(5, "client", "put", "x", "a")
     at(24, "server2", "halt")
     at(80, "client", "put", "y", "b")
-    step(24, "server2 halts before the update arrives.", "server2")
     until(135)
 
 
@@ -286,15 +313,11 @@ def scenario_middle_fails():
     """server1 resends the update that server2 never passed on."""
     middle_halts()
 
-    step(39, "server1 resends the update to server3.", "server1")
-
 
 def scenario_gap_in_the_history():
     """server3 gets the second update but never the first."""
     switch("no-resend", violates="update-propagation")
     middle_halts()
-
-    step(110, "server3 applies update 2 without update 1.", "server3")
 
 
 def scenario_head_crashes():
@@ -302,8 +325,4 @@ def scenario_head_crashes():
     configure(heartbeat_ms=40, timeout_ms=70)
     at(5, "client", "put", "x", "b")
     crash(12, "server1")
-
-    step(12, "The head crashes without a warning.", "server1")
-    step(70, "The master has had no heartbeat from it.", "master")
-    step(85, "The client resends the put to the new head.", "client")
     until(140)

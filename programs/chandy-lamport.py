@@ -57,6 +57,8 @@ class Process:
             self.events.append(id)
             self.balance -= amount
             send(to, "money", amount=amount, id=id)
+            narrate(f"{me} pays {to} {amount}, and has {self.balance} "
+                    "left.")
 
     def snapshot(self):
         """Starts the snapshot, of which each run has only one."""
@@ -67,8 +69,12 @@ class Process:
             # Marker-sending rule: on a FIFO channel, the marker
             # separates messages sent before and after recording.
             send(others, "marker")
+            narrate(f"{me} records its balance of {self.balance} and "
+                    "sends a marker on each channel.")
 
     def on_marker(self, sender):
+        narrate(f"{sender}'s marker reaches {me} and ends that "
+                "channel's part of the snapshot.")
         # Marker-receiving rule: record at the first marker, before
         # money that was sent after the sender recorded can arrive.
         self.snapshot()
@@ -77,11 +83,18 @@ class Process:
     def on_money(self, sender, amount, id):
         self.events.append(id)
         self.balance += amount
+        narrate(f"{me} gets {amount} from {sender}, and now has "
+                f"{self.balance}.")
         recording = self.recorded is not None and sender in self.missing
         if recording and not broken("no-channels"):
             # Neither recorded balance includes this money.
             self.channels[sender].append((id, amount))
             self.state += f"+{amount}"
+            narrate(f"{sender}'s marker has not arrived, so {me} "
+                    "records the money as in transit.")
+        elif recording:
+            narrate(f"{me} wrongly leaves this money out of the "
+                    "snapshot.")
 
 
 # --- Rules ---
@@ -213,15 +226,26 @@ def snapshot_table(processes):
                   f"{saved + transit:g}.")
 
 
+def standing(p):
+    if p.recorded is None:
+        return "has recorded nothing"
+    if p.missing:
+        return f"has recorded {p.recorded}, with a marker still missing"
+    money = sum(amount for _, amount in sum(p.channels.values(), []))
+    return f"has recorded {p.recorded}, and {money} in transit"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_snapshot():
     """P1 starts a snapshot, and one marker crosses each channel."""
     at(5, "P1", "snapshot")
-    step(5, "P1 records its balance and sends a marker.", "P1")
-    step(25, "At its first marker, P2 does the same.", "P2")
-    step(45, "P1 has all markers. The channels were empty.", "P1")
     until(55)
 
 
@@ -231,23 +255,12 @@ def scenario_textbook():
     delay(0, "P2", "P1", 40)
     at(5, "P2", "pay", to="P1", amount=10)
     at(20, "P1", "snapshot")
-    step(5, "Both start with 100. P2 sends 10 to P1.", "P2")
-    step(20, "P1 saves its balance of 100, sends a marker and starts "
-         "recording the channel from P2.", "P1")
-    step(40, "At its first marker, P2 saves 90 and sends a marker. "
-         "The channel from P1 is empty.", "P2")
-    step(45, "The payment has crossed the cut, so P1 records it as "
-         "the state of the channel.", "P1")
-    step(80, "P2's marker ends the recording. The snapshot has all "
-         "the money: 100 + 90 + 10.", "P1")
     until(90)
 
 
 def crossing_payment():
     at(5, "P1", "snapshot")
     at(8, "P2", "pay", to="P1", amount=10)
-    step(5, "P1 records 100, without P2's payment.", "P1")
-    step(25, "P2 has already paid, so it records 90.", "P2")
     until(55)
 
 
@@ -255,8 +268,6 @@ def scenario_money_in_transit():
     """P2's payment crosses P1's marker, so P1 records it as the
     state of the channel."""
     crossing_payment()
-    step(28, "P1 records the 10 as the state of the channel.", "P1")
-    step(45, "The marker ends the recording. The total is 200.", "P1")
 
 
 def scenario_balances_only():
@@ -264,7 +275,6 @@ def scenario_balances_only():
     switch("no-channels", violates="money-is-conserved")
     violates("exact-channels")
     crossing_payment()
-    step(28, "P1 receives the 10 but does not record it.", "P1")
 
 
 def overtaking_payment():
@@ -281,9 +291,6 @@ def scenario_overtaken_marker():
     is counted twice."""
     violates("money-is-conserved")
     overtaking_payment()
-    step(5, "P1 records 100, and pays 10 afterwards.", "P1")
-    step(35, "The payment overtakes the marker.", "P2")
-    step(70, "P2 records 110, so the 10 is counted twice.", "P2")
 
 
 def scenario_errors_cancel_out():
@@ -293,10 +300,6 @@ def scenario_errors_cancel_out():
     overtaking_payment()
     at(50, "P2", "pay", to="P1", amount=10)
     delay(51, "P2", "P1", 50, n=1)
-    step(35, "P2 receives money that was sent after the cut.", "P2")
-    step(70, "P2 has also paid 10, so it records 100.", "P2")
-    step(90, "P2's marker overtakes that payment, so P1 misses it. "
-         "The total is 200 only by chance.", "P1")
     until(110)
 
 
@@ -306,7 +309,4 @@ def scenario_three_processes():
     delay(0, "P3", "P1", 50)
     at(5, "P1", "snapshot")
     at(12, "P3", "pay", to="P1", amount=10)
-    step(45, "P1 stops recording the channel from P2 only.", "P1")
-    step(62, "P1 records the 10 in the channel from P3.", "P1")
-    step(75, "The last marker completes the snapshot.", "P1")
     until(85)

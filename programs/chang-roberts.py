@@ -60,6 +60,8 @@ class Process:
         """Sends this process's number round the ring if it is idle."""
         if self.state == "idle":
             self._forward(self.number)
+            narrate(f"{me} starts an election and sends its id to "
+                    f"{self.next}.")
 
     def _forward(self, number):
         if self.state == "idle":
@@ -72,19 +74,28 @@ class Process:
             self.state = "leader"
             self.leader = number
             send(self.next, "elected", number=number)
+            narrate(f"{me}'s own id has come back, so it becomes the "
+                    "leader and announces that.", "Leader")
         elif number > self.number or broken("forward-all"):
             self._forward(number)
+            size = "higher" if number > self.number else "lower"
+            narrate(f"{me} forwards the {size} id {number}.")
         elif self.state == "idle":
             self._forward(self.number)
+            narrate(f"{me} replaces {number} with its own, higher id.")
         else:
             # This process has already sent a higher number.
             print("drops", number)
+            narrate(f"{me} drops {number}, which is lower than its own "
+                    "id.")
 
     def on_elected(self, sender, number):
         if self.state != "leader":
             self.state = "follower"
             self.leader = number
             send(self.next, "elected", number=number)
+            narrate(f"{me} learns that {number} has won, and passes "
+                    "that on.")
 
 
 # --- Rules ---
@@ -126,6 +137,22 @@ def finally_few_messages(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "leader":
+        return "is leading"
+    if p.leader is None:
+        return "has learned of no leader"
+    return f"has learned that {p.leader} won"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -136,11 +163,6 @@ def scenario_one_starts():
     lap_ms = 15 * len(everybody)
     sent_ms = 10 + 15 * everybody.index(winner)
     at(10, first, "elect")
-
-    step(10, f"{first} sends its number to its successor.", first)
-    step(sent_ms, f"{winner} sends its own, higher number.", winner)
-    step(sent_ms + lap_ms, f"It comes back, so {winner} wins.", winner)
-    step(sent_ms + 2 * lap_ms, "All know the leader.", winner)
     until(sent_ms + 2 * lap_ms + 10)
 
 
@@ -149,22 +171,12 @@ def scenario_any_order():
     title("Ids in any order")
     configure(processes=[3, 32, 5, 80, 6, 12])
     at(10, "P3", "elect")
-
-    step(25, "P32 replaces 3 with 32.", "P32")
-    step(40, "P5 forwards 32, which is higher than 5.", "P5")
-    step(55, "P80 replaces 32 with 80.", "P80")
-    step(145, "80 has gone round, so P80 wins.", "P80")
-    step(235, "Every process knows the leader.", "P80")
     until(245)
 
 
 def scenario_all_start():
     """All start at once, and lower numbers are dropped after a hop."""
     at(10, everybody, "elect")
-
-    step(25, "P2 drops 1, and P3 drops 2.", "P2")
-    step(40, "Only 3 is still being forwarded.", "P2")
-    step(55, "P3 gets its own number back and wins.", "P3")
     until(110)
 
 
@@ -172,10 +184,6 @@ def scenario_worst_case():
     """In a descending ring, each number travels as far as P3."""
     configure(descending=True)
     at(10, everybody, "elect")
-
-    step(25, "P1 forwards 2, because its own number is lower.", "P1")
-    step(40, "Only P3 drops numbers: first 1, and now 2.", "P3")
-    step(55, "P3 wins after 1 + 2 + 3 election messages.", "P3")
     until(110)
 
 
@@ -184,10 +192,6 @@ def scenario_two_leaders():
     switch("forward-all", violates="highest-wins")
     at(10, "P3", "elect")
     at(15, "P1", "elect")
-
-    step(30, "P2 forwards 1 instead of replacing it.", "P2")
-    step(55, "P3 gets 3 back and becomes leader.", "P3")
-    step(60, "P1 gets 1 back and becomes leader too.", "P1")
     until(80)
 
 
@@ -196,10 +200,6 @@ def scenario_broken_ring():
     violates("leader-known")
     at(10, "P3", "elect")
     crash(15, "P2")
-
-    step(10, "P3 starts an election.", "P3")
-    step(25, "P1 forwards 3 to P2, which has crashed.", "P1")
     restart(45, "P2")
-    step(45, "P2 restarts, but nobody sends 3 again.", "P2")
     settle(55)
     until(60)

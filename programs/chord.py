@@ -92,6 +92,7 @@ class Process:
             return
         key %= 2 ** settings["bits"]
         self.pending.setdefault(key, []).append(request())
+        narrate(f"{me} looks up key {key}.")
         self.on_find(me, key, [])
 
     def on_find(self, sender, key, path):
@@ -101,10 +102,14 @@ class Process:
         if not is_ours:
             target = self._next_hop(key)
             send(name_of(target), "find", key=key, path=path)
+            narrate(f"{me} forwards the lookup of {key} to "
+                    f"{name_of(target)}.")
         elif origin == self.id:
             self.on_found(me, key, path)
         else:
             send(name_of(origin), "found", key=key, path=path)
+            narrate(f"{me} owns key {key} and tells {name_of(origin)}.",
+                    "Owner")
 
     def _owns(self, key, path):
         """We own the keys after our predecessor, up to our own id."""
@@ -130,11 +135,14 @@ class Process:
 
     def on_found(self, sender, key, path):
         owner = path[-1]
+        narrate(f"{me} learns that key {key} belongs to {sender}.")
         starts = finger_starts(self.id)
         if self.state == "waiting":
             # We have looked up our own id, and found our successor.
             self._enter_ring([owner] * settings["bits"])
             send(sender, "notify")
+            narrate(f"{me} joins the ring with {sender} as its "
+                    "successor.", "Joined")
         elif key in starts[1:]:  # only stabilize changes the successor
             self._set_finger(starts.index(key), owner)
         for asked in self.pending.pop(key, []):
@@ -149,11 +157,14 @@ class Process:
             self.state = "waiting"
             contact = name_of(initial_ring()[0])
             send(contact, "find", key=self.id, path=[self.id])
+            narrate(f"{me} asks {contact} to find its successor.")
 
     def stabilize(self):
         """Asks the successor whether a node has joined before it."""
         if self.fingers:
             send(name_of(self.fingers[0]), "get_predecessor")
+            narrate(f"{me} asks its successor for that node's "
+                    "predecessor.", "Stabilize")
 
     def on_get_predecessor(self, sender):
         send(sender, "predecessor", node=self.predecessor)
@@ -161,6 +172,8 @@ class Process:
     def on_predecessor(self, sender, node):
         if node is not None and between(self.id, node, self.fingers[0]):
             self._set_finger(0, node)
+            narrate(f"{me} takes {name_of(node)} as its successor.",
+                    "Successor")
         send(name_of(self.fingers[0]), "notify")
 
     def on_notify(self, sender):
@@ -168,6 +181,8 @@ class Process:
         closer = old is None or between(old, id_of(sender), self.id)
         if closer and sender != me:
             self.predecessor = id_of(sender)
+            narrate(f"{me} takes {sender} as its predecessor.",
+                    "Predecessor")
 
     def after_maintenance(self):
         self.stabilize()
@@ -274,6 +289,8 @@ def ring_view(processes, messages):
     nodes = {id_of(name): id_of(name) for name in everybody
              if name not in processes or processes[name].fingers}
     ring = {"size": 2 ** settings["bits"], "nodes": nodes}
+    ring["down"] = [id_of(name) for name in everybody
+                    if name not in processes]
     message = latest_lookup(processes, messages)
     if message is None:
         pointers = [f"{p.id} → {p.fingers[0]}"
@@ -291,7 +308,8 @@ def ring_view(processes, messages):
     ring["keys"] = {f"key {key}": key}
     ring["path"] = path
     ring["path_label"] = f"find {key}"
-    fingers = set(processes[name_of(node)].fingers)
+    process = processes.get(name_of(node))  # None if it is down
+    fingers = set(process.fingers if process else [])
     ring["links"] = [(node, finger) for finger in fingers]
     ring["links_label"] = "Fingers"
     for known in [*path, *fingers]:
@@ -311,6 +329,27 @@ def finger_table(processes):
     return rows
 
 
+def standing(p, processes):
+    if p.pending:
+        return f"has no answer yet for key {min(p.pending)}"
+    if p.state == "waiting":
+        return "is still waiting to join"
+    if p.paths:
+        return (f"has found key {max(p.paths)} at node "
+                f"{p.paths[max(p.paths)][-1]}")
+    if not p.fingers:
+        return None
+    if name_of(p.fingers[0]) not in processes:
+        return "has a successor that is down"
+    return "is in the ring"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p, processes)
+            for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -318,10 +357,6 @@ def scenario_lookup():
     """P80 finds the node for key 42 in three hops."""
     configure(processes=[16, 32, 45, 80, 96, 112])
     at(5, "P80", "lookup", key=42)
-    step(5, "P80's farthest finger before key 42 is P16.", "P80")
-    step(20, "P16's farthest finger before key 42 is P32.", "P16")
-    step(35, "The key lies between P32 and its successor.", "P32")
-    step(50, "P45 is responsible for key 42 and tells P80.", "P45")
     until(90)
 
 
@@ -330,14 +365,6 @@ def scenario_textbook():
     title("A lookup on the ring")
     configure(processes=[16, 32, 45, 80, 96, 112])
     at(5, "P80", "lookup", key=42)
-    step(5, "Node 80 has the fingers 96, 112 and 16. Of these, 16 is "
-         "the farthest before key 42.", "P80")
-    step(20, "Node 16 has the fingers 32 and 80. It picks 32, because "
-         "80 is past the key.", "P16")
-    step(35, "Node 32 has no finger before the key, so it forwards "
-         "the lookup to its successor, 45.", "P32")
-    step(50, "Node 45 owns the keys 33 to 45, and answers.", "P45")
-    step(65, "Node 80 has found the owner in three hops.", "P80")
     until(80)
 
 
@@ -346,11 +373,6 @@ def scenario_join():
     configure(processes=["P32", "new40", "P45"])
     at(5, "new40", "join")
     at(60, "P32", "stabilize")
-    step(5, "Node 40 asks P32 to look up its id.", "new40")
-    step(50, "Node 40 takes P45 as its successor.", "new40")
-    step(65, "P45 takes node 40 as its predecessor.", "P45")
-    step(90, "P32 learns that node 40 is its new successor.", "P32")
-    step(105, "Node 40 takes P32 as its predecessor.", "new40")
     until(120)
 
 
@@ -359,6 +381,4 @@ def scenario_no_fingers():
     configure(processes=[16, 32, 45, 80, 96, 112])
     switch("no-fingers", violates="halving")
     at(5, "P80", "lookup", key=38)
-    step(5, "P80 forwards to P96, although it knows P16.", "P80")
-    step(80, "The lookup takes five hops instead of three.", "P45")
     until(120)

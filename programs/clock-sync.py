@@ -65,6 +65,7 @@ class Process:
         self._measure("ntp")
 
     def after_retry(self, method):
+        narrate(f"{me} gets no response in time.")
         self._measure(method)
 
     def _measure(self, method):
@@ -74,6 +75,8 @@ class Process:
         # mistaken for the response to a later request.
         t1 = timestamp()
         self.sent.setdefault((me, t1), now())
+        narrate(f"{me} asks for the time when its own clock shows "
+                f"{t1:g}.", "Request")
         if method == "ntp":
             send(server(), "request", t1=t1)
         else:
@@ -99,6 +102,8 @@ class Process:
 
     def after_respond(self, client, t1, t2):
         self.sent.setdefault((client, t1), now())
+        narrate(f"{me} responds to {client} when its clock shows "
+                f"{timestamp():g}.", "Response")
         if t2 is None:
             send(client, "time", t1=t1, t=timestamp())
         else:
@@ -113,6 +118,8 @@ class Process:
         estimate = t + round_trip / 2
         if broken("no-half-trip"):
             estimate = t
+            narrate(f"{me} wrongly ignores the time that the response "
+                    "took.")
         self._consider(t1, estimate - clock(), round_trip)
 
     def on_response(self, sender, t1, t2, t3):
@@ -128,10 +135,14 @@ class Process:
         self.received.setdefault((me, t1), now())
         # At worst, one of the two messages took only the minimum.
         error = round_trip / 2 - settings["min_delay_ms"]
+        narrate(f"{me} measures a round trip of {round_trip:g} ms and "
+                f"an offset of {offset:g} ± {error:g} ms.", "Estimate")
         if self.error is not None:
             # Drift makes the older measurement less accurate.
             ageing = settings["max_drift"] * (t1 - self.measured)
             if error > self.error + ageing:
+                narrate(f"{me} keeps its older, more accurate "
+                        "estimate.")
                 return
         self.offset = offset
         self.error = error
@@ -228,6 +239,19 @@ def clock_table(processes):
     return rows
 
 
+def standing(name, p):
+    if name == server():
+        return None
+    if p.error is None:
+        return "has no estimate of the server's time"
+    return f"has estimated an offset of {p.offset:g} ± {p.error:g} ms"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -235,9 +259,6 @@ def scenario_cristian():
     """Both messages take 20 ms, so the estimate is exact."""
     title("Cristian's algorithm")
     at(10, everybody[1], "cristian")
-    step(30, "The server, 100 ms ahead, reads 130.", everybody[0])
-    step(50, "The round trip took 40 ms. At 50 by its own clock, the "
-         "client estimates 130 + 40/2 = 150.", everybody[1])
     until(70)
 
 
@@ -246,12 +267,6 @@ def scenario_textbook():
     title("Reading a remote clock")
     delay(0, "server", "client", 30)
     at(10, "client", "cristian")
-    step(10, "The client asks for the time when its clock reads 10. "
-         "The server's clock reads 110.", "client")
-    step(30, "The server responds with its reading, 130.", "server")
-    step(60, "The client reads 60, so the round trip took 50 ms. It "
-         "estimates 130 + 25 = 155. The server reads 160, which is "
-         "within the bound of 25.", "client")
     until(80)
 
 
@@ -260,27 +275,20 @@ def scenario_ntp():
     title("NTP's four timestamps")
     configure(server_ms=30)
     at(10, "client", "ntp")
-    step(30, "The request of t1 = 10 arrives at t2 = 130.", "server")
-    step(60, "The server responds at t3 = 160.", "server")
-    step(80, "With t4 = 80, the offset is (120 + 80)/2, and the error "
-         "is (70 − 30)/2.", "client")
     until(110)
 
 
 def slow_response():
     delay(0, "server", "client", 60)
     at(10, "client", "cristian")
-    step(30, "The request took 20 ms. The response takes 60.", "server")
     until(120)
 
 
 def scenario_unequal_delays():
     """Unequal delays cause an error. A faster round trip reduces it."""
     slow_response()
-    step(90, "The true offset, 100, is within 80 ± 40.", "client")
     delay(100, "server", "client", 20)
     at(140, "client", "cristian")
-    step(180, "The client keeps the more accurate estimate.", "client")
     until(230)
 
 
@@ -289,7 +297,6 @@ def scenario_no_half_trip():
     title("Forgetting the response's delay")
     switch("no-half-trip", violates="within-bound")
     slow_response()
-    step(90, "The true offset, 100, is outside 40 ± 40.", "client")
 
 
 def scenario_drift():
@@ -298,7 +305,5 @@ def scenario_drift():
     violates("within-bound")
     configure(clocks={"client": {"drift": 0.2}})
     at(10, "client", "cristian")
-    step(50, "The true offset, −10, is within −6 ± 24.", "client")
     at(200, "client", "cristian")
-    step(200, "Drift has moved the true offset to −40.", "client")
     until(250)

@@ -84,16 +84,22 @@ class Process:
         """Writes this shard's value and replies with the timestamp."""
         timestamp = self._begin("write", value)
         self.state = f"commit wait for {timestamp}"
+        narrate(f"{me} gives its write of {value} the timestamp "
+                f"{timestamp}.")
         if broken("no-wait"):
+            narrate(f"{me} wrongly skips the commit wait.")
             self.after_commit(timestamp)
         else:
             # Commit wait: until the timestamp is surely in the past.
             earliest, latest = true_time()
             wait = timestamp + 1 - earliest
             timer("commit", wait, timestamp=timestamp)
+            narrate(f"{me} waits until {timestamp} is surely in the "
+                    "past.")
 
     def after_commit(self, timestamp):
         self.versions[timestamp] = self.running[timestamp]["value"]
+        narrate(f"{me} commits the write with timestamp {timestamp}.")
         self._finish(timestamp, result=timestamp)
         # A read that waits for another write too is held again.
         held = self.held
@@ -107,6 +113,7 @@ class Process:
         """Replies with the values of all shards at one timestamp."""
         timestamp = self._begin("read", {})  # collects the values
         self.state = f"read at {timestamp}"
+        narrate(f"{me} reads all shards at timestamp {timestamp}.")
         send(others, "read", timestamp=timestamp)
         self.on_read(me, timestamp)
 
@@ -116,9 +123,13 @@ class Process:
         must_wait = self._has_write_up_to(timestamp)
         if must_wait and not broken("read-early"):
             self.held.append((sender, timestamp))
+            narrate(f"{me} holds the read at {timestamp} back until an "
+                    "older write commits.")
             return
         older = [other for other in self.versions if other <= timestamp]
         value = self.versions[max(older)] if older else 0
+        narrate(f"{me} finds the value {value} at timestamp "
+                f"{timestamp}.")
         if sender == me:
             self.on_value(me, timestamp, value)
         else:
@@ -138,6 +149,8 @@ class Process:
             if len(values) == len(everybody):
                 snapshot = [values[name] for name in everybody]
                 self._finish(timestamp, snapshot)
+                narrate(f"{me}'s read at {timestamp} returns "
+                        f"{snapshot}.", "Result")
 
 
 # --- Rules ---
@@ -200,6 +213,23 @@ def finally_answered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.running:
+        return f"has not finished the transaction at {min(p.running)}"
+    if not p.versions:
+        return "has committed no write"
+    return (f"has committed {p.versions[max(p.versions)]} at timestamp "
+            f"{max(p.versions)}")
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -207,10 +237,6 @@ def scenario_write_then_read():
     """P1 waits out the clock error, so P2's read sees the write."""
     at(10, "P1", "write", value=1)
     at(60, "P2", "read")
-    step(10, "P1's time interval is [5, 45], so it picks 45.", "P1")
-    step(51, "The interval is now [46, 86], so P1 commits.", "P1")
-    step(60, "P2's clock is slow. It picks 65 from [25, 65].", "P2")
-    step(80, "The snapshot at 65 contains the write.", "P2")
     until(95)
 
 
@@ -218,8 +244,6 @@ def scenario_two_writes():
     """The later write gets the higher timestamp, with no messages."""
     at(10, "P1", "write", value=2)
     at(55, "P2", "write", value=3)
-    step(51, "P1 commits at timestamp 45 after waiting 41 ms.", "P1")
-    step(55, "Even with its slow clock, P2 now picks 60.", "P2")
     until(110)
 
 
@@ -227,8 +251,6 @@ def scenario_read_during_the_wait():
     """A read at a higher timestamp waits for the write to commit."""
     at(10, "P2", "write", value=4)
     at(15, "P1", "read")
-    step(25, "The read at 50 needs this write, so P2 holds it.", "P2")
-    step(51, "P2 commits and answers the read.", "P2")
     until(75)
 
 
@@ -237,8 +259,6 @@ def scenario_without_waiting():
     switch("no-wait", violates="external-consistency")
     at(10, "P1", "write", value=1)
     at(20, "P2", "read")
-    step(10, "P1 commits at once with timestamp 45.", "P1")
-    step(20, "P2's slow clock gives 25, so it misses the write.", "P2")
     until(55)
 
 
@@ -247,8 +267,6 @@ def scenario_reading_too_early():
     switch("read-early", violates="snapshot")
     at(10, "P2", "write", value=4)
     at(15, "P1", "read")
-    step(25, "P2 answers the read at 50 with the old value.", "P2")
-    step(51, "The write at 15 commits, and the read missed it.", "P2")
     until(65)
 
 
@@ -258,6 +276,4 @@ def scenario_clock_too_slow():
     configure(clocks={**CLOCKS, "P2": {"offset_ms": -50}})
     at(10, "P1", "write", value=1)
     at(60, "P2", "read")
-    step(51, "P1 commits at timestamp 45 after a full wait.", "P1")
-    step(60, "P2 is 50 ms slow, picks 30 and misses the write.", "P2")
     until(95)

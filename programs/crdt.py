@@ -60,12 +60,18 @@ class Process:
         self.counts[everybody.index(me)] += 1
         self._save_and_show()
         send(others, "merge", counts=self.counts)
+        narrate(f"{me} increments its own entry and sends "
+                f"{self.counts}.")
 
     def on_merge(self, sender, counts):
+        before = self.total
         # With the maximum, order and duplicates do not matter.
         self.counts = [max(ours, theirs)
                        for ours, theirs in zip(self.counts, counts)]
         self._save_and_show()
+        if self.total > before:
+            narrate(f"{me} merges {counts} from {sender}, and now "
+                    f"counts {self.total}.")
 
     # The set
 
@@ -79,6 +85,11 @@ class Process:
         # Tombstones replace the paper's causal delivery.
         if tag not in self.removed:
             self.pairs[tag] = element
+            how = "adds" if sender == me else "applies the add of"
+            narrate(f"{me} {how} {element}, with the tag {tag}.")
+        else:
+            narrate(f"{me} ignores the add of {tag}, which is already "
+                    "removed.")
         self.added.add(tag)
         self._save_and_show()
 
@@ -93,11 +104,18 @@ class Process:
         self.removed.update(tags)
         if broken("ignore-tags"):
             tags = self._tags(element)
+            narrate(f"{me} wrongly ignores which tags were observed.")
         for tag in tags:
             self.pairs.pop(tag, None)
         self._save_and_show()
+        how = "removes" if sender == me else "applies the removal of"
+        narrate(f"{me} {how} {element}, for the tags "
+                f"[{', '.join(tags)}].")
+        if self._tags(element):
+            narrate(f"Another tag keeps {element} in its set.")
 
     def on_merge_set(self, sender, pairs, removed):
+        before = self.state
         self.added.update(pairs)
         self.added.update(removed)  # each was added somewhere
         self.removed.update(removed)
@@ -105,6 +123,9 @@ class Process:
         for tag in self.removed:
             self.pairs.pop(tag, None)
         self._save_and_show()
+        if self.state != before:
+            narrate(f"{me} merges {sender}'s whole set, and now has "
+                    f"{self.state}.")
 
     def _tags(self, element):
         return [tag for tag in self.pairs if self.pairs[tag] == element]
@@ -190,14 +211,24 @@ def finally_adds_and_removes(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    return f"has {p.state or 'seen no update'}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_increment():
     """P1 increments the counter without waiting for other replicas."""
     at(10, "P1", "increment")
-    step(10, "P1 increments its own entry and sends all entries.", "P1")
-    step(25, "P2 takes the maximum of each entry.", "P2")
     until(40)
 
 
@@ -206,9 +237,6 @@ def scenario_concurrent_increments():
     at(10, ["P1", "P2"], "increment")
     delay(11, "P1", "P2", 60, n=1)
     at(40, "P1", "increment")
-    step(10, "P1 and P2 increment different entries.", "P1")
-    step(55, "P1's second message covers both its increments.", "P2")
-    step(71, "The late first message changes nothing.", "P2")
     until(85)
 
 
@@ -216,23 +244,18 @@ def remove_during_an_add():
     at(5, "P1", "add", "x")
     at(35, "P1", "remove", "x")
     at(42, "P2", "add", "x")
-    step(35, "P1 removes x with the only tag that it has seen.", "P1")
-    step(42, "P2 concurrently adds x with a new tag.", "P2")
     until(70)
 
 
 def scenario_add_wins():
     """P1 removes x while P2 adds it again, and both keep x."""
     remove_during_an_add()
-    step(50, "P2 removes only the old tag, so x stays.", "P2")
-    step(57, "P1 adds the new tag, and the replicas agree.", "P1")
 
 
 def scenario_replicas_diverge():
     """Without tags, the same updates leave x at P1 but not at P2."""
     switch("ignore-tags", violates="same-value")
     remove_during_an_add()
-    step(50, "P2 wrongly removes both tags.", "P2")
 
 
 def scenario_partition_heals():
@@ -243,8 +266,4 @@ def scenario_partition_heals():
     at(10, "P1", "increment")
     at(30, "P2", "increment")
     heal(60)
-    step(10, "P1 increments, but its message is lost.", "P1")
-    step(30, "P2 increments too, and each side counts 1.", "P2")
-    step(80, "After the partition, both resend their state.", "P1")
-    step(95, "Both merge the entries and count 2.", "P2")
     until(110)

@@ -63,9 +63,13 @@ class Process:
 
         if self.parent is None and me != "root":
             self.parent = sender  # its signal comes last
+            narrate(f"{me} gets a task and joins the tree as a child "
+                    f"of {sender}.")
         else:
             # This process is already in the tree.
             send(sender, "signal")
+            narrate(f"{me} gets a task from {sender}. It needs no new "
+                    "parent, so it signals at once.")
 
         self.state = "active"
         self.has_work = True
@@ -89,6 +93,7 @@ class Process:
     def finish(self):
         """Ends this process's work."""
         if self.has_work:
+            narrate(f"{me} finishes its work.")
             self.has_work = False
             cancel("work")
             self._wait_or_leave()
@@ -96,9 +101,12 @@ class Process:
     def _send_tasks(self, workers):
         send(workers, "task")
         self.deficit += len(workers)
+        if workers:
+            narrate(f"{me} sends a task to {' and '.join(workers)}.")
 
     def on_signal(self, sender):
         self.deficit -= 1
+        narrate(f"{me} gets a signal from {sender}.")
         if self.state == "waiting":
             self._wait_or_leave()
 
@@ -107,10 +115,15 @@ class Process:
         early = broken("signal-early") and me != "root"
         if self.deficit > 0 and not early:
             self.state = "waiting"
+            narrate(f"{me} waits with a deficit of {self.deficit}.")
         elif me == "root":
             self.state = "done"
+            narrate(f"{me} has no deficit, so it declares termination.",
+                    "Termination")
         else:
             self.state = "neutral"
+            narrate(f"{me} signals {self.parent} and leaves the tree, "
+                    f"with a deficit of {self.deficit}.")
             send(self.parent, "signal")
             self.parent = None
 
@@ -124,6 +137,7 @@ class Root(Process):
         if settings["scripted"]:
             self.state = "active"
             self.has_work = True
+            narrate(f"{me} begins to work.")
         else:
             self._send_tasks(others)
             self._wait_or_leave()
@@ -169,19 +183,28 @@ def finally_one_signal_each(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "done":
+        return "has declared termination"
+    if p.state == "waiting":
+        return f"is waiting with a deficit of {p.deficit}"
+    return f"is {p.state}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_computation():
     """Tasks spread from the root, and signals return to it."""
     at(10, "root", "begin")
-
-    step(10, "The root sends two tasks and expects a signal for each, "
-         "so its deficit is 2.", "root")
-    step(50, "P1 sends a task and must wait for its signal.", "P1")
-    step(65, "P2 joins the tree again, now as P1's child.", "P2")
-    step(105, "P1's deficit is 0, so it signals the root.", "P1")
-    step(120, "The root's deficit is 0: all work has ended.", "root")
     until(55 * len(everybody) - 25)
 
 
@@ -189,11 +212,6 @@ def scenario_second_task():
     """P2 already has a parent, so it signals P1's task at once."""
     delay(0, "root", "P2", 42)
     at(10, "root", "begin")
-
-    step(52, "The root becomes P2's parent.", "P2")
-    step(65, "P2 has a parent, so it signals P1 at once.", "P2")
-    step(90, "P2 signals its parent only when its work ends.", "P2")
-    step(105, "The root has both signals and is done.", "root")
     until(115)
 
 
@@ -201,10 +219,6 @@ def scenario_task_in_transit():
     """No process is active, but the root waits for a slow task."""
     delay(0, "P1", "P2", 50)
     at(10, "root", "begin")
-
-    step(65, "Nobody is active, but P1 has not signalled.", "root")
-    step(100, "The slow task makes P2 active again.", "P2")
-    step(155, "Only now is the root done.", "root")
     until(165)
 
 
@@ -218,10 +232,6 @@ def scenario_task_for_the_root():
     at(40, "P1", "delegate", "root")
     at(75, ["root", "P1"], "finish")
     at(85, "P2", "finish")
-
-    step(55, "The root is active again and signals at once.", "root")
-    step(75, "P1 finishes, but waits for its child P2.", "P1")
-    step(115, "Three signals have answered three tasks.", "root")
     until(125)
 
 
@@ -230,7 +240,4 @@ def scenario_done_too_early():
     switch("signal-early", violates="really-done")
     delay(0, "P1", "P2", 10)
     at(10, "root", "begin")
-
-    step(50, "P1 sends a task, but signals without waiting.", "P1")
-    step(60, "P2 starts to work on that task.", "P2")
     until(110)

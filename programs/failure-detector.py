@@ -55,6 +55,8 @@ class Process:
             for peer in others:
                 self._expect_heartbeat(peer)
             self.after_period()
+            narrate(f"{me} starts to send a heartbeat every "
+                    f"{settings['period_ms']} ms.")
 
     def after_period(self):
         if not settings["swim"]:
@@ -64,10 +66,16 @@ class Process:
         timer("period", settings["period_ms"])
 
     def _suspect(self, peer):
+        if peer not in self.suspects:
+            narrate(f"{me} has not heard from {peer} in time, and "
+                    "suspects it.", "Suspicion")
         self.suspects.setdefault(peer, clock())
         self._show_suspects()
 
     def _trust(self, peer):
+        if peer in self.suspects:
+            narrate(f"{me} hears from {peer} and no longer suspects "
+                    "it.", "Trust")
         self.suspects.pop(peer, None)
         self.last_heard[peer] = clock()
         self._show_suspects()
@@ -99,6 +107,7 @@ class Process:
         self.target = others[self.seq % len(others)]
         self.seq += 1
         send(self.target, "ping", origin=me, seq=self.seq)
+        narrate(f"{me} pings {self.target}.", "Ping")
         timer("no_ack", settings["ack_timeout_ms"])
 
     def after_no_ack(self):
@@ -109,9 +118,12 @@ class Process:
             helper = choose(candidates)
             candidates.remove(helper)
             send(helper, "ping-req", target=self.target, seq=self.seq)
+            narrate(f"{me} has no ack, so it asks {helper} to ping "
+                    f"{self.target}.")
 
     def on_ping_req(self, sender, target, seq):
         send(target, "ping", origin=sender, seq=seq)
+        narrate(f"{me} pings {target} for {sender}.")
 
     def on_ping(self, sender, origin, seq):
         send(sender, "ack", origin=origin, seq=seq)
@@ -121,6 +133,7 @@ class Process:
             send(origin, "ack", origin=origin, seq=seq)
         elif seq == self.seq and self.target:
             cancel("no_ack")
+            narrate(f"{me} gets {self.target}'s ack.", "Ping")
             self._trust(self.target)
             self.target = None
 
@@ -200,15 +213,23 @@ def detector_table(processes):
     return rows
 
 
+def standing(p):
+    if p.suspects:
+        return f"is suspicious of {' and '.join(p.suspects)}"
+    return "has no suspects"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_heartbeats():
     """P3 crashes, and the others notice that its heartbeats stop."""
     crash(15, everybody[-1])
-    step(10, "Each heartbeat restarts a timer of 320 ms.", "P1")
-    step(310, "P2's next heartbeat arrives, but P3's does not.", "P1")
-    step(330, "The timers expire, so P1 and P2 suspect P3.", "P1")
     until(350)
 
 
@@ -218,11 +239,6 @@ def scenario_textbook():
     configure(processes=2, period_ms=50, timeout_ms=70)
     network(delay_ms=20)
     crash(85, "P2")
-    step(20, "Both send a heartbeat every 50 ms. P1 receives one, and "
-         "waits up to 70 ms for the next.", "P1")
-    step(70, "The next one is on time, so P1 restarts its timer.", "P1")
-    step(85, "P2 crashes. P1 cannot tell yet.", "P2")
-    step(140, "After 70 ms without a heartbeat, P1 suspects P2.", "P1")
     until(149)
 
 
@@ -231,9 +247,6 @@ def scenario_slow_heartbeat():
     violates("accuracy")
     configure(processes=2)
     delay(50, "P2", "P1", 60)
-    step(10, "P1 waits up to 320 ms for the next heartbeat.", "P1")
-    step(330, "P1's timer expires, so it suspects P2.", "P1")
-    step(360, "The heartbeat arrives, and P1 trusts P2 again.", "P1")
     until(375)
 
 
@@ -242,9 +255,6 @@ def scenario_no_margin():
     switch("no-margin", violates="accuracy")
     configure(processes=2)
     delay(50, "P2", "P1", 20)
-    step(10, "P1 expects the next heartbeat in 300 ms.", "P1")
-    step(310, "The timer expires 10 ms too early.", "P1")
-    step(320, "The heartbeat arrives after a normal delay.", "P1")
     until(335)
 
 
@@ -253,11 +263,6 @@ def scenario_indirect_ping():
     title("SWIM: an indirect ping")
     configure(swim=True)
     lose(5, "P1", "P2", n=1)
-    step(1, "P1's ping to P2 is lost.", "P1")
-    step(31, "P1 gets no ack and asks P3 to ping P2.", "P1")
-    step(41, "P3 pings P2 on behalf of P1.", "P3")
-    step(51, "P2 answers P3's ping.", "P2")
-    step(71, "P3 has relayed the ack, so P1 trusts P2.", "P1")
     until(78)
 
 
@@ -267,8 +272,4 @@ def scenario_swim_crash():
     configure(swim=True)
     search(20)
     crash(5, "P2")
-    step(1, "P1 pings P2, which crashes before it answers.", "P1")
-    step(31, "P1 gets no ack and asks P3 to ping P2.", "P1")
-    step(41, "P3 pings P2, which has crashed.", "P3")
-    step(301, "The period ends without an ack: P1 suspects P2.", "P1")
     until(312)

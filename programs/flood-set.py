@@ -93,6 +93,8 @@ class Process:
         self.round += 1
         values = sorted(self.known)
         self.state = f"round {self.round}: {values}"
+        narrate(f"{me} starts round {self.round}, with {values} to "
+                "flood.", f"Round {self.round}")
         self._broadcast(values)
         timer("round", settings["round_ms"])
 
@@ -108,6 +110,9 @@ class Process:
         send(peer, "flood", W=values)
 
     def on_flood(self, sender, W):
+        news = sorted(set(W) - self.known)
+        if news:
+            narrate(f"{me} learns {news} from {sender}.")
         self.known.update(W)
 
     def _decide(self):
@@ -120,6 +125,8 @@ class Process:
 
         self.state = "decided"
         deliver(value)
+        narrate(f"{me} knows {sorted(self.known)} after round "
+                f"{self.round}, and decides {value}.", "Decision")
 
 
 # --- Rules ---
@@ -180,30 +187,36 @@ def finally_termination(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "decided":
+        return f"has decided, knowing {sorted(p.known)}"
+    return "is undecided"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_no_crash():
     """All flood their values for two rounds and decide on 1."""
-    step(10, "In round 1, each process sends its input.", "P1")
-    step(50, "In round 2, each sends all values that it knows, in case "
-         "a crash has interrupted a broadcast.", "P1")
-    step(90, "After f + 1 rounds, all decide on the minimum.", "P1")
     until(100)
 
 
 def crash_during_broadcast():
     configure(gap_ms=10)
     crash(15, "P1")
-    step(10, "P1 sends 1 to P2, and crashes before it tells P3.", "P1")
 
 
 def scenario_partial_broadcast():
     """Only P2 gets P1's value, and passes it on in round 2."""
     crash_during_broadcast()
-
-    step(50, "In round 2, P2 passes 1 on.", "P2")
-    step(90, "P3 knows 1 too, so both decide on it.", "P3")
     until(100)
 
 
@@ -211,9 +224,6 @@ def scenario_one_round_short():
     """Without round 2, P3 never learns P1's value."""
     switch("f-rounds", violates="agreement")
     crash_during_broadcast()
-
-    step(50, "P2 knows 1 and decides on it.", "P2")
-    step(50, "P3 does not know 1 and decides on 2.", "P3")
     until(60)
 
 
@@ -223,10 +233,6 @@ def scenario_too_many_crashes():
     configure(processes=4, gap_ms=5)
     crash(12, "P1")
     crash(52, "P2")
-
-    step(10, "P1 sends 1 only to P2 before it crashes.", "P1")
-    step(50, "P2 passes 1 only to P3 before it crashes.", "P2")
-    step(90, "No round is left in which P3 could tell P4.", "P3")
     until(100)
 
 
@@ -235,8 +241,4 @@ def scenario_late_messages():
     violates("agreement")
     configure(processes=2)
     delay(0, "P1", "P2", 90)
-
-    step(10, "P1's messages take longer than both rounds.", "P1")
-    step(90, "P2 has not heard of 1 and decides on 2.", "P2")
-    step(100, "P1's value arrives too late.", "P2")
     until(110)

@@ -87,6 +87,7 @@ class Process:
         t = max(round(clock()), old_t + 1)
         self._keep((t, str(value)))
         self.disk["own"] = self.disk["item"]  # for the rules
+        narrate(f"{me} sets its copy to “{value}”, with timestamp {t}.")
 
     def delete(self):
         """Replaces the value with a death certificate."""
@@ -94,6 +95,7 @@ class Process:
         self.update("deleted")
         if broken("no-certificate"):
             self._keep(EMPTY)
+            narrate(f"{me} wrongly discards this death certificate.")
 
     def after_cycle(self):
         """The site compares its copy with a random partner's."""
@@ -130,6 +132,8 @@ class Process:
         # The later timestamp wins, and the value breaks a tie.
         if (t, value) > self.disk["item"]:
             self._keep((t, value))
+            narrate(f"{me} hears of “{value}”, with timestamp {t}, and "
+                    "keeps it as the newest.", "Spread")
 
     def _keep(self, item):
         self.disk["item"] = item
@@ -197,17 +201,28 @@ def finally_last_update_wins(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "deleted":
+        return "has the death certificate"
+    if p.state:
+        return f"has “{p.state}”"
+    return "has no copy"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_cycle():
     """Each site calls one random partner, and x reaches all of them."""
     at(5, "P1", "update", "x")
-
-    step(5, "P1 updates its own copy.", "P1")
-    step(35, "P1 calls P2 and pushes x.", "P2")
-    step(75, "P2 pushes x to P4.", "P4")
-    step(130, "P3 calls P4 and pulls x. All sites have it.", "P3")
     until(175)
 
 
@@ -215,10 +230,6 @@ def scenario_origin_crashes():
     """P1 tells only one site before it crashes, but x still spreads."""
     at(5, "P1", "update", "x")
     crash(55, "P1")
-
-    step(55, "P1 crashes after one exchange.", "P1")
-    step(75, "P2 pushes x to P4.", "P4")
-    step(130, "P3 pulls x from P4.", "P3")
     until(175)
 
 
@@ -229,11 +240,6 @@ def scenario_partition_heals():
     at(10, "P4", "update", "z")
     heal(95)
     seed(7)
-
-    step(10, "P4 writes z, 5 ms after P1 writes x.", "P4")
-    step(130, "The partition has healed. P3 pulls z from P4.", "P3")
-    step(195, "P4 rejects x, which is older, and returns z.", "P4")
-    step(210, "P1 replaces x with z. All sites agree.", "P1")
     until(219)
 
 
@@ -246,11 +252,6 @@ def update_then_delete():
 def scenario_death_certificate():
     """P1 deletes x, and the certificate replaces the old copies."""
     update_then_delete()
-
-    step(55, "P1 replaces x with a death certificate.", "P1")
-    step(75, "P2 offers x, but the certificate is newer.", "P1")
-    step(90, "P2 pulls the certificate and drops x.", "P2")
-    step(170, "The certificate has reached all sites.", "P4")
     until(175)
 
 
@@ -258,9 +259,6 @@ def scenario_resurrection():
     """P1 simply forgets x, so gossip brings it back."""
     switch("no-certificate", violates="no-resurrection")
     update_then_delete()
-
-    step(35, "P2 gets a copy of x.", "P2")
-    step(55, "P1 forgets x and keeps no certificate.", "P1")
     until(98)
 
 
@@ -270,8 +268,4 @@ def scenario_fast_clock():
     configure(processes=2, clocks={"P1": {"offset_ms": 50}})
     at(5, "P1", "update", "x")
     at(25, "P2", "update", "z")
-
-    step(5, "P1's clock is 50 ms ahead, so x has t = 55.", "P1")
-    step(25, "P2 writes z later, but z has only t = 25.", "P2")
-    step(55, "x has the higher timestamp, so z is lost.", "P2")
     until(80)

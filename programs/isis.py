@@ -82,6 +82,7 @@ class Process:
         m = message_name(me, self.count)
         self.proposals[m] = set()
         send(others, "data", m=m)
+        narrate(f"{me} broadcasts {m}.")
 
         number = self._enqueue(m)
         self.on_propose(me, m, number)
@@ -90,6 +91,8 @@ class Process:
         """Queues a message, and returns the number to propose."""
         self.highest += 1
         self.queue[m] = (self.highest, me)
+        narrate(f"{me} queues {m} and proposes priority "
+                f"{self.highest}.")
         return self.highest
 
     def on_data(self, sender, m):
@@ -102,6 +105,8 @@ class Process:
             # With the maximum, m can only move back in each queue.
             number, proposer = max(self.proposals[m], key=rank)
             send(others, "final", m=m, number=number, proposer=proposer)
+            narrate(f"{me} has all proposals for {m}, and announces "
+                    "the highest.", "Agreement")
             self.on_final(me, m, number, proposer)
 
     def on_final(self, sender, m, number, proposer):
@@ -109,6 +114,8 @@ class Process:
         self.highest = max(self.highest, number)
         self.queue[m] = (number, proposer)
         self.deliverable.add(m)
+        narrate(f"{me} marks {m} as final with priority {number} from "
+                f"{proposer}.")
 
         self._deliver_from_front()
         self.state = "holding" if self.deliverable else None
@@ -121,8 +128,15 @@ class Process:
                 self.deliverable.remove(head)
                 self.delivered.append(head)
                 deliver(head)
+                narrate(f"{me} delivers {head}.")
             elif not broken("no-wait"):
+                if self.deliverable:
+                    narrate(f"{me} must wait for {head}, which is "
+                            "first in its queue but not final.")
                 break  # its final priority may still be the lowest
+            elif self.deliverable:
+                narrate(f"{me} wrongly skips {head}, which is not "
+                        "final.")
 
 
 # --- Rules ---
@@ -173,26 +187,34 @@ def finally_all_delivered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    done = ", ".join(p.delivered) or "nothing"
+    if p.queue:
+        return (f"has delivered {done}, with {', '.join(p.queue)} "
+                "still queued")
+    return f"has delivered {done}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_broadcast():
     """P1 collects proposals and announces the highest priority."""
     at(5, "P1", "broadcast")
-
-    step(5, "P1 sends a1 and proposes the priority 1.1 itself.", "P1")
-    step(23, "P2 queues a1 and proposes 1.2: the number 1, with its "
-         "own id to break ties.", "P2")
-    step(41, "P1 announces the maximum, 1.2, and delivers a1.", "P1")
-    step(59, "The priority is final, so P2 delivers a1.", "P2")
     until(70)
 
 
 def two_broadcasts():
     at(2, "P1", "broadcast")
     at(10, "P2", "broadcast")
-    step(20, "P2 has queued b1 at 1.2, and proposes 2.2 for a1.", "P2")
-    step(28, "P1 has queued a1 at 1.1, and proposes 2.1 for b1.", "P1")
     until(70)
 
 
@@ -200,18 +222,11 @@ def scenario_two_at_once():
     """Each process sees its own message first, but the orders agree."""
     two_broadcasts()
 
-    step(38, "a1 is final at 2.2, but waits behind b1 at 2.1.", "P1")
-    step(46, "b1 is final at 2.1, so P2 delivers it first.", "P2")
-    step(64, "P1 delivers in the same order.", "P1")
-
 
 def scenario_different_orders():
     """P1 and P2 do not wait, so each delivers its own message first."""
     switch("no-wait", violates="total-order")
     two_broadcasts()
-
-    step(38, "P1 delivers a1, although b1 is ahead of it.", "P1")
-    step(46, "P2 delivers b1 first.", "P2")
 
 
 def scenario_given_priorities():
@@ -220,10 +235,6 @@ def scenario_given_priorities():
     configure(processes=3, priorities={"P1": 4, "P2": 2, "P3": 6})
     delay(0, "P3", "P2", 38)
     at(5, "P2", "broadcast")
-
-    step(5, "P2 sends b1 and proposes 3.2 itself.", "P2")
-    step(41, "P2 has P1's proposal, 5.1, and waits for P3's.", "P2")
-    step(61, "P3's proposal, 7.3, is the highest.", "P2")
     until(90)
 
 
@@ -232,8 +243,5 @@ def scenario_one_crash():
     violates("all-delivered")
     at(5, "P1", "broadcast")
     crash(15, "P2")
-
-    step(5, "P1 sends a1 and waits for all proposals.", "P1")
-    step(15, "P2 crashes and misses a1. A restart cannot help.", "P2")
     settle(30)
     until(35)

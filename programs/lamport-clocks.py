@@ -63,6 +63,8 @@ class Process:
         # counts a print, so its Lamport labels match our clock.
         print("local event")
         self._record()
+        narrate(f"{me} has a local event, and its clock advances to "
+                f"{self.clock}.", "Local event")
 
     def tell(self, to="P2"):
         """Sends a timestamp to one process, or to a list of them."""
@@ -72,10 +74,16 @@ class Process:
             self._tick()
             send(receivers, "m", timestamp=self.clock)  # IR2(a)
             self._record(receivers)
+            narrate(f"{me} advances its clock to {self.clock} and "
+                    f"sends that to {' and '.join(receivers)}.", "Send")
 
     def on_m(self, sender, timestamp):
+        before = self.clock
         self._tick(timestamp)
         self._record(received=(sender, timestamp))
+        narrate(f"{me} receives timestamp {timestamp} from {sender}. "
+                f"Its clock goes from {before} to {self.clock}.",
+                "Receive")
 
     def _tick(self, timestamp=0):
         """Advances the clock. Only a receive has a timestamp."""
@@ -83,8 +91,11 @@ class Process:
             skew = settings["skew_ms"] if me == "P1" else 0
             physical_time = round(clock() + skew)
             self.clock = max(self.clock + 1, physical_time)
+            narrate(f"{me} wrongly reads its physical clock.")
         elif broken("no-maximum"):
             self.clock += 1
+            if timestamp >= self.clock:
+                narrate(f"{me} wrongly skips taking the maximum.")
         else:
             # IR1: an event is later than the previous one here.
             # IR2(b): a receive is also later than its send.
@@ -131,6 +142,18 @@ def always_timestamp_of_send(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    return f"is at clock value {p.clock}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -139,11 +162,6 @@ def scenario_causal_chain():
     at(5, "P1", "work")
     at(25, "P1", "tell", to="P2")
     at(60, "P2", "tell", to="P3")
-
-    step(5, "A local event advances P1's clock to 1.", "P1")
-    step(25, "A send is an event too. The message carries 2.", "P1")
-    step(40, "P2 sets its clock to max(0, 2) + 1 = 3.", "P2")
-    step(75, "P3 gets 5, more than all four events before it.", "P3")
     until(95)
 
 
@@ -152,10 +170,6 @@ def scenario_concurrent_events():
     neither happened before the other."""
     at(10, "P2", "tell", to="P1")
     at(40, "P3", "work")
-
-    step(25, "P1 receives the message at C=2.", "P1")
-    step(40, "P3's event has C=1, but it did not happen before P1's "
-         "receive. The two are concurrent.", "P3")
     until(55)
 
 
@@ -165,9 +179,6 @@ def scenario_receiver_ahead():
     at(5, "P2", "work")
     at(20, "P2", "tell", to="P3")
     at(35, "P1", "tell", to="P2")
-
-    step(35, "P1's first event is a send, with timestamp 1.", "P1")
-    step(50, "P2 sets its clock to max(2, 1) + 1 = 3.", "P2")
     until(65)
 
 
@@ -176,10 +187,6 @@ def scenario_physical_clocks():
     before it was sent."""
     switch("wall-clock", violates="clock-condition")
     at(10, "P1", "tell", to="P2")
-
-    step(10, "P1's clock is 40 ms ahead, so it sends at C=50.", "P1")
-    step(25, "P2's clock reads 25, so the message seems to arrive "
-         "before it was sent.", "P2")
     until(40)
 
 
@@ -189,7 +196,4 @@ def scenario_plain_counters():
     switch("no-maximum", violates="clock-condition")
     at(5, "P1", "work")
     at(25, "P1", "tell", to="P2")
-
-    step(25, "P1's second event is a send, with timestamp 2.", "P1")
-    step(40, "P2 ignores the timestamp and counts to 1.", "P2")
     until(55)

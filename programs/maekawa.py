@@ -104,6 +104,9 @@ class Process:
             self.failed = False
 
             self.highest += 1
+            narrate(f"{me} asks its voting set "
+                    f"({', '.join(self.quorum)}) with number "
+                    f"{self.highest}.")
             self._send(self.quorum, "request", number=self.highest)
 
     def on_locked(self, sender):
@@ -111,6 +114,7 @@ class Process:
         if len(self.locks) == len(self.quorum):
             self.state = "held"
             self.entered_at.append(now())
+            narrate(f"{me} has all its votes and enters.", "Entry")
             exceptions = settings["work_ms_by_process"]
             work_ms = exceptions.get(me, settings["work_ms"])
             timer("leave", work_ms)
@@ -125,12 +129,16 @@ class Process:
         if self.state == "wanted" and sender in self.locks:
             if self.failed:  # yield, to break a circular wait
                 self.locks.remove(sender)
+                narrate(f"{me} gives {sender}'s vote back.")
                 self._send([sender], "relinquish")
             else:  # we may still win, so answer later
                 self.inquiries.append(sender)
+                narrate(f"{me} may still win, so it keeps {sender}'s "
+                        "vote for now.")
 
     def after_leave(self):
         self.state = "released"
+        narrate(f"{me} leaves and releases its voters.")
         self._send(self.quorum, "release")
 
     # Every process is also a voter in the quorums that contain it.
@@ -144,21 +152,34 @@ class Process:
 
         if self.locked_for is None or broken("no-queue"):
             self.locked_for = sender
+            narrate(f"{me} votes for {sender}.", "Votes")
             self._send([sender], "locked")
         elif settings["break_deadlocks"]:
             self._fail_or_inquire(sender)
+        else:
+            narrate(f"{me} has voted for {self.locked_for}, so "
+                    f"{sender} must wait.", "Queued")
 
     def _fail_or_inquire(self, requester):
         """Handles a request that arrives while we are locked."""
         first, second = self._queued()[:2]
         if requester != first:
+            narrate(f"{me} tells {requester} that {first} comes first.",
+                    "Failed")
             self._send([requester], "failed")
         elif second != self.locked_for:
             # We have already inquired for second. It has now lost its
             # place, and must yield if it is asked to.
+            narrate(f"{me} tells {second} that {first} comes first.",
+                    "Failed")
             self._send([second], "failed")
         elif not broken("no-inquire"):
+            narrate(f"{first} comes first, so {me} asks "
+                    f"{self.locked_for} to return its vote.", "Inquiry")
             self._send([self.locked_for], "inquire")
+        else:
+            narrate(f"{first} comes first, but {me} wrongly leaves its "
+                    f"vote with {self.locked_for}.")
 
     def on_relinquish(self, sender):  # its request stays in the queue
         self._lock_for_first()
@@ -179,6 +200,7 @@ class Process:
 
         self.locked_for = self._queued()[0]
         if not broken("no-queue"):
+            narrate(f"{me} now votes for {self.locked_for}.")
             self._send([self.locked_for], "locked")
 
     def _send(self, names, kind, **fields):
@@ -231,18 +253,29 @@ def finally_no_starvation(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "held":
+        return "is in the critical section"
+    if p.state == "released":
+        return "is idle"
+    missing = [voter for voter in p.quorum if voter not in p.locks]
+    return f"is waiting for the vote of {' and '.join(missing)}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_entry():
     """P1 locks only its quorum: its row and its column."""
     at(5, "P1", "enter")
-
-    step(5, "The processes form a grid. P1 locks itself and asks only "
-         "its quorum: its row and its column.", "P1")
-    step(20, "Each voter is free, so it locks for P1.", "P2")
-    step(35, "P1 has locked its whole quorum and enters.", "P1")
-    step(55, "P1 leaves and releases its quorum.", "P1")
     until(80)
 
 
@@ -252,13 +285,6 @@ def scenario_inquire_and_relinquish():
     delay(0, "P4", "P2", 55)
     at(5, ["P1", "P4"], "enter")
     delay(70, "P1", "P3", 15)
-
-    step(50, "P3 is locked for P4, but P1 has priority. P3 asks P4"
-         " for the lock back.", "P3")
-    step(60, "P2 is locked for P1, so P4's request fails.", "P2")
-    step(75, "P4 cannot win and relinquishes P3's lock.", "P4")
-    step(105, "P1 gets P3's lock and enters.", "P1")
-    step(155, "P4 enters after P1's release.", "P4")
     until(170)
 
 
@@ -266,10 +292,6 @@ def scenario_three_at_once():
     """P3 fails at P1 and gives its own lock to P2, so all enter."""
     configure(processes=3, voting_sets=TRIANGLE)
     at(8, everybody, "enter")
-
-    step(23, "P1 is locked for itself, so P3's request fails.", "P1")
-    step(38, "P3 relinquishes its own lock and locks for P2.", "P3")
-    step(53, "P2 enters. P1 and P3 follow in turn.", "P2")
     until(140)
 
 
@@ -279,9 +301,6 @@ def scenario_deadlock():
     switch("no-inquire", violates="no-starvation")
     at(5, everybody, "enter")
     settle(50)
-
-    step(5, "Each process locks itself and asks the next one.", "P1")
-    step(35, "P3's request fails, but P3 keeps its own lock.", "P3")
     until(55)
 
 
@@ -290,7 +309,4 @@ def scenario_two_locks():
     configure(processes=3, voting_sets=TRIANGLE)
     switch("no-queue", violates="one-at-a-time")
     at(5, ["P1", "P2"], "enter")
-
-    step(5, "P2 locks itself and asks P3.", "P2")
-    step(20, "P2 is already locked, but also locks for P1.", "P2")
     until(50)

@@ -65,9 +65,12 @@ class Process:
         self.state = "phase 1"
         timeout = settings["timeout_ms"]
         timer("retry", timeout, 2 * timeout)  # random, to end duels
+        narrate(f"{me} wants {value}, and asks for promises for "
+                f"proposal {n}.")
         self._send(with_role("acceptor"), "prepare", n=n)
 
     def after_retry(self):
+        narrate(f"{me} times out.")
         self.propose(self.wanted)
 
     # Phase 1b: an acceptor promises, and reports what it has accepted.
@@ -78,11 +81,18 @@ class Process:
             self._show_acceptor(sender)
             accepted = self.disk["accepted"]
             if accepted:
+                narrate(f"{me} promises {n}, and reports that it "
+                        f"accepted {accepted[-1][1]} in proposal "
+                        f"{accepted[-1][0]}.")
                 self._send([sender], "promise", n=n, last=accepted[-1])
             else:
+                narrate(f"{me} promises to accept no proposal below "
+                        f"{n}.")
                 self._send([sender], "promise", n=n)
         else:
             print("ignores", n)
+            narrate(f"{me} ignores prepare {n}: it has promised "
+                    f"{self.disk['promised']}.")
 
     # Phase 2a: with a majority of promises, the proposer picks a value.
 
@@ -96,8 +106,14 @@ class Process:
         if earlier and not broken("own-value"):
             # The highest-numbered proposal may already be chosen.
             _, value = max(earlier)
+            narrate(f"{me} has a majority of promises. It must propose "
+                    f"{value}, the latest value that they report.",
+                    "Phase 2")
         else:
             value = self.wanted
+            narrate(f"{me} has a majority of promises, and "
+                    f"{'wrongly ' if earlier else ''}proposes its own "
+                    f"value {value}.", "Phase 2")
         self.phase = "phase 2"
         self.state = "phase 2"
         self._send(with_role("acceptor"), "accept", n=n, value=value)
@@ -106,14 +122,19 @@ class Process:
 
     def on_accept(self, sender, n, value):
         if n >= self.disk["promised"] or broken("ignore-promise"):
+            if n < self.disk["promised"]:
+                narrate(f"{me} breaks its promise.")
             self.disk["promised"] = max(self.disk["promised"], n)
             self.disk["accepted"].append((n, value))
             self._show_acceptor(sender)
+            narrate(f"{me} accepts {value} in proposal {n}.")
             learners = [name for name in everybody
                         if name == sender or "learner" in name]
             self._send(learners, "accepted", n=n, value=value)
         else:
             print("ignores", n)
+            narrate(f"{me} rejects proposal {n}: it has promised "
+                    f"{self.disk['promised']}.")
 
     # The learners and the proposer count the acceptances.
 
@@ -121,6 +142,9 @@ class Process:
         voters = self.votes.setdefault(n, set())
         voters.add(sender)
         if is_majority(voters):
+            if self.learned != value:
+                narrate(f"{me} learns that a majority has accepted "
+                        f"{value}, so it is chosen.", "Chosen")
             self.learned = value
             self.phase = None
             self.state = f"chose {value}"
@@ -269,14 +293,27 @@ def proposer_table(processes):
     return rows
 
 
+def standing(p):
+    if p.learned is not None:
+        return f"has learned that {p.learned} is chosen"
+    if p.phase:
+        return f"is waiting for a majority in {p.phase}"
+    if p.disk["accepted"]:
+        return f"has accepted {p.disk['accepted'][-1][1]}"
+    return "has accepted nothing"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_proposer():
     """A majority promises and then accepts, so x is chosen."""
     at(5, "P2", "propose", "x")
-    step(35, "A majority has promised, so P2 proposes x.", "P2")
-    step(65, "A majority has accepted. P2 learns x.", "P2")
     until(85)
 
 
@@ -285,16 +322,6 @@ def scenario_textbook():
     title("Paxos, phase by phase")
     configure(processes={"proposer": 1, "acceptor": 3})
     at(5, "proposer", "propose", "x")
-    step(5, "Phase 1a, prepare: the proposer picks the number 1 and "
-         "asks all acceptors for a promise.", "proposer")
-    step(20, "Phase 1b, promise: each acceptor promises to accept no "
-         "lower number. None has a value to report.", "acceptor3")
-    step(35, "Phase 2a, accept: a majority has promised and reported "
-         "no value, so the proposer sends its own, x.", "proposer")
-    step(50, "Phase 2b, accepted: no acceptor has promised a higher "
-         "number, so all accept. Now x is chosen.", "acceptor3")
-    step(65, "The proposer hears from a majority and learns that x is "
-         "chosen. Every later proposal will have x.", "proposer")
     until(80)
 
 
@@ -304,8 +331,6 @@ def scenario_chosen_value_survives():
     at(5, "P1", "propose", "x")
     crash(55, "P1")
     at(55, "P3", "propose", "y")
-    step(50, "P1 and P2 have accepted x, so x is chosen.", "P2")
-    step(85, "P2 reports (1, x), so P3 must propose x, not y.", "P3")
     until(140)
 
 
@@ -314,7 +339,6 @@ def two_rivals():
     lose(0, "P3", "P1")
     at(5, "P1", "propose", "x")
     at(25, "P3", "propose", "y")
-    step(40, "P2 promises P3 to accept nothing below 3.", "P2")
     until(94)
 
 
@@ -323,8 +347,6 @@ def scenario_duelling_proposers():
     two_rivals()
     at(45, "P1", "propose", "x")
     at(65, "P3", "propose", "y")
-    step(50, "P2 keeps its promise and ignores P1's accept.", "P2")
-    step(70, "P2 has promised 4, so it ignores P3's accept.", "P2")
 
 
 def scenario_separate_roles():
@@ -334,8 +356,6 @@ def scenario_separate_roles():
     at(5, "proposer1", "propose", "x")
     at(70, "proposer2", "propose", "y")
     at(105, "proposer2", "propose", "y")
-    step(85, "x is chosen with 5. The acceptors ignore 4.", "acceptor1")
-    step(135, "With 6, proposer2 finds x and adopts it.", "proposer2")
     until(185)
 
 
@@ -343,7 +363,6 @@ def scenario_two_values():
     """P3 insists on y although x is already chosen."""
     switch("own-value", violates="one-value")
     scenario_chosen_value_survives()
-    step(100, "P3 has proposed y anyway, and y is chosen too.", "P2")
 
 
 def scenario_promise_on_disk():
@@ -351,18 +370,15 @@ def scenario_promise_on_disk():
     two_rivals()
     crash(43, "P2")
     restart(47, "P2")
-    step(47, "P2 restarts and must still keep its promise.", "P2")
 
 
 def scenario_forgotten_promise():
     """P2 restarts without its promise, so two values are chosen."""
     switch("forget-promise", violates="one-value")
     scenario_promise_on_disk()
-    step(50, "P2 has forgotten it and accepts (1, x).", "P2")
 
 
 def scenario_ignored_promise():
     """P2 breaks its promise, so two values are chosen."""
     switch("ignore-promise", violates="one-value")
     two_rivals()
-    step(50, "P2 accepts (1, x) anyway, so x is chosen.", "P2")

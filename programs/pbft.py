@@ -93,10 +93,13 @@ class Client:
             self.pending = request()
             self.results = {}
             send(PRIMARY, "request", t=self.t)
+            narrate(f"{me} asks the primary to increment the counter.",
+                    "Request")
 
     def on_reply(self, sender, t, result):
         if self.state == "waiting" and t == self.t:
             self.results[sender] = result
+            narrate(f"{me} gets the result {result} from {sender}.")
 
             # One of f + 1 matching replies is from a correct replica.
             needed = 1 if broken("first-reply") else max_faulty() + 1
@@ -104,6 +107,9 @@ class Client:
             if results.count(result) >= needed:
                 self.state = "idle"
                 reply(result, to=self.pending)
+                narrate(f"{me} accepts {result}: it needs {needed} "
+                        "such "
+                        f"{'reply' if needed == 1 else 'replies'}.")
 
 
 class Replica:
@@ -126,6 +132,8 @@ class Replica:
         n = len(self.log) + 1
         m = (sender, t)
         if m not in self.log.values():  # not a duplicate
+            narrate(f"{me} gives {sender}'s request number {n} and "
+                    "sends pre-prepares.", "Pre-prepare")
             self._multicast("pre-prepare", n, m)
             self.on_pre_prepare(me, n, m)
 
@@ -137,9 +145,12 @@ class Replica:
         if self.lies:  # a wrong reply, and early
             client, t = m
             send(client, "reply", t=t, result=99)
+            narrate(f"{me}, a traitor, replies 99 at once.")
 
         if me != PRIMARY:
             self._multicast("prepare", n, m)
+            narrate(f"{me} sends prepares for "
+                    f"{'' if m else 'a null '}request {n}.")
         self._vote("prepare", PRIMARY, n, m)  # its pre-prepare counts
         self._vote("prepare", me, n, m)
 
@@ -168,6 +179,8 @@ class Replica:
         self.prepared.add(n)
         self.state = "traitor" if self.lies else "prepared"
         self._multicast("commit", n, self.log[n])
+        narrate(f"{me} has a quorum of prepares for number {n}, and "
+                "sends commits.", "Prepared")
         self._vote("commit", me, n, self.log[n])
 
     def _execute_committed(self):
@@ -183,6 +196,8 @@ class Replica:
             client, t = m
             self.counter += 1
             send(client, "reply", t=t, result=self.counter)
+            narrate(f"{me} has a quorum of commits, executes the "
+                    f"request and replies {self.counter}.", "Execution")
 
     def _multicast(self, kind, n, m):
         # Traitors tell the last f correct replicas that m is null.
@@ -192,6 +207,8 @@ class Replica:
         for name in replicas(others):
             is_lie = self.lies and name in deceived
             send(name, kind, n=n, m=None if is_lie else m)
+            if is_lie:
+                narrate(f"{me} lies to {name} in its {kind}.")
 
 
 # --- Rules ---
@@ -250,6 +267,22 @@ def finally_answered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(name, p):
+    if p.state == "waiting":
+        return "is still waiting for matching replies"
+    if name in correct(everybody):
+        return f"has the counter at {p.counter}"
+    return None
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -263,47 +296,27 @@ def scenario_normal_case():
     """Three phases order a request, and then all replicas reply."""
     one_request(traitors=[])
 
-    step(20, "The primary assigns sequence number 1.", "replica1")
-    step(35, "Each backup repeats that number in a prepare, in case "
-         "the primary has lied.", "replica2")
-    step(50, "With 2f prepares (here f = 1), a replica is prepared "
-         "and sends commit.", "replica2")
-    step(65, "With 2f + 1 commits, it executes.", "replica2")
-    step(80, "The client needs f + 1 matching replies.", "client")
-
 
 def scenario_crashed_backup():
     """The paper's figure 1: three of four replicas are enough."""
     one_request(traitors=[])
     crash(10, "replica4")
 
-    step(10, "One of four replicas fails.", "replica4")
-    step(65, "The other three are still a quorum.", "replica2")
-
 
 def scenario_lying_backup():
     """replica3 lies to the client and to replica4, and is outvoted."""
     one_request(traitors=["replica3"])
-
-    step(35, "replica3 invents the result 99.", "replica3")
-    step(80, "Only the result 1 has f + 1 matching replies.", "client")
 
 
 def scenario_lying_primary():
     """The primary deceives replica4, which then executes nothing."""
     one_request(traitors=["replica1"])
 
-    step(35, "Only replica4 gets the null request.", "replica4")
-    step(65, "The request has a quorum, but null has none.", "replica3")
-
 
 def scenario_gullible_client():
     """The client believes a traitor."""
     switch("first-reply", violates="valid-results")
     one_request(traitors=["replica4"])
-
-    step(35, "replica4 invents the result 99.", "replica4")
-    step(50, "The client does not wait for a second reply.", "client")
     until(55)
 
 
@@ -311,6 +324,3 @@ def scenario_small_quorums():
     """Two quorums share only the primary, which lies."""
     switch("small-quorum", violates="same-order")
     one_request(traitors=["replica1"])
-
-    step(50, "replica2 executes the request as number 1.", "replica2")
-    step(65, "replica4 executes null as number 1.", "replica4")

@@ -77,6 +77,8 @@ class Viewservice:
 
     def after_dead(self, server):
         self.alive.remove(server)
+        narrate(f"{me} has had no ping from {server}, and considers it "
+                "dead.", "Timeout")
         self._update(failed=server)
 
     def _update(self, failed):
@@ -104,6 +106,9 @@ class Viewservice:
         self.view = (number + 1, primary, backup)
         self.disk["views"].append(self.view)
         self.state = f"view {number + 1}"
+        narrate(f"{me} starts view {number + 1}, with {primary} as "
+                f"primary and {backup or 'nobody'} as backup.",
+                "New view")
 
     def on_lookup(self, sender):
         send(sender, "view", view=self.view)
@@ -149,6 +154,8 @@ class Server:
 
         view_of_data, _ = self.version
         if me == primary and view_of_data != number - 1:
+            narrate(f"{me} lacks the data to be the primary of view "
+                    f"{number}.")
             return  # a primary needs the data of the previous view
 
         self.view = view
@@ -157,6 +164,8 @@ class Server:
         self.state = "backup" if me == backup else "idle"
         if me == primary:
             self._become_primary(number)
+        narrate(f"{me} learns that it is {self.state} in view "
+                f"{number}.", "New view")
         self.after_ping()  # acknowledges the view
 
     # The primary holds each answer until the backup has the data.
@@ -169,19 +178,25 @@ class Server:
 
     def on_put(self, sender, id, key, value):
         if self.state != "primary":
+            narrate(f"{me} is not the primary, and ignores {sender}'s "
+                    "put.")
             return
 
         if id > self.last.get(sender, 0):  # at most once
             self.store[key] = value
             self.last[sender] = id
+            narrate(f"{me} stores {key} = {value}.")
         self._hold(sender, id, "ok")
 
     def on_get(self, sender, id, key):
         if self.state != "primary":
+            narrate(f"{me} is not the primary, and ignores {sender}'s "
+                    "get.")
             return
 
         value = self.store.get(key)
         if broken("local-reads"):
+            narrate(f"{me} wrongly reads without asking the backup.")
             self._release(sender, id, value, now())
         else:  # only the backup can confirm that we are still primary
             self._hold(sender, id, value)
@@ -201,9 +216,11 @@ class Server:
         else:
             data = (self.store, self.last)
             send(backup, "forward", version=self.version, data=data)
+            narrate(f"{me} forwards its data to {backup}.")
 
     def on_refuse(self, sender):
         self.held = []  # the clients will find the new primary
+        narrate(f"{me} is refused, and drops the answers that it held.")
 
     def on_ack(self, sender, version):
         self.acked = version
@@ -219,6 +236,7 @@ class Server:
     def _release(self, client, id, value, arrived):
         self.served = (self._view_number(), arrived)
         send(client, "reply", id=id, value=value)
+        narrate(f"{me} replies {value} to {client}.", "Reply")
 
     # The backup accepts data only from the primary of its own view.
 
@@ -226,11 +244,14 @@ class Server:
         view_of_sender, _ = version
         if view_of_sender < self._view_number():
             send(sender, "refuse")
+            narrate(f"{me} knows a newer view, and refuses {sender}'s "
+                    "data.")
         elif view_of_sender == self._view_number():
             if version > self.version:
                 self.version = version
                 self.store, self.last = data
             send(sender, "ack", version=version)
+            narrate(f"{me} acknowledges {sender}'s data.")
 
 
 class Client:
@@ -256,15 +277,21 @@ class Client:
         self.queue.append((kind, fields, request()))
         if len(self.queue) == 1:  # one operation at a time
             self._send()
+        else:
+            narrate(f"{me} queues a {kind} behind its current "
+                    "operation.")
 
     def _send(self):
         if self.queue:
             kind, fields, _ = self.queue[0]
             send(self.primary, kind, **fields)
+            narrate(f"{me} sends its {kind} of {fields['key']} to "
+                    f"{self.primary}.")
             timer("retry", settings["retry_ms"])
 
     def after_retry(self):
         send("viewservice", "lookup")
+        narrate(f"{me} has no reply, so it asks for the current view.")
         timer("retry", settings["retry_ms"])
 
     def on_view(self, sender, view):
@@ -282,6 +309,7 @@ class Client:
             cancel("retry")
             self.queue.pop(0)
             reply(value, to=caller)
+            narrate(f"{me} gets the reply {value}.")
             self._send()
 
 
@@ -330,6 +358,22 @@ def finally_answered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(name, p):
+    if name.startswith("server"):
+        return f"is {p.state} in view {p.view[0]}"
+    if name.startswith("client") and p.queue:
+        return "is still waiting for a reply"
+    return None
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -337,15 +381,6 @@ def scenario_put_then_get():
     """The primary replies only after the backup has acknowledged."""
     at(200, "client1", "put", "x", "a")
     at(250, "client2", "get", "x")
-
-    step(30, "View 2 names server1 as the primary and server2 as the "
-         "backup.", "viewservice")
-    step(210, "The primary applies the put and forwards its data.",
-         "server1")
-    step(230, "The backup has the data, so the primary replies.",
-         "server1")
-    step(260, "A get also goes through the backup, which confirms "
-         "that server1 is still the primary.", "server1")
     until(300)
 
 
@@ -354,10 +389,6 @@ def scenario_failover():
     at(200, "client1", "put", "x", "a")
     crash(245, "server1")
     at(870, "client1", "get", "x")
-
-    step(245, "The primary crashes after a put.", "server1")
-    step(950, "server1 is silent, so view 3 follows.", "viewservice")
-    step(1300, "server2 is the new primary and returns a.", "server2")
     until(1320)
 
 
@@ -366,7 +397,6 @@ def two_primaries():
     lose(60, "client2", "server1")
     at(870, "client2", "put", "x", "a")
     at(1320, "client1", "get", "x")
-    step(1260, "server1's pings are lost, so server2 leads.", "server2")
     until(1360)
 
 
@@ -374,12 +404,8 @@ def scenario_split_brain():
     """Two servers think they are the primary, but only one can act."""
     two_primaries()
 
-    step(1340, "server2 refuses, so server1 cannot reply.")
-
 
 def scenario_stale_read():
     """The old primary answers a get alone, with an old value."""
     switch("local-reads", violates="one-primary")
     two_primaries()
-
-    step(1340, "client1's get misses the finished put.")

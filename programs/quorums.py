@@ -63,6 +63,10 @@ class Replica:
         if rank(version) > rank(self.disk["version"]):
             self.disk["version"] = version
             self.state = value_of(version)
+            narrate(f"{me} stores {value_of(version)}.")
+        else:
+            narrate(f"{me} keeps {self.state}, because "
+                    f"{value_of(version)} is not newer.")
 
     def on_put(self, sender, id, version):
         self._keep(version)
@@ -70,6 +74,7 @@ class Replica:
 
     def on_get(self, sender, id):
         send(sender, "value", id=id, version=self.disk["version"])
+        narrate(f"{me} answers {sender} with {self.state}.")
 
     def on_repair(self, sender, version):
         self._keep(version)
@@ -90,11 +95,13 @@ class Client:
         if self.request is None:
             self._log_start_of_write(value)
             self._begin("put", version=(clock(), value))
+            narrate(f"{me} sends its write of {value} to the replicas.")
 
     def read(self):
         """Returns the newest value of R replicas, unless busy."""
         if self.request is None:
             self._begin("get")
+            narrate(f"{me} asks the replicas for their values.")
 
     def _begin(self, kind, **fields):
         # The id tells this operation's answers from older ones.
@@ -114,6 +121,7 @@ class Client:
 
     def after_retry(self):
         self._ask_replicas()
+        narrate(f"{me} lacks a quorum and asks the replicas again.")
 
     def on_ack(self, sender, id):
         if id != self.id or self.request is None:
@@ -122,6 +130,8 @@ class Client:
         if len(self.answers) >= settings["w"]:
             self._log_end_of_write()
             self._finish("ok")
+            narrate(f"{me} has its write quorum of {settings['w']}, so "
+                    "the write is complete.", "Written")
 
     def on_value(self, sender, id, version):
         if id != self.id:
@@ -133,6 +143,9 @@ class Client:
             self.result = max(self.answers.values(), key=rank)
             if broken("first-answer"):
                 self.result = list(self.answers.values())[0]
+                narrate(f"{me} wrongly takes the first answer.")
+            narrate(f"{me} has its read quorum of {settings['r']}, and "
+                    f"returns {value_of(self.result)}.", "Result")
             for replica in self.answers:
                 self._repair(replica)
             # The read does not wait for the repairs.
@@ -147,6 +160,8 @@ class Client:
 
     def _send_repair(self, replica, version):
         send(replica, "repair", version=version)
+        narrate(f"{me} sends {value_of(version)} to {replica}, whose "
+                "answer was stale.")
         timer("repair", settings["retry_ms"], replica=replica,
               version=version)
 
@@ -248,6 +263,22 @@ def finally_answered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(name, p):
+    if name in named("replica"):
+        return f"has {'no value' if p.state is None else p.state}"
+    if p.request is not None:
+        return "is still waiting for a quorum"
+    return None
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -257,8 +288,6 @@ def scenario_write_then_read():
     delay(0, "replica3", "client2", 16)
     at(5, "client1", "write", "a")
     at(35, "client2", "read")
-    step(25, "The write returns after W = 2 answers.", "client1")
-    step(55, "The read returns after R = 2 answers.", "client2")
     until(65)
 
 
@@ -268,8 +297,6 @@ def missed_write(ms, outcome):
     lose(0, "client1", "replica1")
     at(5, "client1", "write", "a")
     at(35, "client2", "read")
-    step(5, "replica1 misses the write of a.", "client1")
-    step(ms, outcome, "client2")
     until(ms + 25)
 
 
@@ -301,6 +328,4 @@ def scenario_not_linearizable():
     lose(45, "client2", "replica2", until=60)
     lose(0, "client2", "replica3", until=60)
     at(65, "client2", "read")
-    step(48, "client2 returns a, but its repair is lost.", "client2")
-    step(85, "The next quorum has only the old value.", "client2")
     until(95)

@@ -61,6 +61,7 @@ class Process:
         """Broadcasts a message named after its sender and number."""
         self.count += 1
         m = f"{me}#{self.count}"
+        narrate(f"{me} broadcasts {m} and delivers it to itself.")
         for peer in others:
             self.outbox.append((peer, m))
 
@@ -72,6 +73,7 @@ class Process:
         if self.outbox:
             peer, m = self.outbox.pop(0)
             send(peer, "data", m=m)
+            narrate(f"{me} sends {m} to {peer}.", "Broadcast")
         if self.outbox:
             timer("send", settings["gap_ms"])
 
@@ -81,8 +83,14 @@ class Process:
             if not broken("no-relay"):
                 self._relay(sender, m)
             self._deliver(m)
+            how = "without" if broken("no-relay") else "after"
+            narrate(f"{me} gets {m} from {sender}, and delivers it "
+                    f"{how} relaying it.", "Delivery")
         elif broken("deliver-copies"):
             self._deliver(m)
+            narrate(f"{me} wrongly delivers {m} again.", "Copies")
+        else:
+            narrate(f"{me} ignores another copy of {m}.", "Copies")
 
     def _relay(self, sender, m):
         for peer in others:
@@ -141,33 +149,35 @@ def finally_agreement(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    return f"has delivered {', '.join(p.delivered) or 'nothing'}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_broadcast():
     """Every receiver relays P1's message and delivers it once."""
     at(10, "P1", "broadcast")
-
-    step(10, "P1 delivers its message and sends the first copy.", "P1")
-    step(40, "P1 might have crashed, so P2 relays the new message "
-         "before it delivers it.", "P2")
-    step(48, "P3 does the same.", "P3")
-    step(78, "P2 ignores the second copy.", "P2")
     until(8 * len(everybody) + 62)
 
 
 def crash_after_one_copy():
     at(10, "P1", "broadcast")
     crash(16, "P1")
-    step(16, "P1 crashes before it sends a copy to P3.", "P1")
 
 
 def scenario_sender_crashes():
     """P1 crashes after one copy, but P2 relays the message to P3."""
     crash_after_one_copy()
-
-    step(40, "P2 relays the message and delivers it.", "P2")
-    step(70, "P3 delivers the copy from P2.", "P3")
     until(108)
 
 
@@ -175,8 +185,6 @@ def scenario_without_relaying():
     """P1 crashes after one copy, and P3 never gets the message."""
     switch("no-relay", violates="agreement")
     crash_after_one_copy()
-
-    step(40, "P2 delivers without relaying, so P3 gets nothing.", "P2")
     settle(50)
     until(55)
 
@@ -185,9 +193,6 @@ def scenario_delivered_twice():
     """The processes also deliver the relayed copies."""
     switch("deliver-copies", violates="integrity")
     at(10, "P1", "broadcast")
-
-    step(10, "P1 delivers its message.", "P1")
-    step(40, "P2 relays the message, also to P1.", "P2")
     until(86)
 
 
@@ -198,9 +203,6 @@ def scenario_no_order():
     configure(processes=2)
     at(10, "P1", "broadcast")
     at(15, "P2", "broadcast")
-
-    step(40, "P2 delivers P1's message after its own.", "P2")
-    step(45, "P1 delivers them in the opposite order.", "P1")
     until(82)
 
 
@@ -210,8 +212,5 @@ def scenario_not_uniform():
     title("Agreement is not uniform")
     crash_after_one_copy()
     crash(20, "P2")
-
-    step(20, "P2 crashes too. Only P3 is correct, and it never "
-         "delivers the message that P1 delivered.", "P2")
     settle(50)
     until(55)

@@ -86,6 +86,8 @@ class Process:
 
             self.outstanding = len(others)
             send(others, "request", number=self.number)
+            narrate(f"{me} asks the others for permission, with number "
+                    f"{self.number}.", "Request")
 
     def on_request(self, sender, number):
         if not broken("own-numbers"):
@@ -97,8 +99,21 @@ class Process:
         defer = self.state != "released" and we_are_first
         if defer and not broken("no-defer"):
             self.deferred.append(sender)
+            narrate(f"{me} defers its reply: its request "
+                    f"({self.number}, {me}) comes before ({number}, "
+                    f"{sender}).", "Deferred")
         else:
             send(sender, "reply")
+            if self.state == "released":
+                narrate(f"{me} does not want to enter, and replies to "
+                        f"{sender}.", "Reply")
+            elif we_are_first:
+                narrate(f"{me} comes first, but wrongly replies to "
+                        f"{sender}.", "Reply")
+            else:
+                narrate(f"{me} replies, because ({number}, {sender}) "
+                        f"comes before its request ({self.number}, "
+                        f"{me}).", "Reply")
 
     def on_reply(self, sender):
         self.outstanding -= 1
@@ -106,11 +121,17 @@ class Process:
             self.state = "held"
             self.entries.append((now(), self.number))
             timer("leave", work_ms(me))
+            narrate(f"{me} has counted all its replies and enters the "
+                    "critical section.", "Entry")
 
     def after_leave(self):
         self.state = "released"
+        narrate(f"{me} leaves the critical section.")
         # The deferred replies make a release message unnecessary.
         send(self.deferred, "reply")
+        if self.deferred:
+            narrate(f"{me} now replies to "
+                    f"{' and '.join(self.deferred)}.")
         self.deferred = []
 
 
@@ -164,18 +185,25 @@ def finally_few_messages(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "held":
+        return "is in the critical section"
+    if p.state == "wanted":
+        return "is still waiting for a reply"
+    if p.entries:
+        return "has entered and left"
+    return "is idle"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
-
-
-def scenario_one_entry():
-    """P2 enters once all other processes have replied."""
-    at(5, "P2", "enter")
-
-    step(5, "P2 sends a request to all other processes.", "P2")
-    step(20, "P1 does not want to enter and replies at once.", "P1")
-    step(35, "P2 has all replies and enters.", "P2")
-    step(55, "P2 leaves. Nobody waits, so it sends nothing.", "P2")
-    until(65)
 
 
 def p1_and_p3_compete():
@@ -189,22 +217,19 @@ def scenario_two_at_once():
     """P1 and P3 pick the same number, so P1 wins by name and
     defers its reply until it leaves."""
     p1_and_p3_compete()
-
-    step(38, "P3 has not seen P1's request and also picks 1.", "P3")
-    step(53, "P1 wins the tie by its id and defers its reply.", "P1")
-    step(63, "P3 loses the tie, so it replies.", "P3")
-    step(98, "P1 leaves and sends the deferred reply.", "P1")
-    step(113, "P3 has all replies and enters.", "P3")
     until(130)
+
+
+def scenario_one_entry():
+    """P2 enters once all other processes have replied."""
+    at(5, "P2", "enter")
+    until(65)
 
 
 def scenario_no_deferring():
     """P1 does not defer its reply, so P1 and P3 both enter."""
     switch("no-defer", violates="one-at-a-time")
     p1_and_p3_compete()
-
-    step(53, "P1 wins the tie, but replies anyway.", "P1")
-    step(68, "P3 has all replies and enters.", "P3")
     until(87)
 
 
@@ -214,10 +239,6 @@ def scenario_jumping_the_queue():
     configure(work_ms=50)
     at(5, "P3", "enter")
     at(38, "P1", "enter")
-
-    step(20, "P1 replies to P3, but ignores the number 1.", "P1")
-    step(38, "P1 picks 1 instead of 2.", "P1")
-    step(53, "P3 is inside, but loses the tie and replies.", "P3")
     until(84)
 
 
@@ -227,8 +248,4 @@ def scenario_one_crash():
     at(5, "P2", "enter")
     crash(12, "P3")
     settle(50)
-
-    step(12, "P3 crashes before the request arrives.", "P3")
-    step(35, "P2 has P1's reply, but also needs P3's.", "P2")
-    step(50, "P3 restarts, but never learns of the request.", "P3")
     until(65)

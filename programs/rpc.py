@@ -84,6 +84,9 @@ class Client:
         self.calls.append((procedure, args, request()))
         if self.state == "idle":
             self._next_call()
+        else:
+            narrate(f"{me} queues a {procedure} behind its current "
+                    "call.")
 
     def _next_call(self):
         if not self.calls:
@@ -97,26 +100,32 @@ class Client:
     def _send_call(self):
         procedure, args, _ = self.calls[0]
         send("server", procedure, xid=self.disk["xid"], **args)
+        narrate(f"{me} calls {procedure} with xid {self.disk['xid']}.")
         timer("retry", settings["timeout_ms"])
 
     def after_retry(self):
         # Was the call lost, or only its result? We cannot tell.
+        narrate(f"{me} gets no result in time.", "Timeout")
         if settings["semantics"] == "maybe":
             self._return("error")
         else:
             if broken("new-xid"):
                 self.disk["xid"] += 1
+                narrate(f"{me} wrongly takes a new xid.")
             self._send_call()
 
     def on_result(self, sender, xid, balance):
         if xid == self.disk["xid"]:  # not a late copy of an old result
             self._return(balance)
+        else:
+            narrate(f"{me} ignores a late result for xid {xid}.")
 
     def _return(self, result):
         cancel("retry")
         procedure, _, caller = self.calls.pop(0)
         self.returned = (me, self.disk["xid"], procedure, result)
         reply(result, to=caller)
+        narrate(f"{me}'s {procedure} returns {result}.")
 
         self.disk["xid"] += 1
         self._next_call()
@@ -149,8 +158,16 @@ class Server:
         if xid > last_xid or not filters_copies:
             self._execute(client, xid, procedure, new_balance)
             send(client, "result", xid=xid, balance=new_balance)
+            narrate(f"{me} executes {client}'s {procedure} with xid "
+                    f"{xid}. The balance is {new_balance}.",
+                    "Execution")
         elif xid == last_xid:  # the client waits for no older call
             send(client, "result", xid=xid, balance=last_result)
+            narrate(f"{me} has already executed xid {xid}, so it only "
+                    f"repeats the result {last_result}.", "Duplicate")
+        else:
+            narrate(f"{me} ignores the old call with xid {xid}.",
+                    "Duplicate")
 
     def _execute(self, client, xid, procedure, new_balance):
         self.disk["balance"] = new_balance
@@ -211,6 +228,24 @@ def finally_answered(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(name, p):
+    if name == "server":
+        return f"has a balance of {p.disk['balance']}"
+    if p.calls:
+        return "is still waiting for a result"
+    if p.returned:
+        return f"has the result {p.returned[-1]}"
+    return None
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(name, p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
@@ -218,28 +253,18 @@ def scenario_one_call():
     """The client withdraws 10 and gets the new balance."""
     client = everybody[0]
     at(10, client, "withdraw", amount=10)
-
-    step(10, "The client sends the call with transaction id (xid) 1.",
-         client)
-    step(25, "The server executes it, and saves the result in case the "
-         "client retries.", "server")
-    step(40, "The call returns 90.", client)
     until(55)
 
 
 def lose_the_first_result():
     at(10, "client", "withdraw", amount=10)
     lose(0, "server", "client", until=30)
-    step(25, "The server withdraws 10. The result is lost.", "server")
     until(135)
 
 
 def scenario_at_most_once():
     """The server recognises the retry and withdraws only once."""
     lose_the_first_result()
-
-    step(90, "The client times out and retries.", "client")
-    step(105, "The server has seen xid 1 and repeats 90.", "server")
 
 
 def scenario_at_least_once():
@@ -248,17 +273,12 @@ def scenario_at_least_once():
     violates("at-most-once")
     lose_the_first_result()
 
-    step(105, "The server executes the retry as well.", "server")
-
 
 def scenario_maybe():
     """The call fails although the server has executed it."""
     configure(semantics="maybe")
     lose_the_first_result()
     at(110, "client", "get")
-
-    step(90, "The client gives up without knowing that.", "client")
-    step(140, "A later get shows the withdrawal.", "client")
     until(155)
 
 
@@ -269,9 +289,6 @@ def scenario_late_copy():
     at(10, "client", "put", amount=10)
     delay(11, "client", "server", 129, n=1)
     at(100, "client", "put", amount=20)
-
-    step(60, "put(10) is slow, so the client retries.", "client")
-    step(140, "The first copy arrives after put(20).", "server")
     until(165)
 
 
@@ -280,8 +297,6 @@ def scenario_retry_with_a_new_xid():
     switch("new-xid", violates="at-most-once")
     lose_the_first_result()
 
-    step(105, "The retry has xid 2, so it is executed too.", "server")
-
 
 def scenario_server_forgets():
     """After a crash, the server does not recognise the retry."""
@@ -289,5 +304,3 @@ def scenario_server_forgets():
     lose_the_first_result()
     crash(50, "server")
     restart(75, "server")
-
-    step(105, "It has forgotten xid 1 and withdraws again.", "server")

@@ -82,6 +82,7 @@ class Process:
     def after_retry(self, m):
         """Repeats the request until the message has a number."""
         send(self.sequencer, "data", m=m)
+        narrate(f"{me} asks {self.sequencer} to number {m}.")
         timer("retry", settings["retry_ms"], m=m)
 
     # The sequencer numbers the messages.
@@ -94,6 +95,7 @@ class Process:
 
         number = self._next_number()
         send(others, "order", number=number, m=m)
+        narrate(f"{me} broadcasts {m} as number {number}.", "Numbering")
         self.on_order(me, number, m)
         if settings["heartbeat_ms"]:
             timer("heartbeat", settings["heartbeat_ms"])
@@ -101,15 +103,19 @@ class Process:
     def on_resend(self, sender, number):
         m = self.delivered[number - 1]
         send(sender, "order", number=number, m=m)
+        narrate(f"{me} sends number {number}, {m}, to {sender} again.")
 
     # Every process delivers in the order of the numbers.
 
     def on_order(self, sender, number, m):
         cancel("retry", m=m)
         if m in self.delivered:
+            narrate(f"{me} ignores another copy of {m}.")
             return
 
         if broken("no-hold-back"):
+            if number > self._next_number():
+                narrate(f"{me} wrongly does not hold {m} back.")
             number = self._next_number()
         self.held[number] = m
         self._deliver_in_order()
@@ -117,6 +123,9 @@ class Process:
         self.state = "holding" if self.held else None
         if self.held:  # the missing message may only be slow
             timer("gap", settings["gap_ms"])
+            narrate(f"{me} holds {', '.join(self.held.values())} back, "
+                    f"because number {self._next_number()} is missing.",
+                    "Held back")
         else:
             cancel("gap")
 
@@ -125,10 +134,13 @@ class Process:
             m = self.held.pop(self._next_number())
             self.delivered.append(m)
             deliver(m)
+            narrate(f"{me} delivers {m}.")
 
     def after_gap(self):
         """Asks the sequencer for the first missing message."""
         send(self.sequencer, "resend", number=self._next_number())
+        narrate(f"{me} asks for the missing number "
+                f"{self._next_number()}.")
         timer("gap", settings["retry_ms"])
 
     # Heartbeats reveal the loss of the last message.
@@ -139,11 +151,14 @@ class Process:
         behind = [name for name in others if self.acked[name] < number]
         if behind:
             send(behind, "heartbeat", number=number)
+            narrate(f"{me} repeats that the last number is {number}.")
             timer("heartbeat", settings["heartbeat_ms"])
 
     def on_heartbeat(self, sender, number):
         if number > len(self.delivered):
             send(sender, "resend", number=self._next_number())
+            narrate(f"{me} notices that it lacks number "
+                    f"{self._next_number()}, and asks for it.")
         else:
             send(sender, "ack", number=number)
 
@@ -208,16 +223,26 @@ def finally_agreement(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.held:
+        return f"is waiting for number {len(p.delivered) + 1}"
+    return f"has delivered {', '.join(p.delivered) or 'nothing'}"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_broadcast():
     """The sequencer numbers P1's message and sends it to all."""
     at(10, "P1", "broadcast")
-
-    step(10, "P1 sends its message to the sequencer.", "P1")
-    step(25, "The sequencer gives it the number 1.", "sequencer")
-    step(40, "P1 delivers its message only now, as P2 does.", "P1")
     until(50)
 
 
@@ -225,7 +250,6 @@ def slow_first_message():
     at(10, "P1", "broadcast")
     at(30, "P2", "broadcast")
     delay(26, "sequencer", "P2", 60, n=1)
-    step(25, "Message 1 is slow on its way to P2.", "sequencer")
     until(100)
 
 
@@ -233,24 +257,16 @@ def scenario_overtaken():
     """P2 holds message 2 back until message 1 arrives."""
     slow_first_message()
 
-    step(60, "Message 2 arrives first, so P2 holds it back.", "P2")
-    step(86, "Message 1 arrives, and P2 delivers both in order.", "P2")
-
 
 def lost_first_message():
     at(10, "P1", "broadcast")
     lose(35, "sequencer", "P2", n=1)
-    step(25, "The sequencer's message to P2 is lost.", "sequencer")
 
 
 def scenario_lost_message():
     """P2 notices that message 1 is missing and asks for it."""
     lost_first_message()
     at(45, "P1", "broadcast")
-
-    step(75, "Message 2 reveals the gap. P2 holds it back.", "P2")
-    step(115, "P2's timer expires, and it asks for message 1.", "P2")
-    step(145, "P2 delivers both messages in order.", "P2")
     until(160)
 
 
@@ -259,15 +275,11 @@ def scenario_different_orders():
     switch("no-hold-back", violates="total-order")
     slow_first_message()
 
-    step(60, "P2 delivers message 2 first, unlike the others.", "P2")
-
 
 def scenario_last_message_lost():
     """No later message reveals the loss, so P2 never delivers."""
     violates("agreement")
     lost_first_message()
-
-    step(40, "P1 delivers. P2 sees no gap, so it never asks.", "P1")
     settle(50)
     until(120)
 
@@ -277,7 +289,4 @@ def scenario_heartbeat():
     title("A heartbeat reveals the loss")
     configure(heartbeat_ms=60)
     lost_first_message()
-
-    step(100, "The heartbeat says 1, so P2 asks for message 1.", "P2")
-    step(130, "P2 delivers the message.", "P2")
     until(140)

@@ -65,6 +65,8 @@ class Process:
             self.disk["recovering"] = True  # for the rules
             if broken("recover-alone"):
                 self._log(OUTCOME[self.state])
+                narrate(f"{me} wrongly decides to {self.state} from "
+                        "its log alone.")
             else:  # the others may have decided
                 self.state = "recovering"
                 self.after_ask()
@@ -85,11 +87,13 @@ class Process:
             self._log("wait")
             send(others, "canCommit")
             timer("phase", settings["timeout_ms"])
+            narrate(f"{me} asks the sites to vote.", "Phase 1")
 
     def abort(self):
         """Aborts the transaction, unless this site has voted."""
         if self.state == "initial":
             self._log("abort")
+            narrate(f"{me} has not voted, and aborts.")
 
     def on_canCommit(self, sender):
         if self.state == "initial":
@@ -99,15 +103,18 @@ class Process:
 
         vote = "no" if self.state == "abort" else "yes"
         send(sender, vote)
+        narrate(f"{me} votes {vote}.", "Votes")
 
     def on_yes(self, sender):
         if self.state == "wait":
             self.missing.discard(sender)
             if not self.missing:
+                narrate("All have voted yes.")
                 self._pre_commit(others)
 
     def on_no(self, sender):
         if self.state == "wait":
+            narrate(f"{me} gets a no from {sender}.")
             self._decide("abort")
 
     # Phase 2: the sites learn that all have voted yes.
@@ -118,19 +125,23 @@ class Process:
         self.missing = set(sites)
         send(sites, "preCommit")
         timer("phase", settings["timeout_ms"])
+        narrate(f"{me} pre-commits and sends preCommit.", "Phase 2")
 
     def on_preCommit(self, sender):
         if self.state in UNDECIDED:
             self._log("pre-committed")
             send(sender, "ack")
+            narrate(f"{me} pre-commits and acknowledges.", "Acks")
 
     def on_ack(self, sender):
         if self.state == "pre-committed":
             self.missing.discard(sender)
             if not self.missing:
+                narrate(f"{me} has all acknowledgements.")
                 self._decide("commit")
 
     def after_phase(self):  # the silent sites have crashed
+        narrate(f"{me} stops waiting for answers.")
         self._decide(OUTCOME[self.state])
 
     # Phase 3: the sites learn the decision.
@@ -138,29 +149,41 @@ class Process:
     def _decide(self, decision):
         self._log(decision)
         send(others, DO[decision])
+        narrate(f"{me} decides to {decision} and tells the others.",
+                "Decision")
 
     def on_doCommit(self, sender):
         self._log("commit")
+        narrate(f"{me} hears from {sender} that the transaction "
+                "commits.", "Commit")
 
     def on_doAbort(self, sender):
         self._log("abort")
+        narrate(f"{me} hears from {sender} that the transaction "
+                "aborts.", "Abort")
 
     # Termination: a site takes over from a silent coordinator.
 
     def after_backup(self):
         send(others, "poll")
         timer("poll", settings["timeout_ms"])
+        narrate(f"{me} has heard no decision, so it takes over and "
+                "polls the others.", "Takeover")
 
     def on_poll(self, sender):
         self.abort()  # a site that has not voted must never vote yes
         if self.state != "recovering":  # its log may be out of date
             send(sender, "state", state=self.state)
+            narrate(f"{me} reports the state “{self.state}” to "
+                    f"{sender}.")
 
     def on_state(self, sender, state):
         self.polled[sender] = state
 
     def after_poll(self):  # the termination rule
         states = [self.state, *self.polled.values()]
+        narrate(f"{me}'s poll, which includes itself, finds: "
+                f"{', '.join(states)}.")
         if "commit" in states:
             self._decide("commit")
         elif "pre-committed" in states and "abort" not in states:
@@ -173,6 +196,8 @@ class Process:
     def after_ask(self):
         send(others, "ask")
         timer("ask", 2 * settings["timeout_ms"])
+        narrate(f"{me} is recovering, and asks the others for the "
+                "decision.")
 
     def on_ask(self, sender):
         self.abort()  # only if this site has not voted
@@ -181,9 +206,12 @@ class Process:
             self.missing.discard(sender)
             if not self.missing:  # all sites crashed before deciding
                 self._log("abort")
+                narrate(f"{me} aborts, because all sites crashed "
+                        "before deciding.")
 
         if self.state in DECIDED:
             send(sender, DO[self.state])
+            narrate(f"{me} tells {sender} to {self.state}.")
 
 
 # --- Rules ---
@@ -241,19 +269,30 @@ def finally_decided(processes, disks):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "commit":
+        return "has committed"
+    if p.state == "abort":
+        return "has aborted"
+    if p.state == "initial":
+        return "has not voted"
+    return "is still waiting for the decision"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_all_vote_yes():
     """The sites vote, pre-commit and commit."""
     at(10, "P1", "commit")
-
-    step(10, "Phase 1: the coordinator P1 asks for votes.", "P1")
-    step(50, "Phase 2: all vote yes, so P1 sends preCommit.", "P1")
-    step(70, "Each site now knows that all have voted yes, so the "
-         "sites could commit without P1.", "P2")
-    step(90, "Phase 3: all are pre-committed, so P1 commits.", "P1")
-    step(110, "The other sites commit too.", "P2")
     until(125)
 
 
@@ -261,9 +300,6 @@ def scenario_one_votes_no():
     """P3 votes no, so all sites abort without pre-committing."""
     at(5, "P3", "abort")
     at(10, "P1", "commit")
-
-    step(30, "P3 has aborted, so it votes no.", "P3")
-    step(50, "One no is enough to abort.", "P1")
     until(85)
 
 
@@ -272,10 +308,6 @@ def scenario_coordinator_crashes():
     at(10, "P1", "commit")
     crash(55, "P1")
     lose(55, "P1", "P2", n=2)  # the crash interrupts the broadcast
-
-    step(70, "P1 has crashed, and only P3 gets its preCommit.", "P3")
-    step(165, "P2 takes over instead of waiting for P1.", "P2")
-    step(210, "P3 is pre-committed, so P2 resumes the commit.", "P2")
     until(290)
 
 
@@ -284,9 +316,6 @@ def scenario_broken_by_a_partition():
     violates("atomic")
     at(10, "P1", "commit")
     partition(52, ["P2"])
-
-    step(95, "P1 assumes that P2 has crashed, and commits.", "P1")
-    step(210, "P2 finds no pre-committed site, and aborts.", "P2")
     until(240)
 
 
@@ -296,7 +325,4 @@ def scenario_recovering_alone():
     at(10, "P1", "commit")
     crash(50, "P3")
     restart(75, "P3")
-
-    step(75, "P3 has missed preCommit, and aborts by itself.", "P3")
-    step(95, "P1 has P3's yes, so it commits without its ack.", "P1")
     until(130)

@@ -67,16 +67,20 @@ class Process:
         self.entered_at = []  # only for the rules
 
         if self.is_monitor:
+            narrate(f"{me} creates a token.")
             self._pass("token", self.number)
 
     def enter(self):
         """Waits for the token, then enters the critical section."""
         if self.state == "released":
             self.state = "wanted"
+            narrate(f"{me} wants to enter, and waits for the token.",
+                    "Request")
 
     def on_token(self, sender, number):
         if number < self.number:
             print("discards token")
+            narrate(f"{me} discards a cancelled token.")
             return
 
         self.number = number
@@ -94,10 +98,13 @@ class Process:
             self.state = "held"
             self.entered_at.append(now())
             timer("leave", work_ms(me))
+            narrate(f"{me} has the token and enters the critical "
+                    "section.", "Entry")
         else:
             self._pass("token", self.number)
 
     def after_leave(self):
+        narrate(f"{me} leaves the critical section.")
         self.state = "released"
         self._pass("token", self.number)
 
@@ -105,6 +112,7 @@ class Process:
 
     def after_watch(self):
         # A timeout cannot tell a lost token from a slow one.
+        narrate(f"The token is overdue at {me}.", "Timeout")
         if broken("no-probe"):
             self._regenerate()
         else:
@@ -112,6 +120,8 @@ class Process:
             self._pass("probe", self.number + 1)
 
     def on_probe(self, sender, number):
+        if self.state == "held":
+            narrate(f"{me} has the token when the probe arrives.")
         if self.is_monitor:
             # Every other process has cancelled the old token.
             if number > self.number:
@@ -123,11 +133,14 @@ class Process:
     def _regenerate(self):
         print("new token")
         self.number += 1
+        narrate(f"{me} takes the token for lost and creates a new one.",
+                "New token")
         self._use_token()
 
     def _pass(self, kind, number):
         """Sends the token or a probe to the next process."""
         send(self.successor, kind, number=number)
+        narrate(f"{me} passes the {kind} to {self.successor}.")
         if self.is_monitor:  # allow for a round in which all enter
             work = sum(work_ms(name) for name in others)
             travel = len(everybody) * settings["hop_timeout_ms"]
@@ -173,17 +186,30 @@ def finally_no_starvation(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "held":
+        return "is in the critical section"
+    if p.state == "wanted":
+        return "is still waiting for the token"
+    if p.entered_at:
+        return "has entered and left"
+    return "is idle"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_one_round():
     """All processes want to enter, and the token serves each."""
     at(12, everybody, "enter")
-
-    step(0, "P1 does not need the token yet and passes it on.", "P1")
-    step(25, "P2 receives the token and enters.", "P2")
-    step(55, "P2 leaves and passes the token to its successor.", "P2")
-    step(135, "P1 enters when the token has completed a round.", "P1")
     until(55 * len(everybody) - 5)
 
 
@@ -192,11 +218,6 @@ def scenario_lost_token():
     creates a new token."""
     lose(30, "P2", "P3", n=1)
     at(60, "P1", "enter")
-
-    step(25, "P2 passes the token on, but it is lost.", "P2")
-    step(150, "The token is overdue, so P1 sends a probe.", "P1")
-    step(225, "The probe returns without meeting the token. P1"
-         " creates a new token and enters.", "P1")
     until(254)
 
 
@@ -204,10 +225,6 @@ def scenario_slow_token():
     """The token is only slow and returns before the probe."""
     delay(30, "P2", "P3", 145, n=1)
     at(60, "P1", "enter")
-
-    step(150, "The token is overdue, so P1 sends a probe.", "P1")
-    step(200, "The token returns before the probe. P1 enters.", "P1")
-    step(225, "P1 ignores the probe. There is still one token.", "P1")
     until(229)
 
 
@@ -216,12 +233,6 @@ def scenario_overtaken_token():
     new token lets a process in."""
     delay(30, "P2", "P3", 210, n=1)
     at(60, ["P1", "P3"], "enter")
-
-    step(150, "Token 0 is overdue, so P1 sends probe 1.", "P1")
-    step(200, "The probe tells P3 that token 0 is cancelled.", "P3")
-    step(225, "P1 creates token 1 and enters.", "P1")
-    step(240, "Token 0 arrives, and P3 discards it.", "P3")
-    step(305, "P3 enters with token 1.", "P3")
     until(330)
 
 
@@ -230,7 +241,4 @@ def scenario_two_tokens():
     switch("no-probe", violates="one-at-a-time")
     delay(30, "P2", "P3", 130, n=1)
     at(60, ["P1", "P3"], "enter")
-
-    step(25, "P2 passes the token on, but it is delayed.", "P2")
-    step(150, "P1 creates a new token without a probe.", "P1")
     until(179)

@@ -61,8 +61,10 @@ class General:
             dawn = round(clock()) + settings["wait_ms"]
             self._wait_for(dawn)
             send(others, "attack", dawn=self.dawn)
+            narrate(f"{me} proposes to attack at {dawn} ms.")
             if settings["acks"] == 0 or broken("no-wait"):
                 self.state = "ready"
+                narrate(f"{me} is ready without any acknowledgement.")
 
     def _wait_for(self, dawn):
         self.state = "waiting"
@@ -72,25 +74,31 @@ class General:
     def on_attack(self, sender, dawn):
         if self.state == "idle" and clock() < dawn:
             self._wait_for(dawn)
+            narrate(f"{me} receives the proposal.", "Proposal")
             self._acknowledge(0)
 
     def on_ack(self, sender, number):
         if number not in self.received and clock() < self.dawn:
+            narrate(f"{me} receives ack {number}.", f"Ack {number}")
             self._acknowledge(number)
 
     def _acknowledge(self, number):
         self.received.append(number)
         if number < settings["acks"]:
             send(others, "ack", number=number + 1)
+            narrate(f"{me} sends ack {number + 1}, which may be lost.")
 
         # After sending or receiving the last message, there is
         # nothing more to wait for.
         if number + 1 >= settings["acks"]:
             self.state = "ready"
+            narrate(f"{me} expects nothing more, and is ready.")
 
     def after_dawn(self):
         self.state = "attacks" if self.state == "ready" else "retreats"
         self.moved_ms = round(now())  # for the rules
+        why = "is ready" if self.state == "attacks" else "lacks an ack"
+        narrate(f"{me} {why} at dawn, so it {self.state}.")
 
 
 # --- Rules ---
@@ -143,18 +151,30 @@ def finally_both_attack(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "attacks":
+        return "has attacked"
+    if p.state == "retreats":
+        return "has retreated"
+    if p.state == "idle":
+        return "has no plan to attack"
+    return "is waiting for dawn"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_no_message_lost():
     """The proposal and both acks arrive, so both generals attack."""
     at(10, "general1", "propose")
-
-    step(10, "general1 proposes to attack at 80 ms.", "general1")
-    step(40, "general1 now knows that general2 agrees.", "general1")
-    step(55, "general2 now knows that general1 knows. But general1 "
-         "cannot tell whether this last ack has arrived.", "general2")
-    step(80, "Both attack at dawn.", "general2")
     settle(90)
     until(100)
 
@@ -163,9 +183,6 @@ def scenario_proposal_lost():
     """general1 gets no acknowledgement, so nobody attacks."""
     lose(0, "general1", "general2")
     at(10, "general1", "propose")
-
-    step(10, "general1's proposal is lost.", "general1")
-    step(80, "Without an acknowledgement, it retreats.", "general1")
     until(100)
 
 
@@ -175,10 +192,6 @@ def scenario_acknowledgement_lost():
     configure(acks=1)
     lose(0, "general2", "general1")
     at(10, "general1", "propose")
-
-    step(25, "general2 agrees, but its ack is lost.", "general2")
-    step(80, "general1 has heard nothing, so it retreats.", "general1")
-    step(80, "general2 cannot know that and attacks alone.", "general2")
     until(100)
 
 
@@ -188,11 +201,6 @@ def scenario_more_acknowledgements():
     configure(acks=4, wait_ms=100)
     at(10, "general1", "propose")
     lose(60, "general1", "general2")
-
-    step(55, "general2 sends ack 3 and waits for ack 4.", "general2")
-    step(70, "general1 expects no more messages. Its ack is lost.",
-         "general1")
-    step(110, "general1 attacks alone.", "general1")
     until(130)
 
 
@@ -201,8 +209,4 @@ def scenario_not_waiting():
     switch("no-wait", violates="agreement")
     lose(0, "general1", "general2")
     at(10, "general1", "propose")
-
-    step(10, "general1 is ready at once. Its proposal is lost.",
-         "general1")
-    step(80, "general1 attacks alone.", "general1")
     until(100)

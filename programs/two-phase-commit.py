@@ -70,8 +70,13 @@ class Process:
     def on_ask(self, sender):
         if self.state == "working":
             self._finish("abort")  # nobody commits without our vote
+            narrate(f"{me} has promised nothing, so it aborts.")
         if self.state in ("commit", "abort"):
             send(sender, self.state)
+            narrate(f"{me} tells {sender} to {self.state}.", "Answer")
+        else:
+            narrate(f"{me} knows no decision to tell {sender}.",
+                    "Answer")
 
 
 class Coordinator(Process):
@@ -87,6 +92,7 @@ class Coordinator(Process):
             self._log("voting")
             send(others, "prepare")
             timer("decision", settings["timeout_ms"])
+            narrate(f"{me} asks the sites to vote.", "Phase 1")
 
     def on_vote(self, sender, vote):
         if self.state != "voting":
@@ -94,16 +100,22 @@ class Coordinator(Process):
 
         self.missing.discard(sender)
         if vote == "no":
+            narrate(f"{sender}'s no arrives, and one no is enough.")
             self._decide("abort")
         elif not self.missing:
+            narrate("All sites have voted yes.")
             self._decide("commit")
 
     def after_decision(self):
+        narrate(f"{me} has logged no decision, and stops waiting for "
+                "votes.")
         self._decide("abort")  # safe: nobody has committed yet
 
     def _decide(self, decision):
         self._finish(decision)  # from here on, the outcome is fixed
         send(others, decision)
+        narrate(f"{me} decides to {decision} and tells the sites.",
+                "Phase 2")
 
 
 class Site(Process):
@@ -113,6 +125,7 @@ class Site(Process):
         """Aborts the transaction, unless this site has voted."""
         if self.state == "working":
             self._log("abort")
+            narrate(f"{me} aborts before it has voted.")
 
     def on_prepare(self, sender):
         if self.state == "working":
@@ -122,19 +135,34 @@ class Site(Process):
 
         vote = "no" if self.state == "abort" else "yes"
         send(sender, "vote", vote=vote)
+        if vote == "yes":
+            narrate(f"{me} votes yes, and may no longer abort by "
+                    "itself.", "Votes")
+        else:
+            narrate(f"{me} has aborted, so it votes no.", "Votes")
 
     def on_commit(self, sender):
+        if self.state != "commit":
+            narrate(f"{me} learns the decision from {sender} and "
+                    "commits.")
         self._finish("commit")
 
     def on_abort(self, sender):
+        if self.state != "abort":
+            narrate(f"{me} learns the decision from {sender} and "
+                    "aborts.")
         self._finish("abort")
 
     def after_decision(self):
         if broken("give-up"):
             self._finish("abort")
+            narrate(f"{me} gives up and wrongly aborts, although it "
+                    "voted yes.", "Giving up")
             return
 
-        # The site is blocked: either outcome is possible.
+        # Either outcome is still possible.
+        narrate(f"{me} is blocked: it voted yes, so it can only ask "
+                "for the decision.", "Blocked")
         if settings["cooperative_termination"]:
             send(others, "ask")
         else:
@@ -186,19 +214,32 @@ def finally_decided(processes):
     return True
 
 
+# --- Views ---
+
+
+def standing(p):
+    if p.state == "commit":
+        return "has committed"
+    if p.state == "abort":
+        return "has aborted"
+    if p.state == "voting":
+        return "is waiting for votes"
+    if p.state == "prepared":
+        return "is blocked until the decision arrives"
+    return "is still working"
+
+
+@show_outcome
+def outcome(processes):
+    return {name: standing(p) for name, p in processes.items()}
+
+
 # --- Scenarios ---
 
 
 def scenario_all_vote_yes():
     """Every site votes yes, so the transaction commits."""
     at(10, "coordinator", "commit")
-
-    step(10, "Phase 1: the coordinator asks for votes.", "coordinator")
-    step(25, "Each site logs its yes vote and sends it. It may no "
-         "longer abort by itself.", "site1")
-    step(40, "Phase 2: all vote yes, so the coordinator commits.",
-         "coordinator")
-    step(55, "The sites learn the decision and commit.", "site1")
     until(70)
 
 
@@ -206,10 +247,6 @@ def scenario_one_votes_no():
     """site2 cannot commit, so site1 must not commit either."""
     at(5, "site2", "abort")
     at(10, "coordinator", "commit")
-
-    step(25, "site2 has aborted, so it votes no.", "site2")
-    step(40, "One no is enough to abort.", "coordinator")
-    step(55, "site1 aborts although it voted yes.", "site1")
     until(70)
 
 
@@ -218,12 +255,6 @@ def scenario_blocked_by_a_crash():
     at(10, "coordinator", "commit")
     crash(32, "coordinator")
     restart(115, "coordinator")
-
-    step(32, "The coordinator crashes before the votes arrive.",
-         "coordinator")
-    step(85, "The sites voted yes, so they can only ask.", "site2")
-    step(115, "The coordinator has logged no decision, so it aborts.",
-         "coordinator")
     until(145)
 
 
@@ -231,17 +262,11 @@ def crash_while_sending_commit():
     at(10, "coordinator", "commit")
     lose(30, "coordinator", "site2", until=45)
     crash(45, "coordinator")
-    step(45, "The coordinator crashes. Only site1 gets its commit.",
-         "coordinator")
 
 
 def scenario_one_site_blocked():
     """site1 commits, but site2 must wait for the coordinator."""
     crash_while_sending_commit()
-
-    step(55, "site1 commits.", "site1")
-    step(85, "site2 asks only the coordinator, so it stays blocked.",
-         "site2")
     until(130)
 
 
@@ -249,9 +274,6 @@ def scenario_cooperative_termination():
     """The coordinator is down, so site2 gets the result from site1."""
     configure(cooperative_termination=True)
     crash_while_sending_commit()
-
-    step(85, "site2 times out and asks all other processes.", "site2")
-    step(115, "site1 knows the decision, so site2 commits.", "site2")
     until(130)
 
 
@@ -260,9 +282,6 @@ def scenario_nobody_knows():
     configure(cooperative_termination=True)
     crash_while_sending_commit()
     crash(68, "site1")
-
-    step(68, "site1 commits and then crashes too.", "site1")
-    step(85, "Nobody answers site2, so it stays blocked.", "site2")
     until(130)
 
 
@@ -271,7 +290,4 @@ def scenario_giving_up():
     switch("give-up", violates="atomic")
     at(10, "coordinator", "commit")
     lose(30, "coordinator", "site2")
-
-    step(55, "site1 commits. The message to site2 is lost.", "site1")
-    step(85, "site2 times out and aborts despite its yes.", "site2")
     until(100)

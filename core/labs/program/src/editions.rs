@@ -3,8 +3,12 @@
 //! Answers and search states contain their program, so a hash would do for them. But a guide only
 //! names its program, and may depend on any of its variables and events.
 //!
-//! Before you edit a released program, append a line such as `==== edition paxos@3` and then the
-//! program's exact text to `editions.archive`, and raise its number in [`REPLACED_COUNTS`].
+//! Even a new comment needs a new edition, because line numbers are part of a run's hash. So
+//! `editions.archive` has only the changes that lead from each edition back to the one before.
+//!
+//! After you edit a released program, append a line such as `==== edition paxos@4` and the output
+//! of `diff -n EDITED RELEASED` to the archive, and raise its number in [`REPLACED_COUNTS`]. Until
+//! the next release, replace that output after each further edit.
 
 use crate::{LAB, python};
 use lightcone_base::json::quote;
@@ -18,55 +22,81 @@ use std::sync::OnceLock;
 /// How many editions of each program have been replaced. The archive could tell, but the page
 /// downloads it only when it needs a text.
 static REPLACED_COUNTS: &[(&str, usize)] = &[
-    ("abd", 2),
-    ("bully", 2),
-    ("byzantine-generals", 2),
-    ("central-lock", 2),
-    ("chain-replication", 2),
-    ("chandy-lamport", 2),
-    ("chang-roberts", 2),
-    ("chord", 1),
-    ("clock-sync", 1),
-    ("commit-wait", 1),
-    ("crdt", 2),
-    ("dijkstra-scholten", 2),
-    ("failure-detector", 1),
+    ("abd", 3),
+    ("bully", 3),
+    ("byzantine-generals", 3),
+    ("central-lock", 3),
+    ("chain-replication", 3),
+    ("chandy-lamport", 3),
+    ("chang-roberts", 3),
+    ("chord", 2),
+    ("clock-sync", 2),
+    ("commit-wait", 2),
+    ("crdt", 3),
+    ("dijkstra-scholten", 3),
+    ("failure-detector", 2),
     ("first", 1),
-    ("flood-set", 1),
-    ("gossip", 2),
-    ("isis", 2),
-    ("lamport-clocks", 2),
-    ("maekawa", 2),
-    ("paxos", 2),
-    ("pbft", 1),
-    ("primary-backup", 1),
-    ("quorums", 1),
-    ("reliable-broadcast", 2),
-    ("ricart-agrawala", 2),
-    ("rpc", 1),
-    ("sequencer", 2),
-    ("three-phase-commit", 2),
-    ("token-ring", 2),
-    ("two-generals", 1),
-    ("two-phase-commit", 2),
+    ("flood-set", 2),
+    ("gossip", 3),
+    ("isis", 3),
+    ("lamport-clocks", 3),
+    ("maekawa", 3),
+    ("paxos", 3),
+    ("pbft", 2),
+    ("primary-backup", 2),
+    ("quorums", 2),
+    ("reliable-broadcast", 3),
+    ("ricart-agrawala", 3),
+    ("rpc", 2),
+    ("sequencer", 3),
+    ("three-phase-commit", 3),
+    ("token-ring", 3),
+    ("two-generals", 2),
+    ("two-phase-commit", 3),
 ];
 
 #[split_point("tools")]
 fn archived_source(edition: Edition) -> &'static str {
-    static SOURCES: OnceLock<Vec<(&str, &str)>> = OnceLock::new();
-    let sources = SOURCES.get_or_init(|| {
-        let entries = include_str!("../editions.archive").split("==== edition ");
-        entries
-            .skip(1)
+    static ENTRIES: OnceLock<Vec<(&str, &str, OnceLock<String>)>> = OnceLock::new();
+    let entries = ENTRIES.get_or_init(|| {
+        include_str!("../editions.archive")
+            .split("==== edition ")
             .filter_map(|entry| entry.split_once('\n'))
+            .map(|(name, diff)| (name, diff, OnceLock::new()))
             .collect()
     });
     let wanted = format!("{}@{}", edition.id, edition.number);
-    let (_, source) = sources
+    let (_, diff, source) = entries
         .iter()
-        .find(|(name, _)| *name == wanted)
+        .find(|(name, ..)| *name == wanted)
         .expect("a replaced edition is in the archive");
-    source
+    let next = Edition {
+        number: edition.number + 1,
+        ..edition
+    };
+    source.get_or_init(|| apply_diff(next.source(), diff).expect("the archive is well formed"))
+}
+
+/// In the output of `diff -n`, `d7 2` deletes two lines from line 7 on, and `a7 2` adds the two
+/// lines that follow it after line 7.
+fn apply_diff(text: &str, diff: &str) -> Option<String> {
+    let (mut lines, mut diff) = (text.split_inclusive('\n'), diff.split_inclusive('\n'));
+    let (mut result, mut read_count) = (String::new(), 0);
+    while let Some(command) = diff.next() {
+        let (line, count) = command[1..].trim_end().split_once(' ')?;
+        let (line, count): (usize, usize) = (line.parse().ok()?, count.parse().ok()?);
+        if command.starts_with('a') {
+            result.extend(lines.by_ref().take(line - read_count));
+            result.extend(diff.by_ref().take(count));
+            read_count = line;
+        } else {
+            result.extend(lines.by_ref().take(line - 1 - read_count));
+            lines.nth(count - 1);
+            read_count = line - 1 + count;
+        }
+    }
+    result.extend(lines);
+    Some(result)
 }
 
 fn replaced_count(id: &str) -> usize {

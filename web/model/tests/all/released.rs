@@ -115,7 +115,8 @@ fn hash_of_released_edition(tab: &mut Tab) -> String {
     let latest = tab.session().run().fork();
     let edition = Edition::of(latest.scenario())
         .and_then(Edition::previous)
-        .expect("the program has been rewritten");
+        .and_then(Edition::previous)
+        .expect("the program has been edited twice since");
     let released = lightcone_core::engine::run(
         edition
             .counterpart(latest.scenario())

@@ -8,6 +8,7 @@ use lightcone_engine::event_ref::find_step_event;
 use lightcone_engine::explore::{BATCH_SIZE, RunResult, Search, run_and_settle};
 use lightcone_engine::shrink::shrink;
 use lightcone_spec::Switch;
+use lightcone_test_support::stories::checked_story;
 use lightcone_test_support::{Bug, FailingRuns, scaled_cases};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -169,29 +170,18 @@ fn check_text(source: &str) {
     );
 }
 
-/// Each scenario violates the rules that it names, or none, and each of its steps has an event of
-/// its own.
+/// Each scenario violates the rules that it names, or none, and its views work at every step.
 fn check_scenarios(source: &str) {
     for case in test_cases(load_valid(source)) {
         let builtin = case.scenario.expect("no scenario is disabled");
         let (id, scenario) = (builtin.id, parse(builtin));
-        let steps: Vec<serde_json::Value> =
-            serde_json::from_str(builtin.steps_json().unwrap_or("[]")).unwrap();
         let played = lightcone_engine::run(scenario.clone());
-        let event =
-            |step: &serde_json::Value| find_step_event(step["event"].as_str().unwrap(), &played);
-        let events: Vec<_> = steps
-            .iter()
-            .map(|step| event(step).unwrap_or_else(|e| panic!("{id}: {e}")))
-            .collect();
-        assert!(
-            events.len() >= 2 && events.is_sorted_by(|a, b| a < b),
-            "{id}: the steps are at the events {events:?}"
-        );
+        let steps = checked_story(&played).steps;
+        assert!(steps.len() >= 2, "{id}: {steps:?}");
         assert_eq!(labels(&played, RecordKind::Refused), [""; 0], "{id}");
         let mut replay = played.fork();
-        for event in events {
-            replay.seek(event + 1);
+        for step in steps {
+            replay.seek(step.end + 1);
             assert_eq!(views::failures(&replay), [""; 0], "{id}");
         }
 
@@ -481,6 +471,7 @@ macro_rules! algorithms {
                 check_examples(&id);
                 check_stored_runs(&id);
                 check_random_runs(&id);
+                stories::check_overlapping_runs(&read_algorithm(&id).0);
             }
         )+
 

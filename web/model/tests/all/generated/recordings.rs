@@ -166,11 +166,8 @@ fn play_paxos() {
         .map(|step| step.event.step.says.as_str())
         .collect();
     assert_eq!(
-        sentences,
-        [
-            "A majority has promised, so P2 proposes x.",
-            "A majority has accepted. P2 learns x."
-        ]
+        sentences.last(),
+        Some(&"P2 learns that a majority has accepted x, so it is chosen.")
     );
     assert!(!session.run().is_violated());
 }
