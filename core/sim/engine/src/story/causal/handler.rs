@@ -8,6 +8,8 @@ use std::ops::{Range, RangeInclusive};
 
 const LABEL_CHARS_MAX: usize = 40;
 const HEADING_CHARS_MAX: usize = 18;
+/// What is said at one record must fit into a step, along with the words for its input.
+const INPUT_WORDS_MAX: usize = 33;
 
 pub(super) fn quote(label: &str) -> String {
     let plain = label.replace(['{', '}', '"'], "");
@@ -174,9 +176,15 @@ impl Handler {
     /// steps. Of two in a row that begin with the process's name, the second may say "It".
     fn own_clauses(&self, run: &Run) -> Vec<Clause> {
         let (sentences, mut clauses) = (self.sentences(run), Vec::new());
-        let mut was_subject = false;
+        let (mut was_subject, mut word_count) = (false, 0);
         for (later_count, sentence) in (0..sentences.len() as RecordId).rev().zip(sentences) {
             let record = self.last.saturating_sub(later_count).max(self.input);
+            word_count += sentence.split(' ').count();
+            if record == self.input && word_count > INPUT_WORDS_MAX && !clauses.is_empty() {
+                clauses.push(Clause::sentence(record, "Further details are left out."));
+                was_subject = false;
+                continue;
+            }
             let clause = Clause::sentence(record, run.with_display_names(sentence));
             let predicate = self.without_subject(run, sentence);
             clauses.push(match predicate.filter(|_| was_subject) {
@@ -185,6 +193,7 @@ impl Handler {
             });
             was_subject = predicate.is_some();
         }
+        clauses.dedup();
         clauses
     }
 
