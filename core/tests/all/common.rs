@@ -1,6 +1,6 @@
 //! Shared test utilities: random scenarios, trace parsing and access to the shared data.
 
-use lightcone_core::base::random::{Purpose, Rng, in_range, random_u64};
+use lightcone_core::base::random::{Purpose, in_range, random_u64};
 use lightcone_core::diagram::scene::{Scene, Shape};
 use lightcone_core::diagram::{
     Axis, DiagramIndex, DiagramView, FigurePreset, Framing, Highlights, ResolvedSteps, figure_view,
@@ -11,7 +11,6 @@ use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::BuiltinScenario;
 use lightcone_core::trace::frame::{Frame, Panel};
-use lightcone_core::trace::{Action, ActionTime, PlannedAction};
 use serde_json::Value;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -417,26 +416,4 @@ pub(crate) fn assert_told_in_order(script: &str, parts: &[&str]) {
         let split = rest.split_once(part);
         (_, rest) = split.unwrap_or_else(|| panic!("{part:?} is missing or early in {text}"));
     }
-}
-
-/// Replaces a scenario's loads, which a story only counts, by requests drawn from console lines.
-/// A `#` in a line becomes the request's number.
-pub(crate) fn with_single_requests(mut scenario: Scenario, lines: &[&str]) -> Scenario {
-    let mut rng = Rng::new(scenario.seed);
-    scenario
-        .acts
-        .retain(|planned| !matches!(planned.act, Action::Workload(_)));
-    for number in 0..12 {
-        let line = lines[rng.range(0, lines.len() as u64 - 1) as usize];
-        let act = scenario.read_line(&line.replace('#', &number.to_string()));
-        scenario.acts.push(PlannedAction {
-            when: ActionTime::At(rng.range(0, scenario.until_us)),
-            act: act.expect("the line is valid"),
-        });
-    }
-    scenario.acts.sort_by_key(|planned| match planned.when {
-        ActionTime::At(at_us) => at_us,
-        ActionTime::After(_) => 0,
-    });
-    scenario
 }

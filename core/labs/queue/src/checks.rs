@@ -8,9 +8,11 @@ mod liveness;
 mod message_locations;
 mod visibility;
 
-use crate::presentation::labels::{id_text, receipt_text};
+use crate::presentation::labels::{id_text, quote_body, receipt_text};
 use crate::protocol::note::{DeliveryState, MoveReason, ReplyNote};
-use crate::protocol::{BrokerReply, Ctx, Id, Message, MessagePhase, Note, Queue, Receipt};
+use crate::protocol::{
+    BrokerReply, ClientRequest, Ctx, Id, Message, MessagePhase, Note, Queue, Receipt,
+};
 use lightcone_lab_common::display::list_names;
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, RuleCheck, RuleViolation};
@@ -43,6 +45,23 @@ fn sent_messages<'a>(
     (record.message..record.message.saturating_add(sent)).map(move |id| (id, all.at(id as usize)))
 }
 
+/// A message's quoted body, as in the steps. This searches the trace, so it is only for violations.
+fn message_name(watch: &CheckContext<'_, Queue>, id: Id) -> String {
+    let trace = watch.history.trace;
+    (0..trace.len())
+        .map(|record| trace.record(record))
+        .filter(|record| record.node == id.producer)
+        .flat_map(|record| sent_messages(watch, record))
+        .find_map(|(_, message)| match message {
+            Message::Ask {
+                n,
+                ask: ClientRequest::Produce { body, .. },
+            } if *n == id.n => Some(quote_body(body)),
+            _ => None,
+        })
+        .unwrap_or_else(|| id_text(watch.ctx, id))
+}
+
 /// Jepsen's total-queue: a message confirmed to its producer is processed or remains available.
 #[derive(Clone, Debug, Default)]
 struct NothingLost {
@@ -68,7 +87,7 @@ impl Check<Queue> for NothingLost {
             .unprocessed
             .iter()
             .find_map(|(message, reply_record)| {
-                let explain = self.explain_loss(watch.ctx, *message, &down)?;
+                let explain = self.explain_loss(watch, *message, &down)?;
                 Some(RuleViolation {
                     explain,
                     events: vec![*reply_record, id],
@@ -89,7 +108,7 @@ impl Check<Queue> for NothingLost {
         let explain = format!(
             "{} is lost: it was confirmed to its producer but never processed, and it is not on \
              any disk.",
-            id_text(watch.ctx, *message)
+            message_name(watch, *message)
         );
         Some(RuleViolation {
             explain,
@@ -100,13 +119,19 @@ impl Check<Queue> for NothingLost {
 
 impl NothingLost {
     /// Explains why a confirmed, unprocessed message is lost; `None` if it is not.
-    fn explain_loss(&self, ctx: &Ctx, id: Id, down: &[NodeId]) -> Option<String> {
+    fn explain_loss(
+        &self,
+        watch: &CheckContext<'_, Queue>,
+        id: Id,
+        down: &[NodeId],
+    ) -> Option<String> {
         let disks = self.locations.disks_holding(id);
-        let name = id_text(ctx, id);
+        let ctx = watch.ctx;
         if disks.is_empty() {
             if self.locations.is_with_consumer(id) {
                 return None;
             }
+            let name = message_name(watch, id);
             return Some(format!(
                 "{name} is lost: it was confirmed to its producer but never processed, and it is \
                  now neither on a disk nor in transit."
@@ -122,6 +147,7 @@ impl NothingLost {
             return None;
         }
 
+        let name = message_name(watch, id);
         Some(format!(
             "{name} was confirmed to its producer and has not been processed, but it is \
              unavailable. It should be on {} disks so that it stays available with {} down, but \
@@ -160,13 +186,13 @@ impl Check<Queue> for NothingUnexpected {
         else {
             return None;
         };
-        let (name, consumer) = (id_text(watch.ctx, *message), watch.ctx.name(record.node));
+        let consumer = watch.ctx.name(record.node);
         let explain = match self.locations.produced.get(message) {
             Some(produced) if produced.body == *body => return None,
             Some(produced) => {
                 format!(
-                    "{consumer} processed {name} from {queue} with the body {}, but the producer \
-                     sent {}.",
+                    "{consumer} processed a message from {queue} with the body {}, but the \
+                     producer sent {}.",
                     body.json(),
                     produced.body.json(),
                     queue = quote_name(queue)
@@ -175,6 +201,7 @@ impl Check<Queue> for NothingUnexpected {
             None => {
                 format!(
                     "{consumer} processed {name} from {queue}, but no producer sent it.",
+                    name = quote_body(body),
                     queue = quote_name(queue)
                 )
             }
@@ -241,12 +268,13 @@ impl Check<Queue> for AckOwnDelivery {
             return None;
         }
         let (ctx, delivery) = (watch.ctx, moved.delivery?);
-        let (name, broker) = (id_text(ctx, moved.id), ctx.name(record.node));
+        let broker = ctx.name(record.node);
         let receipt = receipt_text(ctx, delivery.receipt);
         let issued = self.issued_receipts.get(&delivery.receipt);
         let Some(IssuedReceipt { count, .. }) = issued
             .filter(|issued| issued.message == moved.id && issued.consumer == delivery.consumer)
         else {
+            let name = message_name(watch, moved.id);
             let explain = format!(
                 "{broker} accepted an acknowledgement of {name} with receipt {receipt}, which was \
                  not issued for that message and consumer."
@@ -266,6 +294,7 @@ impl Check<Queue> for AckOwnDelivery {
             .issued_receipts
             .get(last)
             .filter(|later| later.count > *count)?;
+        let name = message_name(watch, moved.id);
         let explain = format!(
             "{broker} accepted an acknowledgement of {name} with the stale receipt {receipt} from \
              delivery {count}, although it had already made delivery {later_count} with receipt \
@@ -320,7 +349,7 @@ impl Check<Queue> for ReplicasDistinct {
         };
         let explain = format!(
             "{} was confirmed to its producer, but it is {location_text}. The {} is {}.",
-            id_text(ctx, *message),
+            message_name(watch, *message),
             if setup.min_replicas < setup.replicas {
                 "minimum number of replicas"
             } else {

@@ -1,10 +1,11 @@
 //! Checks that apply to the story of every lab.
 
 use crate::scaled_cases;
+use lightcone_base::random::Rng;
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryBuilder, StoryStep};
 use lightcone_scenario::Scenario;
-use lightcone_trace::ActionTime;
+use lightcone_trace::{Action, ActionTime, PlannedAction};
 
 /// Checking a step for hindsight tells the whole story again, so only this many are checked.
 const REPLAYED_STEPS_MAX: usize = 8;
@@ -24,6 +25,28 @@ pub fn overlapping_runs(random_scenario: impl Fn(u64) -> Scenario) -> impl Itera
         }
         lightcone_engine::run(scenario)
     })
+}
+
+/// Replaces a scenario's loads, which a story only counts, by requests drawn from console lines.
+/// A `#` in a line becomes the request's number.
+pub fn with_single_requests(mut scenario: Scenario, lines: &[&str]) -> Scenario {
+    let mut rng = Rng::new(scenario.seed);
+    scenario
+        .acts
+        .retain(|planned| !matches!(planned.act, Action::Workload(_)));
+    for number in 0..12 {
+        let line = lines[rng.range(0, lines.len() as u64 - 1) as usize];
+        let act = scenario.read_line(&line.replace('#', &number.to_string()));
+        scenario.acts.push(PlannedAction {
+            when: ActionTime::At(rng.range(0, scenario.until_us)),
+            act: act.expect("the line is valid"),
+        });
+    }
+    scenario.acts.sort_by_key(|planned| match planned.when {
+        ActionTime::At(at_us) => at_us,
+        ActionTime::After(_) => 0,
+    });
+    scenario
 }
 
 /// Checks that the steps divide the trace, and that their clauses are in order and inside them.

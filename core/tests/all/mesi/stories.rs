@@ -1,12 +1,14 @@
 //! Stories say what the trace says.
 
-use crate::common::{assert_told_in_order, with_single_requests};
+use crate::common::assert_told_in_order;
 use lightcone_core::labs::parse;
 use lightcone_core::protocol::Lab;
 use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_labs::mesi::LAB;
-use lightcone_test_support::stories::{checked_story, overlapping_runs, story_text};
+use lightcone_test_support::stories::{
+    checked_story, overlapping_runs, story_text, with_single_requests,
+};
 use lightcone_test_support::{assert_golden, json_string, lab_folder, valid_scenario};
 use serde_json::Value;
 

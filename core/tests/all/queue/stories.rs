@@ -2,13 +2,15 @@
 
 use super::random::busy_scenario;
 use super::scenarios::scenario;
-use crate::common::{assert_told_in_order, with_single_requests};
+use crate::common::assert_told_in_order;
 use lightcone_core::protocol::Lab;
 use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_labs::queue::LAB;
 use lightcone_spec::Setup;
-use lightcone_test_support::stories::{checked_story, overlapping_runs, story_text};
+use lightcone_test_support::stories::{
+    checked_story, overlapping_runs, story_text, with_single_requests,
+};
 use lightcone_test_support::{json_string, valid_scenario};
 use lightcone_trace::frame::Panel;
 use serde_json::{Value, json};
@@ -136,8 +138,44 @@ fn a_message_that_the_owner_lacks_is_not_called_waiting() {
 fn a_takeover_names_an_owner_that_never_handled_a_request() {
     assert_told_in_order(
         "lab queue\npause b2 & p1 produce orders tea\nwait 1000",
-        &["b3 no longer hears from b2. b3 takes over orders."],
+        &["b3 suspects b2. b3 takes over orders."],
     );
+}
+
+#[test]
+fn an_owner_that_resumes_takes_nothing_over() {
+    let scenario = json!({"format": "lightcone/1", "lab": "queue", "until_ms": 1500, "acts": [
+        {"at_ms": 10, "act": {"pause": {"node": "b2"}}},
+        {"at_ms": 10, "act": {"request": {"node": "p1", "op": "produce"}}},
+        {"at_ms": 1000, "act": {"resume": {"node": "b2"}}},
+    ]});
+    let scenario = valid_scenario(lightcone_core::labs::parse, &scenario.to_string());
+    let text = story_text(&run(scenario));
+    assert!(text.contains("recognises b2 as the owner"), "{text}");
+    assert!(!text.contains("orders from b3"), "{text}");
+}
+
+#[test]
+fn the_latest_receipt_of_a_deleted_message_is_not_called_stale() {
+    assert_told_in_order(
+        "lab queue\nbreak stale-ack-accepted\nset process_ms=450\np1 produce orders tea\n\
+         w1 consume\nwait 370\nw2 consume",
+        &["refuses w2's ack for “tea”, because the message is already deleted."],
+    );
+}
+
+#[test]
+fn a_violation_names_its_message_by_the_body() {
+    assert_told_in_order(
+        "lab queue\nbreak no-replication\np1 produce orders tea",
+        &["“tea” was confirmed to its producer, but it is stored only on b2."],
+    );
+    for builtin in LAB.spec().scenarios {
+        if builtin.id.starts_with("broken-") {
+            let text = story_text(&run(scenario(builtin.id)));
+            assert!(!text.contains("p1-"), "{text}");
+        }
+    }
 }
 
 /// The messages that a record sends.

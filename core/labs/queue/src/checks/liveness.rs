@@ -1,8 +1,7 @@
 //! The liveness check, run once all faults are over and the system is idle.
 
-use super::is_retained;
 use super::message_locations::MessageLocations;
-use crate::presentation::labels::id_text;
+use super::{is_retained, message_name};
 use crate::protocol::members::Rings;
 use crate::protocol::{
     Ctx, Id, MemberStatus, MessagePhase, MessageStage, Process, Queue, as_broker,
@@ -35,14 +34,13 @@ impl Check<Queue> for NothingPending {
         watch: &CheckContext<'_, Queue>,
         processes: &[ProcessView<'_, Queue>],
     ) -> Option<RuleViolation> {
-        let ctx = watch.ctx;
         let clients = processes
             .iter()
             .enumerate()
-            .find_map(|(me, process)| describe_waiting_client(ctx, me as NodeId, process));
+            .find_map(|(me, process)| describe_waiting_client(watch, me as NodeId, process));
         let explain = clients
-            .or_else(|| find_busy_broker(ctx, processes))
-            .or_else(|| self.find_misplaced_message(ctx, processes))?;
+            .or_else(|| find_busy_broker(watch, processes))
+            .or_else(|| self.find_misplaced_message(watch, processes))?;
         Some(RuleViolation {
             explain,
             events: Vec::new(),
@@ -52,17 +50,24 @@ impl Check<Queue> for NothingPending {
 
 /// A client that still waits for an answer.
 fn describe_waiting_client(
-    ctx: &Ctx,
+    watch: &CheckContext<'_, Queue>,
     me: NodeId,
     process: &ProcessView<'_, Queue>,
 ) -> Option<String> {
+    let ctx = watch.ctx;
     let name = ctx.name(me);
     match process.state.map(|state| &state.0) {
         Some(Process::Producer(producer)) => {
             let active_job = producer.active_job.as_ref()?;
             Some(format!(
-                "{name} is still waiting for {name}-{} to be confirmed.",
-                active_job.request_number
+                "{name} is still waiting for {} to be confirmed.",
+                message_name(
+                    watch,
+                    Id {
+                        producer: me,
+                        n: active_job.request_number
+                    }
+                )
             ))
         }
         Some(Process::Consumer(consumer)) => (consumer.active_job.is_some()
@@ -74,7 +79,11 @@ fn describe_waiting_client(
 
 /// Reports a broker that is still joining, leaving, catching up or writing, or that has a message
 /// in flight.
-fn find_busy_broker(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Option<String> {
+fn find_busy_broker(
+    watch: &CheckContext<'_, Queue>,
+    processes: &[ProcessView<'_, Queue>],
+) -> Option<String> {
+    let ctx = watch.ctx;
     for (me, broker) in processes
         .iter()
         .enumerate()
@@ -105,7 +114,7 @@ fn find_busy_broker(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Option<S
                 return Some(format!(
                     "{} in {} is still in flight at {name}: it was delivered but not \
                      acknowledged, and it never becomes visible again.",
-                    id_text(ctx, *id),
+                    message_name(watch, *id),
                     queue_state.name
                 ));
             }
@@ -118,14 +127,15 @@ impl NothingPending {
     /// A message that is not where it should be.
     fn find_misplaced_message(
         &self,
-        ctx: &Ctx,
+        watch: &CheckContext<'_, Queue>,
         processes: &[ProcessView<'_, Queue>],
     ) -> Option<String> {
+        let ctx = watch.ctx;
         if ctx.setup.shared_storage {
             return self
                 .locations
                 .stored_ids()
-                .find_map(|id| self.describe_undeliverable(ctx, processes, id));
+                .find_map(|id| self.describe_undeliverable(watch, processes, id));
         }
         let tables: Vec<_> = processes
             .iter()
@@ -142,33 +152,36 @@ impl NothingPending {
             let ring_order = rings.current.brokers_from(rings.current.position(&queue));
             let replicas = &ring_order[..ctx.setup.replicas.min(ring_order.len())];
             let stage = self.latest_stage(ctx, id)?;
-            let (name, phase_name) = (id_text(ctx, id), stage.phase.name());
+            let (name, phase_name) = (|| message_name(watch, id), stage.phase.name());
             for node in ctx.setup.brokers.all() {
                 let (local_stage, broker_name) = (self.locations.stage(id, node), ctx.name(node));
                 match local_stage {
                     Some(local_stage) if local_stage != stage => {
                         return Some(format!(
                             "{name} is {phase_name}, but {broker_name} still stores it as {}.",
-                            local_stage.phase.name()
+                            local_stage.phase.name(),
+                            name = name()
                         ));
                     }
                     Some(_) if !replicas.contains(&node) => {
                         return Some(format!(
                             "{broker_name} still has a copy of {name}, although it is not a \
                              replica of {queue}.",
+                            name = name(),
                             queue = quote_name(&queue)
                         ));
                     }
                     None if replicas.contains(&node) => {
                         return Some(format!(
                             "{broker_name} is a replica of {queue} but has no copy of {name}.",
+                            name = name(),
                             queue = quote_name(&queue)
                         ));
                     }
                     _ => {}
                 }
             }
-            if let Some(explain) = self.describe_undeliverable(ctx, processes, id) {
+            if let Some(explain) = self.describe_undeliverable(watch, processes, id) {
                 return Some(explain);
             }
         }
@@ -186,10 +199,11 @@ impl NothingPending {
     /// A live message that no broker has ready.
     fn describe_undeliverable(
         &self,
-        ctx: &Ctx,
+        watch: &CheckContext<'_, Queue>,
         processes: &[ProcessView<'_, Queue>],
         id: Id,
     ) -> Option<String> {
+        let ctx = watch.ctx;
         let phase = self.latest_stage(ctx, id)?.phase;
         if !is_retained(phase) || phase == MessagePhase::Dead {
             return None;
@@ -207,7 +221,7 @@ impl NothingPending {
         must_be_loaded.then(|| {
             format!(
                 "{} is on disk and unacknowledged, but no broker is ready to deliver it.",
-                id_text(ctx, id)
+                message_name(watch, id)
             )
         })
     }

@@ -1,8 +1,9 @@
 //! Checks that an owner keeps each message invisible for as long as it has promised.
 
-use crate::presentation::labels::{id_text, receipt_text};
+use super::message_name;
+use crate::presentation::labels::receipt_text;
 use crate::protocol::note::{MoveReason, RequestNote, RequestResult, TransitionNote};
-use crate::protocol::{ClientRequest, Ctx, Id, Note, Queue, Receipt};
+use crate::protocol::{ClientRequest, Id, Note, Queue, Receipt};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
@@ -38,8 +39,8 @@ impl Check<Queue> for StaysInvisible {
             _ => {}
         }
         match watch.history.note(record)? {
-            Note::Asked(note) => self.check_request(watch.ctx, id, record.node, note),
-            Note::Moved(transition) => self.check_transition(watch.ctx, id, record, transition),
+            Note::Asked(note) => self.check_request(watch, id, record.node, note),
+            Note::Moved(transition) => self.check_transition(watch, id, record, transition),
             Note::Serves { queue, .. } => {
                 self.promises
                     .retain(|(owner, _), promise| *owner != record.node || promise.queue != *queue);
@@ -53,7 +54,7 @@ impl Check<Queue> for StaysInvisible {
 impl StaysInvisible {
     fn check_request(
         &mut self,
-        ctx: &Ctx,
+        watch: &CheckContext<'_, Queue>,
         id: RecordId,
         owner: NodeId,
         note: &RequestNote,
@@ -70,10 +71,10 @@ impl StaysInvisible {
         (promise.receipt != receipt).then(|| {
             let explain = format!(
                 "{} accepted the stale receipt {} for {}, which is in flight with receipt {}.",
-                ctx.name(owner),
-                receipt_text(ctx, receipt),
-                id_text(ctx, message),
-                receipt_text(ctx, promise.receipt)
+                watch.ctx.name(owner),
+                receipt_text(watch.ctx, receipt),
+                message_name(watch, message),
+                receipt_text(watch.ctx, promise.receipt)
             );
             RuleViolation {
                 explain,
@@ -84,7 +85,7 @@ impl StaysInvisible {
 
     fn check_transition(
         &mut self,
-        ctx: &Ctx,
+        watch: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
         transition: &TransitionNote,
@@ -92,7 +93,7 @@ impl StaysInvisible {
         let key = (record.node, transition.id);
         let ended = match transition.reason {
             MoveReason::Delivered => {
-                let until_us = self.received_us.get(&record.node)? + ctx.setup.visibility_us;
+                let until_us = self.received_us.get(&record.node)? + watch.ctx.setup.visibility_us;
                 let (queue, receipt) = (Rc::clone(&transition.queue), transition.delivery?.receipt);
                 self.promises.insert(
                     key,
@@ -114,8 +115,8 @@ impl StaysInvisible {
         (record.at_us < ended.until_us).then(|| {
             let explain = format!(
                 "{} made {} visible at {} ms, but had promised to hide it until {} ms.",
-                ctx.name(record.node),
-                id_text(ctx, transition.id),
+                watch.ctx.name(record.node),
+                message_name(watch, transition.id),
                 millis_text(record.at_us),
                 millis_text(ended.until_us)
             );

@@ -11,7 +11,7 @@ use crate::protocol::{
     MessagePhase, Note, Receipt, RefusalReason, Schedule, StoredMessage,
 };
 use lightcone_base::format::pluralize;
-use lightcone_base::json::{JsonObject, list, millis_text, quote};
+use lightcone_base::json::{JsonObject, Payload, humanize, list, millis_text, quote};
 use lightcone_lab_common::display::{list_names, node_json};
 use lightcone_lab_common::labels::{Quoting, short_name, shorten};
 use lightcone_trace::NodeId;
@@ -30,6 +30,18 @@ fn number_in_role(ctx: &Ctx, node: NodeId) -> usize {
 /// A message id: `p1-3`. Requests quote ids and receipts, so the user's names do not change them.
 pub(crate) fn id_text(ctx: &Ctx, id: Id) -> String {
     format!("p{}-{}", number_in_role(ctx, id.producer), id.n)
+}
+
+pub(crate) fn body_text(body: &Payload) -> String {
+    if body.json().starts_with(['{', '[']) {
+        humanize(body.json())
+    } else {
+        body.display_text()
+    }
+}
+
+pub(crate) fn quote_body(body: &Payload) -> String {
+    format!("“{}”", shorten(&body_text(body)))
 }
 
 /// A receipt: `b1-7`.

@@ -9,6 +9,7 @@ use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
     Clause, Episode, EpisodeId, EpisodeKind, Wording, agree, short_list,
 };
+use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -222,13 +223,15 @@ impl QueueNarrator {
 
     fn add_owner(&mut self, event: &mut Event<'_>, queue: &Rc<str>) {
         let node = event.record.node;
-        let ownership = self
-            .queues
-            .entry(Rc::clone(queue))
-            .or_insert_with(|| Ownership {
-                latest: unreachable_first_owner(event, queue).unwrap_or(node),
-                ..Ownership::new(node)
-            });
+        let ownership = self.queues.entry(Rc::clone(queue)).or_insert_with(|| {
+            let first = unreachable_first_owner(event, queue).unwrap_or(node);
+            let mut ownership = Ownership::new(first);
+            // An owner that is only paused or cut off has not given the queue up.
+            if event.log.faults().status(first) == Status::Crashed {
+                ownership.serving.clear();
+            }
+            ownership
+        });
         ownership.serving.retain(|broker| *broker != node);
         let rival = ownership.serving.last().copied();
         let from = rival.unwrap_or(ownership.latest);
@@ -428,14 +431,18 @@ fn describe_move(cx: &Cx<'_>, moved: &Move) -> Vec<Clause> {
     let clause = |subject: &str, verb, rest: String| Clause::new(moved.last, subject, verb, rest);
     match moved.kind {
         MoveKind::HandOver => vec![clause(from, "hand", format!("{queues} over to {to}"))],
-        MoveKind::StepDown => vec![clause(from, "leave", format!("{queues} to {to}"))],
+        MoveKind::StepDown => vec![clause(
+            from,
+            "recognise",
+            format!("{to} as the owner of {queues}"),
+        )],
         MoveKind::Start { is_contested } if moved.is_takeover => {
             let rival = is_contested.then(|| clause(from, "still act", "as the owner too".into()));
-            let suspicion = clause(to, "no longer hear", format!("from {from}"));
+            let suspicion = clause(to, "suspect", from.into());
             let takeover = clause(to, "take", format!("over {queues}"));
             [suspicion, takeover].into_iter().chain(rival).collect()
         }
         _ if moved.from == moved.to => vec![clause(to, "now own", queues)],
-        _ => vec![clause(to, "take", format!("{queues} from {from}")).shared()],
+        _ => vec![clause(to, "take", format!("over {queues} from {from}"))],
     }
 }

@@ -715,8 +715,8 @@ fn refusal_reason(
         (RefusalReason::Unknown, _) => "it does not have the message",
         (RefusalReason::NotProcessed, _) => "the message is not processed",
         (_, Some((DeliveryState::Dead, _))) => "the message is already a dead letter",
-        _ if is_stale => "the receipt is not the current one",
         (_, Some((DeliveryState::Acked, _))) => "the message is already deleted",
+        _ if is_stale => "the receipt is not the current one",
         (_, Some((_, MoveReason::Expired))) => "the visibility timeout has expired",
         _ => "that delivery is not in flight",
     }

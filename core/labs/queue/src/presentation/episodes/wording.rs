@@ -2,11 +2,12 @@
 
 use super::facts::{Entry, Fact, JobFacts, JobId, Progress, RedeliveryCause};
 use super::{Cx, QueueNarrator};
+use crate::presentation::labels::{body_text, quote_body};
 use crate::protocol::note::{MoveReason, ReplyNote, RequestResult};
 use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Id, Message, Note};
 use lightcone_base::format::{self, capitalised, identifier_to_words};
-use lightcone_base::json::{Payload, humanize, millis_text};
-use lightcone_lab_common::labels::{short_name, shorten};
+use lightcone_base::json::{Payload, millis_text};
+use lightcone_lab_common::labels::short_name;
 use lightcone_protocol::episodes::{
     Clause, Episode, Wording, count_in_words, join_with_and, loss_reason,
 };
@@ -51,18 +52,6 @@ pub(super) fn list_queues<'a>(
     } else {
         join_with_and(names)
     }
-}
-
-fn body_text(body: &Payload) -> String {
-    if body.json().starts_with(['{', '[']) {
-        humanize(body.json())
-    } else {
-        body.display_text()
-    }
-}
-
-fn quote_body(body: &Payload) -> String {
-    format!("“{}”", shorten(&body_text(body)))
 }
 
 fn redelivery_reason(cx: &Cx<'_>, cause: RedeliveryCause) -> String {
@@ -167,7 +156,12 @@ impl QueueNarrator {
             let is_named = entry.message.is_some() && entry.message == last_named;
             last_named = entry.message.filter(|_| !entry.fact.is_setback());
             let part = writer.heading(entry);
-            if entry.record <= episode.deciding || clauses.is_empty() {
+            // These stages of a send name only a step of their own.
+            let is_stage = matches!(
+                entry.fact,
+                Fact::Stored | Fact::Confirmed(_) | Fact::Duplicate { .. }
+            );
+            if (entry.record <= episode.deciding && !is_stage) || clauses.is_empty() {
                 heading.clone_from(&part);
             }
             clauses.push(writer.clause(entry, is_named).headed(part));
@@ -245,6 +239,10 @@ impl JobWriter<'_> {
             (Fact::Lost(..), _) => return "Loss".into(),
             (Fact::Answered, _) => return "Answer".into(),
             (Fact::Retried(_) | Fact::KeepsRetrying(_), _) => return "Retry".into(),
+            (Fact::Queued, _) => return "Request waits".into(),
+            (Fact::Duplicate { .. }, _) => return "Duplicate".into(),
+            (Fact::Stored, _) => "store",
+            (Fact::Confirmed(_), _) => "confirm",
             (Fact::Expired(_), _) => "timeout of",
             (Fact::Delivered(Some(_)), _) => "redeliver",
             (Fact::Processed, _) => "process",
@@ -282,9 +280,9 @@ impl JobWriter<'_> {
         match entry.fact {
             Fact::Stored if is_named => clause.briefly("it").shared(),
             Fact::AckSent if is_named => clause.briefly("an ack"),
-            Fact::Acked if is_named => clause.briefly("the ack"),
+            Fact::Acked if is_named => clause.briefly(format!("{}'s ack", self.client)),
             Fact::Stored | Fact::Acked => clause.shared(),
-            Fact::Duplicate { .. } => clause,
+            Fact::Duplicate { .. } | Fact::Refused(_) => clause,
             _ if is_named => clause.briefly(self.predicate(entry, "it").1),
             _ => clause,
         }
