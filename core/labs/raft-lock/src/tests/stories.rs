@@ -8,14 +8,16 @@ use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_protocol::episodes::Prominence;
 use lightcone_scenario::{Labs, Scenario};
-use lightcone_test_support::stories::{checked_story, overlapping_runs, story_text};
+use lightcone_test_support::stories::{
+    checked_story, overlapping_runs, story_text, with_single_requests,
+};
 use lightcone_test_support::{assert_golden, sampled_cases, timed_actions_json};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// Whether the processes, terms, counts and locks in a clause agree with the JSON trace, which ends
-/// with the clause's record.
-fn agrees(text: &str, past: &[Value]) -> bool {
+/// with the clause's record. `None` if such a clause is not compared.
+fn agrees(text: &str, past: &[Value]) -> Option<bool> {
     let line = &past[past.len() - 1];
     let (node, data) = (line["node"].as_str().unwrap_or_default(), &line["data"]);
     let own = |server: &str, kind: &'static str| {
@@ -47,7 +49,7 @@ fn agrees(text: &str, past: &[Value]) -> bool {
         .replace("'s", "")
         .replace("shared ", "")
         .replace([',', '.', ':'], "");
-    match text.split(' ').collect::<Vec<_>>()[..] {
+    Some(match text.split(' ').collect::<Vec<_>>()[..] {
         [server, "wins", "term", term, "with", votes, ..] => {
             let label = format!("vote yes term {term}");
             let received = own(server, "receive").filter(|line| line["label"] == label);
@@ -100,20 +102,24 @@ fn agrees(text: &str, past: &[Value]) -> bool {
             "from",
             leader,
         ] => server == node && line["messages"][0]["to"] == leader,
-        _ => true,
-    }
+        _ => return None,
+    })
 }
 
 /// Checks each clause, and that each new leader and each change of the lock table has one.
-fn check_facts(run: &Run) {
+/// Returns how many clauses were compared with the trace.
+fn check_facts(run: &Run) -> usize {
     let (story, lines) = (checked_story(run), trace_lines(run));
     let scenario = run.scenario().to_json();
     let mut told = BTreeMap::<_, String>::new();
+    let mut compared = 0;
     for step in &story.steps {
         for clause in &step.clauses {
             let (text, past) = (clause.text(), &lines[..=clause.record as usize]);
+            let verdict = agrees(&text, past).filter(|_| !step.is_folded);
+            compared += usize::from(verdict.is_some());
             assert!(
-                step.is_folded || agrees(&text, past),
+                verdict != Some(false),
                 "{text:?} at {} in {scenario}",
                 past[past.len() - 1]
             );
@@ -159,6 +165,7 @@ fn check_facts(run: &Run) {
             }
         }
     }
+    compared
 }
 
 #[test]
@@ -180,6 +187,20 @@ fn random_lock_scenario(seed: u64) -> Scenario {
         setup.toggle_switch(SPEC.switches[seed as usize % SPEC.switches.len()].name);
     }
     let mut scenario = random_scenario(&LAB, &setup, seed);
+    // Some runs keep their loads, to cover the steps that count.
+    if seed % 6 != 5 {
+        let lines = [
+            "client_A acquire a",
+            "client_A acquire b",
+            "client_A release a",
+            "client_B acquire a",
+            "client_B acquire b",
+            "client_B release b",
+            "client_C acquire a shared",
+            "client_C locks",
+        ];
+        scenario = with_single_requests(scenario, &lines);
+    }
     // Leave time for the requests that pile up before the first election.
     scenario.until_us += 1_500_000;
     scenario
@@ -191,7 +212,11 @@ fn the_stories_of_overlapping_runs_agree_with_their_traces() {
         1 => random_membership_scenario(seed),
         _ => random_lock_scenario(seed),
     };
-    overlapping_runs(scenario).for_each(|run| check_facts(&run));
+    let counts: Vec<_> = overlapping_runs(scenario)
+        .map(|run| check_facts(&run))
+        .collect();
+    let mean = counts.iter().sum::<usize>() / counts.len();
+    assert!(mean >= 20, "too few clauses are compared: {counts:?}");
 }
 
 /// Runs commands that are separated by semicolons.
@@ -214,6 +239,20 @@ fn a_request_that_waits_for_a_session_is_told_once() {
         "story-new-session",
         "set servers=3; client_A acquire a; partition client_A; client_A acquire b; wait 300; heal",
     );
+}
+
+#[test]
+fn a_commit_names_its_client_and_an_abort_its_policy() {
+    let text = story_text(&play_script(
+        "set servers=3 deadlock=wait-die; client_A acquire a & client_B acquire b; \
+         client_A acquire b",
+    ));
+    for words in [
+        "commits client_B's request and grants it",
+        "is too young to wait under wait-die",
+    ] {
+        assert!(text.contains(words), "{text}");
+    }
 }
 
 #[test]

@@ -7,7 +7,9 @@ use crate::spec::SPEC;
 use lightcone_engine::Run;
 use lightcone_engine::explore::random_scenario;
 use lightcone_protocol::erased::HintedRecord;
-use lightcone_test_support::stories::{checked_story, overlapping_runs, story_text};
+use lightcone_test_support::stories::{
+    checked_story, overlapping_runs, story_text, with_single_requests,
+};
 use lightcone_test_support::{assert_golden, json_string, sampled_cases, timed_actions_json};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::Hint;
@@ -162,12 +164,12 @@ fn expected_clause(line: &Value) -> Option<(String, String)> {
     })
 }
 
-/// Whether the trace bears out a clause about the record `id`.
-fn is_true(text: &str, lines: &[Value], id: usize) -> bool {
+/// Whether the trace bears out a clause about the record `id`. `None` if it is not compared.
+fn is_true(text: &str, lines: &[Value], id: usize) -> Option<bool> {
     let (line, data) = (&lines[id], &lines[id]["data"]);
     let mut earlier = lines[..id].iter().rev();
     let text = text.replace([',', '.'], "").replace("'s", "");
-    match text.split(' ').collect::<Vec<_>>()[..] {
+    Some(match text.split(' ').collect::<Vec<_>>()[..] {
         [client, "session", "expires", ..] => {
             let session = &lines[id + 1]["data"];
             session["client"] == client && session["event"] == "expired"
@@ -205,16 +207,20 @@ fn is_true(text: &str, lines: &[Value], id: usize) -> bool {
             "asks" | "gets" | "releases" | "fails" | "commits",
             ..,
         ] => line["node"] == process,
-        _ => true,
-    }
+        _ => return None,
+    })
 }
 
-fn check_against_trace(run: &Run) {
+/// Returns how many clauses were compared with the trace.
+fn check_against_trace(run: &Run) -> usize {
     let (story, lines) = (checked_story(run), trace_lines(run));
     let clauses = || story.steps.iter().flat_map(|step| &step.clauses);
+    let mut compared = 0;
     for clause in clauses() {
         let (text, id) = (clause.text(), clause.record as usize);
-        assert!(is_true(&text, &lines, id), "{text} at {}", lines[id]);
+        let verdict = is_true(&text, &lines, id);
+        compared += usize::from(verdict.is_some());
+        assert!(verdict != Some(false), "{text} at {}", lines[id]);
     }
     let folded = story.steps.iter().filter(|step| step.is_folded);
     let counted: BTreeSet<_> = folded.flat_map(|step| &step.episodes).collect();
@@ -236,6 +242,7 @@ fn check_against_trace(run: &Run) {
             story_text(run)
         );
     }
+    compared
 }
 
 #[test]
@@ -247,9 +254,33 @@ fn clauses_agree_with_the_trace() {
     let scenario = |seed| {
         let builtin = &SPEC.scenarios[seed as usize * 11 % SPEC.scenarios.len()];
         let setup = parse(&builtin.json()).expect("the scenario is valid").setup;
-        random_scenario(&LAB, &setup, seed)
+        let mut scenario = random_scenario(&LAB, &setup, seed);
+        // Some runs keep their loads, to cover the steps that count.
+        if seed % 6 != 5 {
+            let lines = [
+                "c1 increment",
+                "c1 lock mode=shared",
+                "c1 unlock",
+                "c1 create /a v#",
+                "c2 increment",
+                "c2 lock",
+                "c2 unlock",
+                "c2 get /a",
+            ];
+            // A setup may have only one client.
+            let lines: Vec<_> = lines
+                .into_iter()
+                .filter(|line| scenario.read_line(line).is_ok())
+                .collect();
+            scenario = with_single_requests(scenario, &lines);
+        }
+        scenario
     };
-    overlapping_runs(scenario).for_each(|run| check_against_trace(&run));
+    let counts: Vec<_> = overlapping_runs(scenario)
+        .map(|run| check_against_trace(&run))
+        .collect();
+    let mean = counts.iter().sum::<usize>() / counts.len();
+    assert!(mean >= 12, "too few clauses are compared: {counts:?}");
 }
 
 #[test]

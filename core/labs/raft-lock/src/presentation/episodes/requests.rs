@@ -255,7 +255,10 @@ impl Observer<'_, '_> {
             }
             // This adds nothing if another delay is told already.
             (ClientReply::NotLeader(None), Some(open)) if self.state.facts(open).len() == 1 => {
-                self.tell_once(open, Fact::NoLeader)
+                self.tell_once(open, Fact::NoLeader);
+                // Draw the request that this answers, too.
+                let send = self.cx.history.trace.message(self.record.message).send;
+                self.log.feature(self.at(send).cause);
             }
             (
                 ClientReply::NotLeader(_)

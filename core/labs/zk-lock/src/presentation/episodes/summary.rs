@@ -79,7 +79,7 @@ pub(super) fn describe_repetition(
     texts.extend(
         writes
             .max()
-            .map(|(_, value)| format!("The last value written is {value}.")),
+            .map(|(_, value)| format!("The counter is then {value}.")),
     );
     let mut exceptions: Vec<_> = facts
         .iter()

@@ -94,8 +94,8 @@ impl Writer<'_, '_> {
             ),
             (
                 MissingVote::HasLeader,
-                "had a leader when asked",
-                "had a leader when asked",
+                "had recently heard from a leader",
+                "had recently heard from a leader",
             ),
             (MissingVote::NotVoter, "refuses to vote", "refuse to vote"),
             (

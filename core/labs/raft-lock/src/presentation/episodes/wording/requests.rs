@@ -255,7 +255,7 @@ impl Writer<'_, '_> {
             Some(Outcome::Granted(_)) if !aborted_clients(applied).is_empty() => return None,
             Some(Outcome::Granted(_)) => {
                 let clause = self.clause(id, "commit", format!("{name}'s request for {lock}"));
-                return Some(clause.briefly("the request").headed("Lock"));
+                return Some(clause.briefly(format!("{name}'s request")).headed("Lock"));
             }
             Some(Outcome::Queued) if blockers.is_empty() => {
                 ("Wait", "queue", format!("{name} for {lock}"))
@@ -267,7 +267,11 @@ impl Writer<'_, '_> {
             }
             Some(Outcome::Released) => {
                 let clause = self.clause(id, "commit", format!("{name}'s release of {lock}"));
-                return Some(clause.briefly("the release").headed("Release"));
+                return Some(
+                    clause
+                        .briefly(format!("{name}'s release"))
+                        .headed("Release"),
+                );
             }
             Some(Outcome::Kept(count)) => {
                 let rest = count_in_words(count as usize, "more release", "more releases");
@@ -307,8 +311,8 @@ impl Writer<'_, '_> {
                     .headed("Deadlock")
             }
             _ if victims == [client] => {
-                cause("may", format!("not wait for {lock} behind an older client"))
-                    .briefly("not wait for an older client")
+                cause("be", format!("too young to wait for {lock} under wait-die"))
+                    .briefly("too young to wait under wait-die")
             }
             _ => cause("be", format!("older than {names} and wants {lock}"))
                 .briefly(format!("older than {names}")),
