@@ -54,18 +54,11 @@ const PARAM_LABELS: &[(&str, &str)] = &[
     ("write_percent", "Writes (%)"),
 ];
 
-/// Rules, variants of a protocol, and keys of a record's `data`, whose names do not explain themselves.
+/// Rules, and keys of a record's `data`, whose names do not explain themselves.
 const PLAIN_NAMES: &[(&str, &str)] = &[
     ("belief", "no conflicting lock holders"),
-    ("firefly", "Firefly"),
     ("fitting-reads", "causally consistent reads"),
     ("life", "incarnation"),
-    ("mesi", "MESI"),
-    ("mesif", "MESIF"),
-    ("moesi", "MOESI"),
-    ("mosi", "MOSI"),
-    ("msi", "MSI"),
-    ("msi-rdx", "MSI (BusRdX only)"),
     ("news", "clients stay informed"),
     ("noop", "no-op"),
     ("resource_id", "lock"),
@@ -97,7 +90,7 @@ impl Param {
 }
 
 impl LabSpec {
-    /// The name of a rule or a variant, or a key of a record's `data`, as words within a sentence.
+    /// A rule's name, or a key of a record's `data`, as lowercase words.
     pub fn plain_name(&self, id: &str) -> String {
         look_up(PLAIN_NAMES, id)
             .filter(|_| self.program.is_none())

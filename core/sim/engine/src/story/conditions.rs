@@ -39,9 +39,9 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
             (value, Some(default)) if value == default => {}
             // A lab that is named after its default, such as MESI, takes the variant's name.
             (Value::Text(choice), Some(Value::Text(default)))
-                if title.starts_with(&spec.plain_name(&default)) =>
+                if title.starts_with(&default.to_uppercase()) =>
             {
-                title = title.replacen(&spec.plain_name(&default), &spec.plain_name(&choice), 1);
+                title = title.replacen(&default.to_uppercase(), &choice.to_uppercase(), 1);
             }
             (Value::Text(choice), _) => settings.push(format!("{}: {choice}.", param.label())),
             (Value::Bool(true), _) => settings.push(format!("{}: on.", param.label())),
