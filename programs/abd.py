@@ -112,8 +112,8 @@ class Process:
 
     def _store(self):
         """Stores the operation's label and value at a majority."""
-        narrate(f"{me} keeps {self.value} with label {self.label} and "
-                "asks the others to store it.", "Store")
+        narrate(f"{me} asks the others to store {worded(self.value)} "
+                f"with label {self.label}.", "Store")
         self._keep(self.label, self.value)
         self._communicate("store", label=self.label, value=self.value)
 
@@ -139,8 +139,8 @@ class Process:
 
         is_write = me.startswith("writer")
         narrate(f"{me} has heard from a majority, and has "
-                f"{'written' if is_write else 'read'} {self.value}.",
-                "Result")
+                f"{'written' if is_write else 'read'} "
+                f"{worded(self.value)}.", "Result")
         reply("ok" if is_write else self.value, to=self.request)
         self.state = f"done: {self.value}"
         self.request = None
@@ -180,7 +180,8 @@ class Reader(Process):
             narrate(f"{me} wrongly skips the write-back.")
             self._finish()
         else:
-            narrate(f"The newest value of a majority is {self.value}.")
+            narrate("The newest copy in a majority has "
+                    f"{worded(self.value)}.")
             self._store()  # so no later read returns an older value
 
 
@@ -235,10 +236,14 @@ def finally_answered(processes):
 # --- Views ---
 
 
+def worded(value):
+    return "no value" if value is None else f"“{value}”"
+
+
 def standing(p):
     if p.request is not None:
         return "is waiting for a majority"
-    return f"has the value {p.disk['copy'][1]}"
+    return f"has {worded(p.disk['copy'][1])}"
 
 
 @show_outcome

@@ -88,7 +88,7 @@ class Process:
         if rivals:
             send(rivals, "election")
             narrate(f"{me} starts an election and challenges "
-                    f"{' and '.join(rivals)}.", "Election")
+                    f"{listed(rivals)}.", "Election")
             self._wait("election", timeouts=1)
         else:
             self._take_over()
@@ -201,6 +201,14 @@ def finally_highest_wins(processes):
 
 
 # --- Views ---
+
+
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
 
 
 def standing(name, p):

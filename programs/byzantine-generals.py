@@ -173,7 +173,7 @@ class Lieutenant(Process):
             cancel("round")
             if self.state == "loyal" and m == 1:
                 votes = sorted(map(str, self.orders.values()))
-                narrate(f"{me} counts {', '.join(votes)}.")
+                narrate(f"{me} counts {listed(votes)}.")
             self._decide(self._value((), m))
 
     def _has_all_orders(self, m):
@@ -241,6 +241,14 @@ def finally_decided(processes):
 
 
 # --- Views ---
+
+
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
 
 
 def standing(p):

@@ -54,6 +54,8 @@ class Server:
         self.state = None  # only clients want or hold the lock
         self.queue = []  # the holder, then the waiting clients
         self.arrivals = []  # (time, client), only for the rules
+        if now() > 0:
+            narrate(f"{me} has forgotten who holds or wants the lock.")
 
     def on_request(self, sender):
         self.arrivals.append((now(), sender))
@@ -95,6 +97,8 @@ class Client:
         """Asks the server for the lock."""
         if self.state != "released":
             reply("busy")
+            narrate(f"{me} has already asked for the lock, and does "
+                    "not ask again.")
             return
 
         self.state = "wanted"

@@ -70,13 +70,15 @@ class Client:
 
     def put(self, key="x", value="a"):
         """Sends an update to the head."""
+        narrate(f"{me} asks the head to put {key} = {value} (request "
+                f"{self.number}).")
         self._submit("put", key=key, value=value)
-        narrate(f"{me} asks the head to put {key} = {value}.")
 
     def get(self, key="x"):
         """Sends a query to the tail."""
+        narrate(f"{me} asks the tail for {key} (request "
+                f"{self.number}).")
         self._submit("get", key=key)
-        narrate(f"{me} asks the tail for {key}.")
 
     def _submit(self, kind, **fields):
         self.pending[self.number] = (request(), kind, fields)
@@ -95,8 +97,8 @@ class Client:
             self.replier = sender
             caller, _, _ = self.pending.pop(n)
             reply(value, to=caller)
-            narrate(f"{me} gets the reply {value} to request {n} from "
-                    f"{sender}.")
+            narrate(f"{me} gets {worded(value)} from {sender} for its "
+                    f"request {n}.")
 
     def on_failed(self, sender, server):
         # A failed head loses puts, and a failed tail loses gets.
@@ -166,7 +168,8 @@ class Server:
         if self.state == "up":
             store = {name: value for _, name, value in self.hist}
             send(sender, "reply", n=n, value=store.get(key))
-            narrate(f"{me} answers that {key} = {store.get(key)}.")
+            narrate(f"{me} answers with {worded(store.get(key))} for "
+                    f"{key}.")
 
     def on_failed(self, sender, server):
         was_next = server == self._successor()
@@ -267,9 +270,13 @@ def finally_answered(processes):
 # --- Views ---
 
 
+def worded(value):
+    return "no value" if value is None else f"“{value}”"
+
+
 def standing(name, p):
     if name in named("client") and p.pending:
-        return "is still waiting for a reply"
+        return f"has no reply to request {min(p.pending)}"
     if name not in named("server"):
         return None
     if p.state == "halted":

@@ -73,8 +73,12 @@ class Process:
                     "sends a marker on each channel.")
 
     def on_marker(self, sender):
-        narrate(f"{sender}'s marker reaches {me} and ends that "
-                "channel's part of the snapshot.")
+        if self.recorded is None:
+            narrate(f"{me} gets its first marker from {sender}, so "
+                    "that channel counts as empty.")
+        elif sender in self.missing:
+            narrate(f"{me} gets {sender}'s marker and stops recording "
+                    "that channel.")
         # Marker-receiving rule: record at the first marker, before
         # money that was sent after the sender recorded can arrive.
         self.snapshot()

@@ -128,8 +128,7 @@ class Process:
             return
         older = [other for other in self.versions if other <= timestamp]
         value = self.versions[max(older)] if older else 0
-        narrate(f"{me} finds the value {value} at timestamp "
-                f"{timestamp}.")
+        narrate(f"{me} finds {worded(value)} at timestamp {timestamp}.")
         if sender == me:
             self.on_value(me, timestamp, value)
         else:
@@ -214,6 +213,10 @@ def finally_answered(processes):
 
 
 # --- Views ---
+
+
+def worded(value):
+    return "no value" if value is None else f"“{value}”"
 
 
 def standing(p):

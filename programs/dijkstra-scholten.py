@@ -102,7 +102,7 @@ class Process:
         send(workers, "task")
         self.deficit += len(workers)
         if workers:
-            narrate(f"{me} sends a task to {' and '.join(workers)}.")
+            narrate(f"{me} sends a task to {listed(workers)}.")
 
     def on_signal(self, sender):
         self.deficit -= 1
@@ -184,6 +184,14 @@ def finally_one_signal_each(processes):
 
 
 # --- Views ---
+
+
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
 
 
 def standing(p):

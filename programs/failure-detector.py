@@ -213,9 +213,17 @@ def detector_table(processes):
     return rows
 
 
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
+
+
 def standing(p):
     if p.suspects:
-        return f"is suspicious of {' and '.join(p.suspects)}"
+        return f"is suspicious of {listed(p.suspects)}"
     return "has no suspects"
 
 

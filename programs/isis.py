@@ -190,11 +190,19 @@ def finally_all_delivered(processes):
 # --- Views ---
 
 
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
+
+
 def standing(p):
-    done = ", ".join(p.delivered) or "nothing"
+    done = listed(p.delivered) or "nothing"
     if p.queue:
-        return (f"has delivered {done}, with {', '.join(p.queue)} "
-                "still queued")
+        return (f"has delivered {done}, with {listed(p.queue)} still "
+                "queued")
     return f"has delivered {done}"
 
 

@@ -75,7 +75,7 @@ class Process:
             send(receivers, "m", timestamp=self.clock)  # IR2(a)
             self._record(receivers)
             narrate(f"{me} advances its clock to {self.clock} and "
-                    f"sends that to {' and '.join(receivers)}.", "Send")
+                    f"sends that to {listed(receivers)}.", "Send")
 
     def on_m(self, sender, timestamp):
         before = self.clock
@@ -143,6 +143,14 @@ def always_timestamp_of_send(processes):
 
 
 # --- Views ---
+
+
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
 
 
 def standing(p):

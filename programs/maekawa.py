@@ -256,13 +256,21 @@ def finally_no_starvation(processes):
 # --- Views ---
 
 
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
+
+
 def standing(p):
     if p.state == "held":
         return "is in the critical section"
     if p.state == "released":
         return "is idle"
     missing = [voter for voter in p.quorum if voter not in p.locks]
-    return f"is waiting for the vote of {' and '.join(missing)}"
+    return f"is waiting for the vote of {listed(missing)}"
 
 
 @show_outcome

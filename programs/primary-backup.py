@@ -178,8 +178,8 @@ class Server:
 
     def on_put(self, sender, id, key, value):
         if self.state != "primary":
-            narrate(f"{me} is not the primary, and ignores {sender}'s "
-                    "put.")
+            narrate(f"{me} is not the primary in its view "
+                    f"{self.view[0]}, and ignores {sender}'s put.")
             return
 
         if id > self.last.get(sender, 0):  # at most once
@@ -190,8 +190,8 @@ class Server:
 
     def on_get(self, sender, id, key):
         if self.state != "primary":
-            narrate(f"{me} is not the primary, and ignores {sender}'s "
-                    "get.")
+            narrate(f"{me} is not the primary in its view "
+                    f"{self.view[0]}, and ignores {sender}'s get.")
             return
 
         value = self.store.get(key)
@@ -236,7 +236,7 @@ class Server:
     def _release(self, client, id, value, arrived):
         self.served = (self._view_number(), arrived)
         send(client, "reply", id=id, value=value)
-        narrate(f"{me} replies {value} to {client}.", "Reply")
+        narrate(f"{me} answers {client} with {worded(value)}.", "Reply")
 
     # The backup accepts data only from the primary of its own view.
 
@@ -309,7 +309,7 @@ class Client:
             cancel("retry")
             self.queue.pop(0)
             reply(value, to=caller)
-            narrate(f"{me} gets the reply {value}.")
+            narrate(f"{me} gets a reply with {worded(value)}.")
             self._send()
 
 
@@ -361,9 +361,13 @@ def finally_answered(processes):
 # --- Views ---
 
 
+def worded(value):
+    return "no value" if value is None else f"“{value}”"
+
+
 def standing(name, p):
     if name.startswith("server"):
-        return f"is {p.state} in view {p.view[0]}"
+        return f"has last heard of view {p.view[0]} (as {p.state})"
     if name.startswith("client") and p.queue:
         return "is still waiting for a reply"
     return None

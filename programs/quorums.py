@@ -63,10 +63,10 @@ class Replica:
         if rank(version) > rank(self.disk["version"]):
             self.disk["version"] = version
             self.state = value_of(version)
-            narrate(f"{me} stores {value_of(version)}.")
+            narrate(f"{me} stores {worded(value_of(version))}.")
         else:
-            narrate(f"{me} keeps {self.state}, because "
-                    f"{value_of(version)} is not newer.")
+            narrate(f"{me} keeps {worded(self.state)}, because "
+                    f"{worded(value_of(version))} is not newer.")
 
     def on_put(self, sender, id, version):
         self._keep(version)
@@ -74,7 +74,7 @@ class Replica:
 
     def on_get(self, sender, id):
         send(sender, "value", id=id, version=self.disk["version"])
-        narrate(f"{me} answers {sender} with {self.state}.")
+        narrate(f"{me} answers {sender} with {worded(self.state)}.")
 
     def on_repair(self, sender, version):
         self._keep(version)
@@ -95,7 +95,8 @@ class Client:
         if self.request is None:
             self._log_start_of_write(value)
             self._begin("put", version=(clock(), value))
-            narrate(f"{me} sends its write of {value} to the replicas.")
+            narrate(f"{me} sends its write of {worded(value)} to the "
+                    "replicas.")
 
     def read(self):
         """Returns the newest value of R replicas, unless busy."""
@@ -145,7 +146,8 @@ class Client:
                 self.result = list(self.answers.values())[0]
                 narrate(f"{me} wrongly takes the first answer.")
             narrate(f"{me} has its read quorum of {settings['r']}, and "
-                    f"returns {value_of(self.result)}.", "Result")
+                    f"returns {worded(value_of(self.result))}.",
+                    "Result")
             for replica in self.answers:
                 self._repair(replica)
             # The read does not wait for the repairs.
@@ -160,8 +162,8 @@ class Client:
 
     def _send_repair(self, replica, version):
         send(replica, "repair", version=version)
-        narrate(f"{me} sends {value_of(version)} to {replica}, whose "
-                "answer was stale.")
+        narrate(f"{me} sends {worded(value_of(version))} to {replica}, "
+                "whose answer was stale.")
         timer("repair", settings["retry_ms"], replica=replica,
               version=version)
 
@@ -266,9 +268,13 @@ def finally_answered(processes):
 # --- Views ---
 
 
+def worded(value):
+    return "no value" if value is None else f"“{value}”"
+
+
 def standing(name, p):
     if name in named("replica"):
-        return f"has {'no value' if p.state is None else p.state}"
+        return f"has {worded(p.state)}"
     if p.request is not None:
         return "is still waiting for a quorum"
     return None

@@ -152,8 +152,16 @@ def finally_agreement(processes):
 # --- Views ---
 
 
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
+
+
 def standing(p):
-    return f"has delivered {', '.join(p.delivered) or 'nothing'}"
+    return f"has delivered {listed(p.delivered) or 'nothing'}"
 
 
 @show_outcome

@@ -123,6 +123,9 @@ class Process:
             timer("leave", work_ms(me))
             narrate(f"{me} has counted all its replies and enters the "
                     "critical section.", "Entry")
+        elif self.outstanding > 0:
+            narrate(f"{me} gets {sender}'s reply, and needs "
+                    f"{self.outstanding} more.", "Reply")
 
     def after_leave(self):
         self.state = "released"
@@ -130,8 +133,7 @@ class Process:
         # The deferred replies make a release message unnecessary.
         send(self.deferred, "reply")
         if self.deferred:
-            narrate(f"{me} now replies to "
-                    f"{' and '.join(self.deferred)}.")
+            narrate(f"{me} now replies to {listed(self.deferred)}.")
         self.deferred = []
 
 
@@ -186,6 +188,14 @@ def finally_few_messages(processes):
 
 
 # --- Views ---
+
+
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
 
 
 def standing(p):

@@ -123,7 +123,7 @@ class Process:
         self.state = "holding" if self.held else None
         if self.held:  # the missing message may only be slow
             timer("gap", settings["gap_ms"])
-            narrate(f"{me} holds {', '.join(self.held.values())} back, "
+            narrate(f"{me} holds {listed(self.held.values())} back, "
                     f"because number {self._next_number()} is missing.",
                     "Held back")
         else:
@@ -226,10 +226,18 @@ def finally_agreement(processes):
 # --- Views ---
 
 
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
+
+
 def standing(p):
     if p.held:
         return f"is waiting for number {len(p.delivered) + 1}"
-    return f"has delivered {', '.join(p.delivered) or 'nothing'}"
+    return f"has delivered {listed(p.delivered) or 'nothing'}"
 
 
 @show_outcome

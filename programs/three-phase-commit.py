@@ -182,8 +182,9 @@ class Process:
 
     def after_poll(self):  # the termination rule
         states = [self.state, *self.polled.values()]
-        narrate(f"{me}'s poll, which includes itself, finds: "
-                f"{', '.join(states)}.")
+        answers = [f"“{state}”" for state in sorted(set(states[1:]))]
+        narrate(f"{me} is in state “{self.state}”, and has heard "
+                f"{listed(answers) or 'from nobody'}.")
         if "commit" in states:
             self._decide("commit")
         elif "pre-committed" in states and "abort" not in states:
@@ -270,6 +271,14 @@ def finally_decided(processes, disks):
 
 
 # --- Views ---
+
+
+def listed(words):
+    """Joins words for a sentence: "a, b and c"."""
+    words = list(words)
+    if len(words) < 2:
+        return "".join(words)
+    return ", ".join(words[:-1]) + " and " + words[-1]
 
 
 def standing(p):

@@ -112,7 +112,7 @@ class Process:
 
     def after_watch(self):
         # A timeout cannot tell a lost token from a slow one.
-        narrate(f"The token is overdue at {me}.", "Timeout")
+        narrate(f"{me} has waited too long for the token.", "Timeout")
         if broken("no-probe"):
             self._regenerate()
         else:

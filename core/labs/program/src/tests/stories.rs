@@ -99,6 +99,14 @@ fn the_gallery_keeps_its_words_after_a_fault() {
             "chandy-lamport",
             "at(0, 'P1', 'snapshot'); at(5, 'P2', 'pay', 'P1', 5); duplicate(6, 'P2', 'P1', 1)",
         ),
+        (
+            "bully",
+            "configure(processes=4); crash(5, 'P4'); at(10, 'P1', 'elect')",
+        ),
+        (
+            "chain-replication",
+            "at(5, 'client', 'get'); duplicate(21, 'server3', 'client', 1); crash(22, 'client')",
+        ),
         ("token-ring", "at(5, 'P2', 'enter')"),
         ("chord", "crash(5, 'P45'); at(10, 'P80', 'lookup', 42)"),
     ];

@@ -232,7 +232,8 @@ impl Handler {
             }
             RecordKind::Drop => {
                 let receiver = name(run, trace.message(record.message).to);
-                let message = format!("{}'s {} to {receiver}", sender(), kind());
+                let copy = if record.count > 1 { "duplicate " } else { "" };
+                let message = format!("{}'s {copy}{} to {receiver}", sender(), kind());
                 let reason = loss_reason(trace, run.display_names(), record);
                 Clause::new(id, message, "be", format!("lost {reason}")).shared()
             }

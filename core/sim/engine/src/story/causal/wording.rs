@@ -154,7 +154,16 @@ fn describe_echoes(run: &Run, echoes: &[Handler]) -> Option<Clause> {
     if !others.is_empty() {
         text = format!("Like {}, {text}", list(others));
     }
-    Some(Clause::sentence(last.last, text).briefly(format!("The same goes for {}.", list(echoes))))
+    // After "P2 votes for P1", "the same goes for P3" could mean a vote for P3.
+    let brief = match last.predicate(run)?.split(' ').next()? {
+        "is" | "has" | "must" | "may" => format!("The same goes for {}.", list(echoes)),
+        _ => format!(
+            "{} {} the same.",
+            list(echoes),
+            agree(echoes.len(), "does", "do")
+        ),
+    };
+    Some(Clause::sentence(last.last, text).briefly(brief))
 }
 
 /// A sentence for each of the first few phrases, about all processes that have it.
