@@ -78,6 +78,7 @@ fn required_parts(run: &Run, text: &str, line: &Value) -> Vec<String> {
     let (kind, mut parts) = match verb {
         "delivers" | "applies" => ("deliver", vec![format!("{node} {verb}")]),
         "receives" | "holds" | "learns" => ("receive", vec![format!("{node} {verb}")]),
+        "at" if text.contains(" fetches ") => ("receive", vec![format!("at {node} ")]),
         "brings" => ("receive", vec![format!("to {node}.")]),
         "asks" => (
             "send",

@@ -383,7 +383,7 @@ fn overlapping_episodes_are_told_without_contradiction() {
         ),
         (
             include_str!("../fixtures/stories/resumed-in-time.json"),
-            "P1 cannot receive m5 while paused.",
+            "P1 is still paused.",
         ),
         (
             include_str!("../fixtures/stories/resent-dependency.json"),

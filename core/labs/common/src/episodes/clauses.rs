@@ -146,8 +146,14 @@ impl ItemWriter<'_> {
             Clause::new(fact.record, node, verb, format!("{item}{ending}"))
                 .briefly(format!("{brief}{ending}"))
         };
-        let bring = |means, what: &str| {
-            Clause::new(fact.record, means, "bring", format!("{what} to {node}")).shared()
+        let bring = |what: &str| {
+            Clause::new(
+                fact.record,
+                "Retransmission",
+                "bring",
+                format!("{what} to {node}"),
+            )
+            .shared()
         };
         let deliver = self.words.deliver;
         let (heading, clause) = match fact.kind {
@@ -164,13 +170,17 @@ impl ItemWriter<'_> {
                 )
             }
             FactKind::Received(Route::Direct) => ("Arrival", act("receive", "").shared()),
-            FactKind::Received(Route::Resent) => ("Resend", bring("Retransmission", &item)),
-            FactKind::Received(Route::AntiEntropy) => ("Repair", bring("Anti-entropy", &item)),
+            FactKind::Received(Route::Resent) => ("Resend", bring(&item)),
+            FactKind::Received(Route::AntiEntropy) => {
+                let means = format!("Anti-entropy at {node}");
+                (
+                    "Repair",
+                    Clause::new(fact.record, means, "fetch", &item).shared(),
+                )
+            }
             FactKind::Received(_) => ("Arrival", act("now receive", "")),
             FactKind::Duplicate => ("Duplicate", act("receive", " again")),
-            FactKind::ControlReceived(Route::Resent) => {
-                ("Resend", bring("Retransmission", &self.control(fact)))
-            }
+            FactKind::ControlReceived(Route::Resent) => ("Resend", bring(&self.control(fact))),
             FactKind::ControlReceived(_) => (
                 "Arrival",
                 Clause::new(fact.record, node, "now receive", self.control(fact)),
@@ -192,7 +202,13 @@ impl ItemWriter<'_> {
                 act(deliver, &format!(" as no. {position}")).shared(),
             ),
             FactKind::Delivered(_) if deliver == "apply" => {
-                ("Write applied", act(deliver, "").shared())
+                // A list of nodes would hide which one has accepted the write.
+                let is_first = self.tracker.item(fact.item).record == fact.record;
+                let clause = act(deliver, "");
+                (
+                    "Write applied",
+                    if is_first { clause } else { clause.shared() },
+                )
             }
             FactKind::Delivered(_) => ("Delivery", act(deliver, "").shared()),
             FactKind::Redelivered => ("Redelivery", act(deliver, " again")),
@@ -247,7 +263,6 @@ impl ItemWriter<'_> {
             .iter()
             .map(|node| self.name(node).into())
             .collect();
-        let rest = format!("receive {} while paused", self.item(fact.item));
-        Some(Clause::of_all(send, paused, "cannot", rest))
+        Some(Clause::of_all(send, paused, "be", "still paused".into()))
     }
 }

@@ -33,6 +33,8 @@ pub(super) enum Progress {
     AnswerLost,
     RetryArrived,
     Held(Blocker),
+    /// The node answers a read, which misses any write that it applies from now on.
+    Served,
     /// The node answers without this write.
     Stale(ItemIndex),
     /// The node gives up waiting for the dependencies.
@@ -140,7 +142,7 @@ impl Episodes {
             (RecordKind::Drop, Some(_)) => Progress::AnswerLost,
             (RecordKind::Drop, None) if is_retry => Progress::RetryLost,
             (RecordKind::Drop, None) => Progress::RequestLost,
-            (RecordKind::Send, None) => return None,
+            (RecordKind::Send, None | Some(Outcome::Written(_))) => return None,
             (RecordKind::Send, Some(Outcome::Missing(_))) => Progress::Expired,
             (RecordKind::Send, Some(outcome)) => {
                 let key = match cx.history.messages.at(first_message as usize) {
@@ -150,7 +152,8 @@ impl Episodes {
                     } => Some(key),
                     _ => None,
                 };
-                Progress::Stale(self.missed_write(record.node, key, outcome)?)
+                self.missed_write(record.node, key, outcome)
+                    .map_or(Progress::Served, Progress::Stale)
             }
             (_, None) => {
                 if is_retry && follows_loss {

@@ -54,3 +54,15 @@ fn a_write_without_an_answer_may_have_taken_effect() {
         ],
     );
 }
+
+#[test]
+fn a_read_is_answered_before_the_write_that_it_misses() {
+    assert_story(
+        "overtaken",
+        "{}",
+        &[
+            (5, &request("client2", "get", "node1", "")),
+            (7, &request("client1", "put", "node1", r#","value":1"#)),
+        ],
+    );
+}

@@ -212,6 +212,7 @@ impl Episodes {
                 let reason = format!(", waiting for {}", writer.awaited(blocker, at));
                 handle("hold", "back ", &reason).headed("Request waits")
             }
+            Progress::Served => act("answer", name.clone()).briefly("").headed("Answer"),
             Progress::Stale(item) => {
                 let mut ending = format!(" without having applied {}", writer.item(item));
                 // Missing another client's write may be allowed even without the switch.
