@@ -205,8 +205,5 @@ fn a_delivered_message_has_a_step_that_says_why_it_waits() {
         .step
         .says
         .clone();
-    assert!(
-        says.starts_with("node3 receives") && says.contains("node1/1"),
-        "{says}"
-    );
+    assert_eq!(says, "node3 holds y = 2 back, waiting for x = 1.");
 }

@@ -250,13 +250,12 @@ impl Divider<'_> {
             let own = entries.iter().filter(|other| other.is_from(entry.passage));
             let is_whole = own.clone().count() == entry.passage.clauses.len();
             let opening = &entry.passage.clauses[0];
-            let keeps_heading =
-                opening.heading.is_none() && own.clone().any(|other| other.clause == opening);
-            let partial = own.rev().find_map(|other| other.clause.heading.as_ref());
-            partial
-                .filter(|_| !is_whole && !keeps_heading)
-                .unwrap_or(&entry.passage.heading)
-                .clone()
+            let partial = if own.clone().any(|other| other.clause == opening) {
+                opening.heading.as_ref().filter(|_| !is_whole)
+            } else {
+                own.rev().find_map(|other| other.clause.heading.as_ref())
+            };
+            partial.unwrap_or(&entry.passage.heading).clone()
         };
         // A repetition is named after what it has most of. An arrival has no episode.
         let weight = |entry: &&Entry<'_>| match entry.passage.episodes.len() {

@@ -70,8 +70,8 @@ impl Clause {
         self
     }
 
-    /// If an episode takes several steps, each has the heading of its last clause that has one.
-    /// The first keeps that of the episode, unless the first clause has its own.
+    /// If an episode takes several steps, the first has the heading of its first clause, and each
+    /// other that of its last clause with one. The default is the episode's.
     pub fn headed(mut self, heading: impl Into<String>) -> Clause {
         self.heading = Some(heading.into());
         self

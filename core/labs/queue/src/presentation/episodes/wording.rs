@@ -237,7 +237,7 @@ impl JobWriter<'_> {
             (Fact::Refused(_) | Fact::TooFewReplicas, _) => return "Refusal".into(),
             (Fact::Abandoned, _) => return "Failure".into(),
             (Fact::Lost(..), _) => return "Loss".into(),
-            (Fact::Answered, _) => return "Answer".into(),
+            (Fact::Answered { .. }, _) => return "Answer".into(),
             (Fact::Retried(_) | Fact::KeepsRetrying(_), _) => return "Retry".into(),
             (Fact::Queued, _) => return "Request waits".into(),
             (Fact::Duplicate { .. }, _) => return "Duplicate".into(),
@@ -336,7 +336,8 @@ impl JobWriter<'_> {
                 format!("lost {}", loss_reason(trace, &cx.ctx.names, record)),
             ),
             Fact::SentToPaused(_, to) => ("go", format!("to {}, which is paused", cx.ctx.name(to))),
-            Fact::Answered => ("receive", transmission()),
+            Fact::Answered { follows_loss: true } => ("receive", transmission() + " on another attempt"),
+Fact::Answered { .. } => ("receive", transmission()),
             Fact::Corrupted => (
                 "receive",
                 format!("a damaged copy of {message}, because checksums are switched off"),
