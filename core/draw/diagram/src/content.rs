@@ -95,8 +95,14 @@ impl<'a> Content<'a> {
         let pinned = view.pinned_records(trace, index);
         let lanes = Lanes::of(run, index, view);
         let mut pinned_messages = view.pinned_messages(trace, &pinned);
-        // A delayed message is drawn even if it is bookkeeping, but it does not open a group.
-        for &(id, _) in index.delayed() {
+        // A message that is delayed or starts a step is drawn even if it is bookkeeping, but it does
+        // not open a group.
+        let receives = pinned
+            .iter()
+            .map(|&id| trace.record(id))
+            .filter(|record| record.kind == RecordKind::Receive);
+        let delayed = index.delayed().iter().map(|&(id, _)| id);
+        for id in delayed.chain(receives.map(|record| record.message)) {
             let message = trace.message(id);
             let joins_lanes = lanes.of_node(message.from) != lanes.of_node(message.to);
             if joins_lanes && !view.hidden.contains(&run.message_kind(id)) {

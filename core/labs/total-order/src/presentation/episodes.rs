@@ -195,7 +195,8 @@ impl Episodes {
             _ if node == SEQUENCER || cx.ctx.setup.deliver_on_receive => None,
             None => Some(Blocker::OwnNumber(SEQUENCER)),
             Some(&number) => {
-                (number != next && !cx.ctx.setup.skip_gaps).then_some(Blocker::Number(next))
+                // A number that was given twice waits for nothing that could come.
+                (number > next && !cx.ctx.setup.skip_gaps).then_some(Blocker::Number(next))
             }
         }
     }
@@ -297,7 +298,7 @@ fn describe_dependence(cx: &Cx<'_>, fault: &Record) -> Option<&'static str> {
         _ if setup.no_acks || setup.deliver_on_receive || setup.processes == 1 => None,
         RecordKind::Crash | RecordKind::Pause => Some(match (setup.sequencer, fault.node) {
             (false, _) => {
-                "New multicasts still need its acknowledgement, or a later message from it."
+                "Each delivery still needs a message from it with a late enough timestamp."
             }
             (true, SEQUENCER) => "No other process can number multicasts.",
             (true, _) => "It is not the sequencer, so the order does not depend on it.",

@@ -323,7 +323,11 @@ impl RunRow<'_> {
             ArrowEnd::Head(0.0),
         );
         Some(ArrowLine {
-            dash: if is_held && !is_still { Some((4.0, 3.0)) } else { line.dash },
+            dash: if is_held && !is_still {
+                Some((4.0, 3.0))
+            } else {
+                line.dash
+            },
             ..line
         })
     }

@@ -175,6 +175,8 @@ impl RunRow<'_> {
         // A request that is refused, or has to wait, concerns only its process.
         let requester = match self.run.action_of(id) {
             Some(Action::Request(request)) => self.content.lanes.of_node(request.node),
+            // So does a message within a group.
+            _ if kind.ticks() => self.content.lanes.of_node(self.trace.record(id).node),
             _ => None,
         };
         let local = self
@@ -208,7 +210,8 @@ impl RunRow<'_> {
             }
         }
         self.painter.owner = None;
-        self.painter.add_hitbox(id, (x, at.1), cross.is_some());
+        self.painter
+            .add_hitbox(id, (x, at.1), cross.is_some() || kind.ticks());
         // A violation's number goes to the event that completes it.
         let culprit = self
             .view

@@ -102,7 +102,9 @@ pub(super) enum Fact {
     Lost(&'static str, NodeId),
     SentToPaused(&'static str, NodeId),
     /// An answer arrives after a loss, a pause or a retry.
-    Answered { follows_loss: bool },
+    Answered {
+        follows_loss: bool,
+    },
     Unroutable,
     TooFewReplicas,
     Duplicate {

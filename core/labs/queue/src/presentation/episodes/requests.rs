@@ -106,8 +106,11 @@ impl QueueNarrator {
         let last_fault = self.last_fault;
         let entries = self.entries(job);
         let mut recent = entries.iter().filter(|told| told.record > last_fault);
-        let is_new = matches!(fact, Fact::Delivered(_) | Fact::Reserved | Fact::Answered { .. })
-            || recent.all(|told| (told.node, told.message, told.fact) != (node, message, fact));
+        let is_new = matches!(
+            fact,
+            Fact::Delivered(_) | Fact::Reserved | Fact::Answered { .. }
+        ) || recent
+            .all(|told| (told.node, told.message, told.fact) != (node, message, fact));
         if is_new {
             entries.push(Entry {
                 record,
@@ -373,7 +376,11 @@ impl QueueNarrator {
         };
         if is_needed {
             self.jobs[job].awaited = None;
-            if let Some(told) = self.entries(job).last().filter(|told| told.fact.is_setback()) {
+            if let Some(told) = self
+                .entries(job)
+                .last()
+                .filter(|told| told.fact.is_setback())
+            {
                 let follows_loss = matches!(told.fact, Fact::Lost(..));
                 self.tell(event, job, Fact::Answered { follows_loss });
             }

@@ -336,13 +336,18 @@ impl JobWriter<'_> {
                 format!("lost {}", loss_reason(trace, &cx.ctx.names, record)),
             ),
             Fact::SentToPaused(_, to) => ("go", format!("to {}, which is paused", cx.ctx.name(to))),
-            Fact::Answered { follows_loss: true } => ("receive", transmission() + " on another attempt"),
-Fact::Answered { .. } => ("receive", transmission()),
+            Fact::Answered { follows_loss: true } => {
+                ("receive", transmission() + " on another attempt")
+            }
+            Fact::Answered { .. } => ("receive", transmission()),
             Fact::Corrupted => (
                 "receive",
                 format!("a damaged copy of {message}, because checksums are switched off"),
             ),
-            Fact::Ignored => ("ignore", format!("{message}, because that poll has ended")),
+            Fact::Ignored => (
+                "ignore",
+                format!("{message}, because it answers an earlier poll that has ended"),
+            ),
             Fact::Processed => ("process", message.into()),
             Fact::Abandoned => ("give", format!("up on {message}")),
             Fact::AckSent => ("send", format!("an ack for {message}")),

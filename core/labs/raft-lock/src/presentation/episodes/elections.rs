@@ -126,7 +126,7 @@ impl Election {
 #[derive(Clone, Copy)]
 pub(super) enum StepDown {
     NoMajority,
-    HigherTerm(NodeId),
+    HigherTerm(NodeId, u32),
     Removed,
 }
 
@@ -408,7 +408,7 @@ impl Observer<'_, '_> {
         (server.role, server.term, server.config) = (status.role, status.term, status.config);
         match status.role {
             Role::Leader if !was_leader => self.on_win(status.term),
-            Role::Follower if was_leader => self.on_step_down(is_new_term),
+            Role::Follower if was_leader => self.on_step_down(status.term, is_new_term),
             Role::Follower => self.withdraw(status.term),
             _ => {}
         }
@@ -472,12 +472,12 @@ impl Observer<'_, '_> {
         (self.state.last_win, self.state.last_election) = (Some(episode), Some(episode));
     }
 
-    fn on_step_down(&mut self, is_new_term: bool) {
+    fn on_step_down(&mut self, term: u32, is_new_term: bool) {
         let (input, record) = (self.state.input, self.at(self.state.input));
         let owner = self.log.owner(input);
         let (reason, episode) = match record.kind {
             RecordKind::Receive if is_new_term => (
-                StepDown::HigherTerm(self.cx.history.trace.message(record.message).from),
+                StepDown::HigherTerm(self.cx.history.trace.message(record.message).from, term),
                 self.log.begin(&STEP_DOWN, input),
             ),
             RecordKind::Timeout => (StepDown::NoMajority, self.begin_at_input(&STEP_DOWN)),
@@ -489,7 +489,7 @@ impl Observer<'_, '_> {
         self.take_effects(episode);
         self.log.decide(episode, self.id);
         match reason {
-            StepDown::HigherTerm(_) => {
+            StepDown::HigherTerm(..) => {
                 self.log.feature(input);
                 self.state.effects_owner = owner;
             }

@@ -29,7 +29,9 @@ impl Writer<'_, '_> {
     pub(super) fn election_clause(&self, id: RecordId, fact: &Fact) -> Option<Clause> {
         Some(match *fact {
             Fact::FirstTimeout => self.clause(id, "time", "out first"),
-            Fact::TimeoutAfterLoss => self.clause(id, "time", "out after a lost heartbeat"),
+            Fact::TimeoutAfterLoss => {
+                self.clause(id, "time", "out after a leader's message to it was lost")
+            }
             Fact::Campaign { is_prevote, .. } if is_prevote => self
                 .clause(id, "run", "a PreVote")
                 .shared()
@@ -67,8 +69,8 @@ impl Writer<'_, '_> {
             Fact::StepDown(reason) => {
                 let cause = match reason {
                     StepDown::NoMajority => "hears from no majority".into(),
-                    StepDown::HigherTerm(sender) => {
-                        format!("sees {}'s higher term", self.name(sender))
+                    StepDown::HigherTerm(sender, term) => {
+                        format!("sees {}'s higher term {term}", self.name(sender))
                     }
                     StepDown::Removed => "is no longer a voter".into(),
                 };
