@@ -260,7 +260,13 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
         None => read_text(name)?,
     };
     if is_script_file(name, &source) || (may_be_script(&source) && !is_other_kind(name, &source)) {
-        let compiled = script::compile(&source, None).context(name)?;
+        let with_advice = |error| match script::correct(&source, None, &error) {
+            Some(correction) => format!("{error}; this line would work: {}", correction.line),
+            None => error.to_string(),
+        };
+        let compiled = script::compile(&source, None)
+            .map_err(with_advice)
+            .context(name)?;
         warn_about(
             name,
             compiled.notes.iter().chain(&compiled.scenario.warnings()),

@@ -17,6 +17,11 @@ pub fn complete(text: &str, caret: usize, previous: Option<&Scenario>) -> Vec<Co
     lightcone_script::complete(BUILT_IN, text, caret, previous)
 }
 
+/// [`lightcone_script::correct`] with the built-in labs.
+pub fn correct(text: &str, previous: Option<&Scenario>, error: &ScriptError) -> Option<Correction> {
+    lightcone_script::correct(BUILT_IN, text, previous, error)
+}
+
 /// [`lightcone_script::is_script`] with the built-in labs.
 pub fn is_script(text: &str) -> bool {
     lightcone_script::is_script(BUILT_IN, text)

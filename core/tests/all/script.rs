@@ -1,5 +1,6 @@
 //! Scripts: their language, their other notations, and editing them.
 
+mod corrections;
 mod detection;
 mod editing;
 mod holding;

@@ -1,6 +1,6 @@
 //! The Script panel: its commands, and what it shows.
 
-use lightcone_script::ScriptError;
+use lightcone_script::{Correction, ScriptError};
 use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
@@ -32,6 +32,7 @@ pub enum ScriptCommand {
 pub struct ScriptView {
     pub text: String,
     pub error: Option<ScriptError>,
+    pub correction: Option<Correction>,
     /// The equivalent script, if the text is in another notation.
     pub translation: Option<String>,
     /// Sentences about the script, and the result of the current line.

@@ -14,6 +14,7 @@
 
 mod command;
 mod complete;
+mod correction;
 mod detect;
 pub mod edit;
 mod header;
@@ -30,6 +31,7 @@ mod vocabulary;
 mod words;
 
 pub use complete::complete;
+pub use correction::{Correction, correct};
 pub use detect::{is_script, lab_id, title};
 pub use messages::{MessageFate, describe_message, describe_obstacle, message_command};
 pub use placement::Placement;

@@ -8,6 +8,24 @@ fn inserted(text: &str, command: &str, insertion: Insertion) -> (String, Vec<Str
 }
 
 #[test]
+fn a_delayed_message_is_late_for_the_later_commands() {
+    let text = "lab causal-kv\nclient1 put node1 x 1\nclient2 get node2 x, client2 put node2 y 2\nwait 5\nclient1 get node3 y";
+    let before = run(text);
+    let mut messages = before.trace().messages.iter_from(0).zip(0..);
+    let (x, id) = messages
+        .find(|(message, _)| (message.from, message.to) == (0, 2))
+        .unwrap();
+    let time = Insertion::Between(ActionTime::After(x.send));
+    let after = run(&inserted(text, &format!("deliver {id} in 200"), time).0);
+    assert_eq!(
+        times_ms(&after, RecordKind::Request),
+        times_ms(&before, RecordKind::Request)
+    );
+    let story = lightcone_test_support::stories::story_text(&after);
+    assert!(story.contains("node3 holds y = 2 back"), "{story}");
+}
+
+#[test]
 fn a_command_in_the_past_drops_only_what_cannot_happen() {
     let at_15 = Insertion::Between(ActionTime::At(15_000));
     let (text, dropped) = inserted(

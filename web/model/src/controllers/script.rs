@@ -12,7 +12,7 @@ use crate::storage::{Storage, StorageArea};
 use lightcone_base::format::{pluralize, shorten};
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::Scenario;
-use lightcone_script::{self as script, ScriptError};
+use lightcone_script::{self as script, Correction, ScriptError};
 use lightcone_split::split_point;
 use std::rc::Rc;
 
@@ -28,6 +28,7 @@ struct Draft {
     replaced: String,
     /// `None` for a text in another notation.
     error: Option<ScriptError>,
+    correction: Option<Correction>,
 }
 
 pub struct ScriptPanel {
@@ -105,6 +106,7 @@ fn shown_view(page: &Page) -> ScriptView {
             .filter(|_| error.is_none())
             .map(|draft| draft.replaced.clone()),
         error,
+        correction: draft.and_then(|draft| draft.correction.clone()),
         notes,
         current_line: command.map(|command| command.line),
         history: Rc::clone(&page.script.history),
@@ -160,6 +162,14 @@ fn set_draft(page: &mut Page, draft: Option<(String, Option<ScriptError>)>) {
         .storage()
         .replace(StorageArea::Session, DRAFT_STORAGE_KEY, unsaved);
     page.script.draft = draft.map(|(text, error)| Draft {
+        correction: error.as_ref().and_then(|error| {
+            script::correct(
+                page.labs(),
+                &text,
+                Some(page.store.read().run().scenario()),
+                error,
+            )
+        }),
         text,
         error,
         replaced: page.store.read().script_text(),

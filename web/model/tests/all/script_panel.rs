@@ -37,6 +37,15 @@ fn assert_text_gives_the_run(tab: &Tab) {
 }
 
 #[test]
+fn an_error_comes_with_a_text_that_corrects_it() {
+    let mut tab = started("P1 local");
+    type_text(&mut tab, "P2 sned P1 hi\nP1 local");
+    let correction = panel(&tab).correction.unwrap();
+    type_text(&mut tab, &correction.text);
+    assert_eq!(tab.session().script_text(), "P2 send P1 hi\nP1 local");
+}
+
+#[test]
 fn an_error_keeps_the_last_good_run_and_survives_a_click_and_a_reload() {
     let mut tab = started("P1 local");
     type_text(&mut tab, "P1 local\nP2 local");

@@ -96,6 +96,15 @@ pub(crate) fn ScriptPanel(
                             <b>{ format!("Line {}, column {}: ", error.line, error.column) }</b>
                             { &error.message }
                             { ". " }
+                            if let Some(correction) = &view.correction {
+                                <button
+                                    class="link inline"
+                                    onclick={send(on_command, ScriptCommand::Edit(correction.text.clone()))}
+                                >
+                                    { format!("Change to “{}”", correction.line) }
+                                </button>
+                                { " · " }
+                            }
                             <button
                                 class="link inline"
                                 title="Go back to the last text without an error"

@@ -5,7 +5,7 @@ use super::{
     with_current_settings, with_rows_of,
 };
 use crate::command::Verb;
-use crate::parse::Script;
+use crate::parse::{Script, read_statements};
 use crate::print::with_time;
 use crate::source::{LineKind, lines};
 use crate::words::{Fragment, join};
@@ -178,25 +178,83 @@ fn insert_before(text: &str, command: &Range<usize>, line: &str) -> (String, usi
     (insert_line(text, start, line), start)
 }
 
-/// Adds a command to the script of `run`.
+/// The same script with `at` before each later command that waits for the one above it. `None`
+/// if there is none.
+fn with_fixed_times(compiled: &CompiledScript, script: &Script, after_us: u64) -> Option<String> {
+    let (text, mut replacements) = (compiled.text(), Vec::new());
+    for first in script.instants().map(|instant| &instant[0]) {
+        let placement = compiled
+            .placements
+            .iter()
+            .find(|placement| placement.span == first.span)?;
+        let is_later = matches!(placement.time, ActionTime::At(us) if us > after_us);
+        let is_pause = matches!(first.command.verb, Verb::Wait | Verb::Until);
+        if first.time.is_some() || first.is_in_row || is_pause || !is_later {
+            continue;
+        }
+        let (start, time) = (first.span.start, with_time(placement.time, ""));
+        // Only the start of a line can have a time.
+        let before = text[..start].trim_end_matches([' ', '\t']);
+        replacements.push(match before.strip_suffix([',', ';']) {
+            Some(kept) => (kept.len()..start, format!("\n{time}")),
+            None => (start..start, time),
+        });
+    }
+    (!replacements.is_empty()).then(|| replace_spans(text, replacements))
+}
+
+fn changes_message(command: &str, script: &Script) -> bool {
+    let statements = read_statements(Fragment::of(command), &script.vocabulary);
+    statements.is_ok_and(|all| all.iter().any(|one| one.command.verb.changes_message()))
+}
+
+/// Adds a command to the script of `run`. If it changes a message, the later ones keep their times:
+/// a delayed message that they waited for would not be late.
 pub fn insert(
     compiled: &CompiledScript,
     run: &Run,
     command: &str,
     insertion: Insertion,
 ) -> Result<EditedScript> {
+    let (labs, scenario) = (compiled.labs, &compiled.scenario);
+    let script = Script::parse(labs, compiled.text(), Some(scenario))?;
+    if let Insertion::Between(time) = insertion
+        && changes_message(command, &script)
+        && !scenario.setup.is_holding_at(time_us(run, time))
+        && let Some(text) = with_fixed_times(compiled, &script, time_us(run, time))
+    {
+        return insert(
+            &compile_script(labs, &text, Some(scenario))?,
+            run,
+            command,
+            insertion,
+        );
+    }
+    insert_parsed(compiled, &script, run, command, insertion)
+}
+
+fn time_us(run: &Run, time: ActionTime) -> u64 {
+    match time {
+        ActionTime::At(us) => us,
+        ActionTime::After(id) => run.trace().record(id).at_us,
+    }
+}
+
+fn insert_parsed(
+    compiled: &CompiledScript,
+    script: &Script,
+    run: &Run,
+    command: &str,
+    insertion: Insertion,
+) -> Result<EditedScript> {
     let labs = compiled.labs;
     let (scenario, mut text) = (&compiled.scenario, compiled.text().to_string());
-    let script = Script::parse(labs, &text, Some(scenario))?;
     let time = match insertion {
         Insertion::AtEnd => ActionTime::At(scenario.until_us),
         Insertion::Between(time) => time,
         Insertion::InsteadOfRest(us) => ActionTime::At(us),
     };
-    let at_us = match time {
-        ActionTime::At(us) => us,
-        ActionTime::After(id) => run.trace().record(id).at_us,
-    };
+    let at_us = time_us(run, time);
     let statements = &script.statements;
     let end = statements.iter().rfind(|statement| {
         statement.command.verb == Verb::Until && [1, statements.len()].contains(&statement.number)
@@ -212,7 +270,7 @@ pub fn insert(
         .iter()
         .any(|statement| statement.is_in_row && later.first() == Some(&statement.span));
     if splits_rows {
-        let edited = insert(&without_rows(compiled, &script)?, run, command, insertion)?;
+        let edited = insert(&without_rows(compiled, script)?, run, command, insertion)?;
         return Ok(match with_rows_of(labs, &text, &edited.compiled.scenario) {
             Some(compiled) => EditedScript {
                 compiled,

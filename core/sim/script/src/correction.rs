@@ -1,0 +1,299 @@
+//! Finds a line that works in place of one with an error.
+//!
+//! Candidates are made from the user's words, ranked by how many of them they keep, and compiled.
+//! So no error needs its own advice, and no advice is wrong about the grammar.
+
+use crate::edit::replace_spans;
+use crate::parse::{Script, split_time};
+use crate::source::{HEADER_KEYWORDS, Line, LineKind, lines};
+use crate::vocabulary::{KEYWORDS, Vocabulary, keyword_of, literal, usage};
+use crate::words::{Dialect, Word};
+use crate::{ScriptError, compile, complete};
+use lightcone_scenario::console::COMMANDS;
+use lightcone_scenario::{Labs, Scenario};
+use lightcone_spec::{Operation, ParamType};
+use lightcone_split::split_point;
+use lightcone_trace::NodeId;
+
+/// Longer scripts and lines are not typed by hand, and would take long to try.
+const TEXT_BYTES_MAX: usize = 50_000;
+const LINE_BYTES_MAX: usize = 300;
+/// How many candidates are parsed, and how many of those are simulated.
+const PARSED_MAX: usize = 60;
+const SIMULATED_MAX: usize = 4;
+/// Words that have less in common than this, in percent, are unrelated.
+const SIMILARITY_MIN: usize = 50;
+/// What a word that the user did not type takes from a candidate's score.
+const NEW_WORD_COST: usize = 20;
+const FILLER_WORDS: [&str; 19] = [
+    "the", "an", "to", "from", "at", "on", "in", "into", "for", "with", "and", "of", "then", "is",
+    "lock", "message", "server", "please", "now",
+];
+
+/// A line that works in place of one with an error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Correction {
+    pub line: String,
+    /// The whole script with that line. Later lines may have errors too.
+    pub text: String,
+}
+
+/// For an error from [`compile`]. `None` if no change of its line helps, as when a run is too long.
+#[split_point("script")]
+pub fn correct(
+    labs: Labs,
+    text: &str,
+    previous: Option<&Scenario>,
+    error: &ScriptError,
+) -> Option<Correction> {
+    let all = lines(Some(text).filter(|text| text.len() <= TEXT_BYTES_MAX)?);
+    let faulty = *all.iter().find(|line| line.whole.line == error.line)?;
+    let is_well_formed = |text: &str| match Script::parse(labs, text, previous) {
+        Ok(Script {
+            statements,
+            vocabulary,
+            ..
+        }) => statements
+            .iter()
+            .filter(|statement| statement.first_word().line == error.line)
+            .all(|statement| statement.has_role(&vocabulary) || statement.is_valid(&vocabulary)),
+        Err(other) => other.line > error.line,
+    };
+    if faulty.whole.text.len() > LINE_BYTES_MAX || error.command.is_none() && is_well_formed(text) {
+        return None;
+    }
+    let span = |line: &Line<'_>| line.whole.offset..line.whole.offset + line.whole.text.len();
+    // Later commands cannot make this one work, but their errors would hide its own.
+    let later = all.iter().filter(|line| {
+        line.whole.line > error.line
+            && line.kind == LineKind::Body
+            && line.whole.split_label().is_none()
+    });
+    let trial = replace_spans(
+        text,
+        later.map(|line| (span(line), String::new())).collect(),
+    );
+    let with_line =
+        |text: &str, line: &str| replace_spans(text, vec![(span(&faulty), line.into())]);
+    let works = |line: &String| {
+        let result = compile(labs, &with_line(&trial, line), previous);
+        result.err().is_none_or(|other| other.line > error.line)
+    };
+
+    let mut candidates = edits(labs, text, previous, faulty, error.column);
+    if let Ok(script) = Script::without_statements(labs, &all, previous) {
+        candidates.extend(rewrites(&script, faulty).unwrap_or_default());
+    }
+    candidates.retain(|line| !line.is_empty() && line != faulty.whole.text);
+    candidates.sort_by_cached_key(|line| distance(faulty.whole.text, line));
+    candidates.dedup();
+    candidates.truncate(PARSED_MAX);
+    let plausible = candidates
+        .into_iter()
+        .filter(|line| is_well_formed(&with_line(&trial, line)));
+    // In a script, in Mermaid and in PlantUML.
+    let comments = ["#", "%%", "'"].map(|sign| format!("{sign} {}", faulty.whole.text));
+    let line = plausible.take(SIMULATED_MAX).chain(comments).find(works)?;
+    Some(Correction {
+        text: with_line(text, &line),
+        line,
+    })
+}
+
+fn plain_words(line: &str) -> impl Iterator<Item = &str> + Clone {
+    let words = line.split(|c: char| !c.is_alphanumeric() && !"_-/.".contains(c));
+    words.filter(|word| word.contains(char::is_alphanumeric))
+}
+
+fn is_number(word: &str) -> bool {
+    word.starts_with(|c: char| c.is_ascii_digit())
+}
+
+/// In percent, and 0 for unrelated words.
+fn similarity(a: &str, b: &str) -> usize {
+    let (a, b) = (a.to_lowercase(), b.to_lowercase());
+    let percent = 100 - 100 * strsim::osa_distance(&a, &b) / a.len().max(b.len()).max(1);
+    match percent {
+        SIMILARITY_MIN.. => percent,
+        _ if a.len().min(b.len()) > 2 && (a.contains(&b) || b.contains(&a)) => SIMILARITY_MIN,
+        _ => 0,
+    }
+}
+
+/// How much of the typed words a candidate loses, and how much it makes up.
+fn distance(typed: &str, candidate: &str) -> usize {
+    let best = |word: &str, line: &str| {
+        plain_words(line)
+            .map(|other| similarity(word, other))
+            .fold(0, usize::max)
+    };
+    let meaningful = plain_words(typed).filter(|word| !FILLER_WORDS.contains(word));
+    let lost: usize = meaningful.map(|word| 100 - best(word, candidate)).sum();
+    let new_words = plain_words(candidate).filter(|word| best(word, typed) == 0);
+    lost + NEW_WORD_COST * new_words.count()
+}
+
+/// The line with another word at the error, or with none.
+fn edits(
+    labs: Labs,
+    text: &str,
+    previous: Option<&Scenario>,
+    line: Line<'_>,
+    column: usize,
+) -> Vec<String> {
+    let Ok(words) = line.whole.words(Dialect::Script) else {
+        return ["\"", "}", "]", ")"]
+            .map(|closing| format!("{}{closing}", line.whole.text))
+            .into();
+    };
+    let Some(word) = words.iter().rfind(|word| word.column <= column) else {
+        return Vec::new();
+    };
+    let before = &text[line.whole.offset..word.span.start];
+    let after = &text[word.span.end..line.whole.offset + line.whole.text.len()];
+    let offers = |caret: usize| {
+        complete(labs, text, caret, previous)
+            .into_iter()
+            .map(|offer| offer.text)
+    };
+    let mut replacements = vec![word.to_source() + ":"];
+    for offer in offers(word.span.start) {
+        // Any text would do as a title, and any number for some setting.
+        let takes_anything = offer.ends_with('=') || HEADER_KEYWORDS.contains(&offer.as_str());
+        if takes_anything && similarity(word.key.as_ref().unwrap_or(&word.text), &offer) == 0 {
+            continue;
+        }
+        replacements.push(if offer.ends_with('=') {
+            offer + &word.text
+        } else {
+            offer
+        });
+    }
+    if let Word { key: Some(key), .. } = word {
+        let values = offers(word.span.start + key.len() + 1);
+        replacements.extend(
+            values.map(|value| format!("{key}={}", value.rsplit('=').next().unwrap_or_default())),
+        );
+    }
+    let mut candidates = Vec::new();
+    if let LineKind::Header(keyword) = line.kind {
+        candidates.push(usage(keyword).into());
+    }
+    for replacement in replacements {
+        candidates.extend([after, ""].map(|end| format!("{before}{replacement}{end}")));
+    }
+    candidates.extend([after, ""].map(|end| format!("{}{end}", before.trim_end()).trim().into()));
+    candidates
+}
+
+/// Each kind of command, filled with the line's words in whatever order they stand.
+fn rewrites(script: &Script, line: Line<'_>) -> Option<Vec<String>> {
+    let vocabulary = &script.vocabulary;
+    if line.kind != LineKind::Body || script.rows.has_line(&line) {
+        return None;
+    }
+    let command = split_time(line.whole, vocabulary).map_or(line.whole, |(_, rest)| rest);
+    let time = &line.whole.text[..command.offset - line.whole.offset];
+    let words = TypedWords::sort(command.text, vocabulary);
+    let requests = vocabulary
+        .operations_of(None)
+        .filter_map(|operation| words.request(script, operation));
+    let is_mentioned = |usage: &&str| {
+        words
+            .others
+            .iter()
+            .any(|word| similarity(word, keyword_of(usage)) > 0)
+    };
+    let keywords = KEYWORDS
+        .iter()
+        .map(|(usage, _)| *usage)
+        .filter(is_mentioned);
+    let usages = COMMANDS.iter().map(|command| command.usage).chain(keywords);
+    let others = usages.map(|usage| words.fill(usage, vocabulary));
+    Some(
+        others
+            .chain(requests)
+            .map(|command| format!("{time}{command}"))
+            .collect(),
+    )
+}
+
+struct TypedWords<'a> {
+    processes: Vec<NodeId>,
+    /// The verb and the arguments.
+    others: Vec<&'a str>,
+}
+
+impl<'a> TypedWords<'a> {
+    fn sort(command: &'a str, vocabulary: &Vocabulary) -> TypedWords<'a> {
+        let (mut processes, mut others) = (Vec::new(), Vec::new());
+        for word in plain_words(command).filter(|word| !FILLER_WORDS.contains(word)) {
+            match vocabulary.find(word) {
+                Some(node) => processes.push(node),
+                None => others.push(word),
+            }
+        }
+        TypedWords { processes, others }
+    }
+
+    fn request(&self, script: &Script, operation: &Operation) -> Option<String> {
+        let roles = script.vocabulary.machine.roles();
+        // Those that the user has named come first.
+        let mut unused = self.processes.clone();
+        unused.extend((0..roles.len() as NodeId).filter(|node| !self.processes.contains(node)));
+        let mut take_process = |wanted: &[&str]| {
+            let fits =
+                |&node: &NodeId| wanted.is_empty() || wanted.contains(&roles[usize::from(node)]);
+            let node = unused.remove(unused.iter().position(fits)?);
+            Some(literal(script.vocabulary.name(node)))
+        };
+        let verb = self
+            .others
+            .iter()
+            .position(|word| similarity(word, operation.name) > 0);
+        let mut values = self
+            .others
+            .get(verb.unwrap_or(0) + 1..)
+            .unwrap_or_default()
+            .to_vec();
+        // Keys and names come before numbers.
+        values.sort_by_key(|value| is_number(value));
+        let mut words = vec![take_process(operation.at)?, operation.name.into()];
+        for param in operation.args {
+            let usual = script.scenario.suggestions(operation, param);
+            let known = values
+                .iter()
+                .position(|value| usual.iter().any(|other| other == value));
+            let is_optional = param.default.is_some();
+            words.push(match param.takes {
+                ParamType::Node(roles) | ParamType::NodeOr { roles, .. }
+                    if !is_optional || !values.is_empty() =>
+                {
+                    take_process(roles)?
+                }
+                ParamType::Text { .. } | ParamType::Json if !values.is_empty() => {
+                    values.remove(known.unwrap_or(0)).into()
+                }
+                _ if is_optional => break,
+                _ if !values.is_empty() => values.remove(0).into(),
+                _ => usual.into_iter().next()?,
+            });
+        }
+        Some(words.join(" "))
+    }
+
+    /// An example such as `delay P1 P2 40` with the user's processes and numbers.
+    fn fill(&self, usage: &str, vocabulary: &Vocabulary) -> String {
+        let mut numbers = self.others.iter().copied().filter(|word| is_number(word));
+        let unnamed =
+            (0..vocabulary.names.len() as NodeId).filter(|node| !self.processes.contains(node));
+        let mut processes = self.processes.iter().copied().chain(unnamed);
+        let fill_word = |word: &str| match word.strip_prefix('P') {
+            Some(number) if is_number(number) => Some(literal(vocabulary.name(processes.next()?))),
+            _ if word.parse::<u64>().is_ok() => Some(numbers.next().unwrap_or(word).into()),
+            _ => Some(word.into()),
+        };
+        Vec::from_iter(usage.split(' ').filter_map(fill_word)).join(" ")
+    }
+}
