@@ -18,6 +18,8 @@ test('the diagram follows the text, which completes, shows errors and takes name
   await expect(page.locator('.script-error')).toContainText('Line 3, column 7: there is no process "P99"');
   await expect(page.getByRole('region', { name: 'Commands' })).toContainText('P1 send TO MESSAGE');
   await clean(page, 'the script with an error');
+  await button(page, 'Change to “crash P1”').click();
+  await expect(scriptText(page)).toHaveValue(/crash P1$/);
 
   await scriptText(page).fill('# mine\nP1 send P2 hi');
   await expect.poll(() => records(page, 'crash')).toEqual([]);
