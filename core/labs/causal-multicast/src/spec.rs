@@ -148,6 +148,8 @@ pub(super) static SPEC: LabSpec = LabSpec {
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = lightcone_lab_common::peers::PHRASES;
+    profile.process_nouns = &[("process|node", "P")];
     profile.textbook_settings = &[("links", "\"unordered\"")];
     profile.rows = Some(RowSend::ToAll);
     profile.message_names = &["Multicast", "Message"];

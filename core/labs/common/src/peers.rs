@@ -11,6 +11,59 @@ use std::sync::Arc;
 /// readable diagram.
 pub const PROCESSES_MAX: u64 = 26;
 
+/// The courses' words for `local`, `send` and `multicast` in a script.
+#[doc(hidden)]
+pub const PHRASES: &[(&str, &str)] = &[
+    (
+        "do|has|perform|execute? a|an? local|internal event|step|work?",
+        "local",
+    ),
+    (
+        "do|has|perform|execute? a|an? local|internal event? $name",
+        "local as $name",
+    ),
+    ("do|has? an? event|compute|tick", "local"),
+    (
+        "send|multicast|broadcast|bcast|mcast a? message|msg to all|everyone|everybody",
+        "multicast",
+    ),
+    (
+        "send|multicast|broadcast|bcast|mcast message|msg? $m+? to all|everyone|everybody",
+        "multicast $m",
+    ),
+    ("send|sent a? message|msg to @p", "send @p"),
+    ("send|sent @p a message|msg", "send @p"),
+    ("send|sent a message|msg $m to @p", "send @p $m"),
+    (
+        "send|sent|reply|replies|forward message|msg|with? $m+? back? to @p",
+        "send @p $m",
+    ),
+    (
+        "send|sent|reply|replies to? @p message|msg|with? $m+",
+        "send @p $m",
+    ),
+    (
+        "send|multicast|broadcast|bcast|mcast a message|msg to @p+",
+        "multicast to @p",
+    ),
+    (
+        "send|multicast|broadcast|bcast|mcast message|msg? $m+? to @p+",
+        "multicast $m to @p",
+    ),
+    (
+        "multicast|broadcast|bcast|mcast a message|msg $m?",
+        "multicast $m",
+    ),
+    (
+        "multicast|broadcast|bcast|mcast message|msg? $m+?",
+        "multicast $m",
+    ),
+    ("get a|the? message|it from @p", "receive from @p"),
+    ("get a|the? message|it", "receive"),
+    ("get message? $m from @p", "receive $m from @p"),
+    ("get message? $m", "receive $m"),
+];
+
 /// Maximum initial clock value: enough for exercises, and far from overflow.
 const CLOCK_MAX: u64 = 1_000_000;
 

@@ -175,6 +175,8 @@ pub(super) static SPEC: LabSpec = LabSpec {
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = lightcone_lab_common::peers::PHRASES;
+    profile.process_nouns = &[("process|node", "P")];
     profile.message_names = &["Multicast", "Ack", "Order", "Message"];
     profile.examples = &[
         include_str!("../scripts/concurrent.lightcone"),

@@ -86,6 +86,8 @@ pub(super) static SPEC: LabSpec = LabSpec {
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = lightcone_lab_common::peers::PHRASES;
+    profile.process_nouns = &[("process|node", "P")];
     profile.rows = Some(RowSend::ToReceivers);
     profile.message_names = &["Message"];
     profile.examples = &[

@@ -18,6 +18,12 @@ pub struct ScriptProfile {
     /// Kinds of messages that never stop, besides the routine ones. A command does not wait for
     /// them, only for their effects.
     pub background_kinds: &'static [&'static str],
+    /// The courses' words for requests, each with the request that it stands for, as in
+    /// `("unlock $lock", "release $lock")`. The first that fits counts. `a|b` is either word, `a?`
+    /// may be missing, `$a` is any word, `$a+` is several, and `@a` is a process.
+    pub phrases: &'static [(&'static str, &'static str)],
+    /// What the courses put before a process's number, each with the start of the lab's own ids.
+    pub process_nouns: &'static [(&'static str, &'static str)],
     /// What `send` means in a row. `None` if the lab has no rows.
     pub rows: Option<RowSend>,
     /// Short scripts, each with a `title` line. A new run starts with the first.
@@ -32,6 +38,8 @@ impl ScriptProfile {
         needs_fifo: false,
         message_names: &[],
         background_kinds: &[],
+        phrases: &[],
+        process_nouns: &[],
         rows: None,
         examples: &[],
     };

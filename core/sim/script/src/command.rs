@@ -3,6 +3,8 @@
 
 use crate::Result;
 use crate::messages::{MessageFate, MessageQuery};
+use crate::names::check_arguments;
+use crate::phrases::rephrase;
 use crate::vocabulary::{MESSAGE_VERBS, VERBS, Vocabulary, command_keywords, usage};
 use crate::words::{Word, cite, find_meaning, join, join_words};
 use lightcone_base::json::{JsonValue, list, quote};
@@ -144,7 +146,60 @@ fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
 }
 
 impl Command {
+    /// Reads the words as the grammar's own if that works, and otherwise as a phrase.
     pub(crate) fn new(mut words: Vec<Word>, vocabulary: &Vocabulary) -> Command {
+        let exact = Command::exact(words.clone(), vocabulary);
+        if exact.is_certain(vocabulary) {
+            return exact;
+        }
+        let command = Command::rephrased(&words, vocabulary);
+        // Only a payload keeps its exclamation mark.
+        if let Some(last) = words.last_mut()
+            && last.text.len() > 1
+            && last.text.ends_with('!')
+            && command.read_without_roles(vocabulary).is_err()
+        {
+            last.text.pop();
+            return Command::rephrased(&words, vocabulary);
+        }
+        command
+    }
+
+    fn is_certain(&self, vocabulary: &Vocabulary) -> bool {
+        let may_be_phrase = match (self.verb, &self.words[..]) {
+            (Verb::Json, _) => return true,
+            (Verb::Message(_), [_, _, what, ..]) => what.is("it"),
+            (Verb::Request(Some(operation)), [_, _, what]) if operation.name.ends_with("ack") => {
+                what.is("it") || what.is("message")
+            }
+            (Verb::Request(_), [_, _, article, noun]) => article.is("a") && noun.is("message"),
+            // `lock` is a word of its own, and does not abbreviate `locks`.
+            (Verb::Request(Some(operation)), [_, verb]) => !verb.is(operation.name),
+            _ => false,
+        };
+        !may_be_phrase && self.read_without_roles(vocabulary).is_ok()
+    }
+
+    fn rephrased(words: &[Word], vocabulary: &Vocabulary) -> Command {
+        let respell = |word: &mut Word| {
+            if let Some(id) = vocabulary.id_for(&word.text) {
+                word.text = id;
+            }
+        };
+        let mut words = rephrase(words, vocabulary);
+        respell(&mut words[0]);
+        let mut command = Command::exact(words, vocabulary);
+        for i in 1..command.words.len() {
+            if command.is_process_at(i) || command.may_be_process_at(i, vocabulary) {
+                respell(&mut command.words[i]);
+            }
+        }
+        command.receivers.iter_mut().for_each(respell);
+        command
+    }
+
+    /// Reads the grammar's own words.
+    pub(crate) fn exact(mut words: Vec<Word>, vocabulary: &Vocabulary) -> Command {
         if words[0].text.len() > 1 && words[0].text.ends_with(':') {
             words[0].text.pop();
             words[0].span.end -= 1;
@@ -160,9 +215,6 @@ impl Command {
         match verb {
             Verb::Action(Keyword::Partition) => {
                 command.words = command.words.iter().flat_map(split_sides).collect()
-            }
-            Verb::Wait | Verb::Until | Verb::Delay => {
-                drop(command.words.pop_if(|word| word.is("ms")))
             }
             Verb::TIMEOUT | Verb::Message(_) => command.take_event_name(),
             // `as` and `to` may also be a request's payload.
@@ -313,19 +365,6 @@ impl Command {
         resolve: Resolver<'_>,
         number: usize,
     ) -> Result<Effect> {
-        let effect = self.read_effect(vocabulary, resolve, number);
-        match self.words.iter().find(|word| word.is("#")) {
-            Some(sign) if effect.is_err() => sign.error("a comment needs a line of its own"),
-            _ => effect,
-        }
-    }
-
-    fn read_effect(
-        &self,
-        vocabulary: &Vocabulary,
-        resolve: Resolver<'_>,
-        number: usize,
-    ) -> Result<Effect> {
         let first = &self.words[0];
         Ok(match (self.verb, &self.words[1..]) {
             (Verb::Hold, []) => Effect::Hold(true),
@@ -424,6 +463,7 @@ impl Command {
         resolve: Resolver<'_>,
         number: usize,
     ) -> Result<Action> {
+        check_arguments(self)?;
         let id = |word: &Word| resolve(word).map(|node| vocabulary.id(node));
         let ids = |words: &[Word]| words.iter().map(id).collect::<Result<Vec<_>>>();
         let mut words = self.words.clone();

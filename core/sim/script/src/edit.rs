@@ -38,8 +38,15 @@ fn replace_span(text: &str, span: Range<usize>, replacement: &str) -> String {
 /// The line that contains a byte, with its line break.
 fn line_around(text: &str, offset: usize) -> Range<usize> {
     let (before, after) = text.split_at(offset);
-    let start = before.rfind('\n').map_or(0, |end| end + 1);
-    start..after.find('\n').map_or(text.len(), |len| offset + len + 1)
+    let mut start = before.rfind('\n').map_or(0, |end| end + 1);
+    let end = after.find('\n').map_or(text.len(), |len| offset + len + 1);
+    for line in crate::source::split_lines(&text[start..end]) {
+        if offset < start + line.len() || start + line.len() == end {
+            return start..start + line.len();
+        }
+        start += line.len();
+    }
+    start..end
 }
 
 /// `offset` is the start of a line, or the end of the text.
@@ -101,9 +108,7 @@ fn set_header_line(text: &str, keyword: &'static str, value: &str) -> String {
 fn update_settings(mut text: String, old: &Scenario, new: &Scenario) -> Result<String> {
     for (key, value) in changed_settings(old, new) {
         let words = crate::header::words_after(&lines(&text), "set")?;
-        let is_key = |typed: &String| {
-            typed.eq_ignore_ascii_case(key) || (key.contains('.') && typed.starts_with(key))
-        };
+        let is_key = |typed: &String| crate::header::find_key(typed, &[key]).is_some();
         text = match words.into_iter().find(|word| word.key.iter().any(is_key)) {
             Some(word) => replace_span(&text, word.span, &format!("{key}={value}")),
             None => add_header_line(&text, &format!("set {key}={value}")),

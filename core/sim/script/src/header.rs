@@ -1,9 +1,14 @@
 //! Reads the lines that describe the whole run: the lab, its settings and the names.
 
+mod spelling;
+
+pub(crate) use spelling::{find_key, labs_called};
+
 use crate::Result;
-use crate::source::{Line, with_keyword};
+use crate::cleanup::{self, without_tag, without_units};
+use crate::source::{Line, body, with_keyword};
 use crate::vocabulary::Vocabulary;
-use crate::words::{Dialect, Fragment, Word, cite, find_keyword, unknown};
+use crate::words::{Dialect, Fragment, Word, cite, find_keyword, is_any, unknown};
 use lightcone_base::json::{JsonObject, JsonValue, Payload, quote};
 use lightcone_lab_common::peers::PROCESSES_MAX;
 use lightcone_protocol::Lab;
@@ -12,6 +17,18 @@ use lightcone_spec::{Delay, Fields, LinkSettings, Param, ParamType, Setup, Value
 use std::collections::{BTreeMap, BTreeSet};
 
 const ROLES_SETTING: &str = "processes";
+/// How many processes are members from the start, in a lab where others can join.
+const MEMBERS_SETTING: &str = "members";
+/// What the courses call a lab's main processes.
+const SIZE_NOUNS: [&str; 7] = [
+    "process",
+    "processor",
+    "core",
+    "cpu",
+    "node",
+    "server",
+    "replica",
+];
 pub(crate) const NETWORK_KEYS: [&str; 4] = [
     "network.delay",
     "network.loss",
@@ -64,12 +81,12 @@ pub(crate) fn words_after(lines: &[Line<'_>], keyword: &'static str) -> Result<V
                 crate::vocabulary::usage(keyword)
             ));
         }
-        words.extend(
-            line.rest
-                .words(Dialect::Script)?
-                .into_iter()
-                .filter(|word| !word.is_comma()),
-        );
+        let mut own = without_tag(cleanup::words(line.rest, Dialect::Script)?);
+        own.retain(|word| !word.is_comma() && !word.is("and"));
+        if keyword == "set" {
+            own = spelling::with_keys(without_units(own));
+        }
+        words.extend(own);
     }
     Ok(words)
 }
@@ -123,10 +140,17 @@ fn read_lab(
     if let Some(lab) = attached.or_else(|| labs.find(&id)) {
         return Ok(lab);
     }
-    let mut all = lab_ids(labs);
-    if all.contains(&id) {
-        return text.error("this lab needs the Python interpreter, which is not available");
+    match &labs_called(labs, &id)[..] {
+        [] => {}
+        [only] => {
+            return match labs.find(only) {
+                Some(lab) => Ok(lab),
+                None => text.error("this lab needs the Python interpreter, which is not available"),
+            };
+        }
+        several => return text.error(unknown("lab", text.text, several)),
     }
+    let mut all = lab_ids(labs);
     all.retain(|known| {
         known.contains('/') == id.contains('/') || known.ends_with(&format!("/{id}"))
     });
@@ -154,6 +178,8 @@ fn read_setting(param: &Param, word: &Word) -> Result<Value> {
         ParamType::Choice(choices) => {
             quote(find_keyword(&word.value(), choices.iter().copied()).unwrap_or(&word.value()))
         }
+        ParamType::Bool if is_any(&word.with_text(&word.text), "on|yes") => "true".into(),
+        ParamType::Bool if is_any(&word.with_text(&word.text), "off|no") => "false".into(),
         ParamType::Bool => word.text.to_lowercase(),
         ParamType::MillisRange { .. } if let Some(range) = range_json(word) => range,
         _ => word.text.clone(),
@@ -254,7 +280,24 @@ impl Header {
             settings: Vec::new(),
             names: words_after(lines, "names")?,
         };
+        let first_command = body(lines)
+            .next()
+            .map_or(usize::MAX, |line| line.whole.line);
         for word in words_after(lines, "set")? {
+            let is_own = |param: &Param| word.has_key(param.name);
+            let is_short = word
+                .key
+                .as_ref()
+                .is_some_and(|key| !key.contains('.') && find_key(key, &NETWORK_KEYS).is_some());
+            if is_short
+                && word.line > first_command
+                && !header.scenario.lab.spec().setup.iter().any(is_own)
+            {
+                return word.error(format!(
+                    "a setting holds for the whole run; move it to the top, or write: network {}",
+                    word.to_source()
+                ));
+            }
             header.set(word)?;
         }
         Ok(header)
@@ -273,16 +316,13 @@ impl Header {
             .collect();
         let Some(key) = word.key.as_deref() else {
             return word.error(format!(
-                "expected KEY=VALUE without spaces, where KEY is one of {}",
+                "expected KEY=VALUE, where KEY is one of {}",
                 keys.join(", ")
             ));
         };
-        let key = if key == "network.delay_ms" {
-            NETWORK_KEYS[0]
-        } else {
-            key
-        };
-        let Some(key) = find_keyword(key, keys.iter().copied()) else {
+        let sizes = self.scenario.lab.script_profile().size_settings;
+        let size = find_keyword(key, SIZE_NOUNS).and(sizes.first().copied());
+        let Some(key) = find_key(key, &keys).or(size) else {
             return word.error(unknown("setting", key, &keys));
         };
         if let Some(earlier) = self.setting(key) {
@@ -406,6 +446,36 @@ impl Header {
                     set_count(&mut self.scenario.setup, param, count);
                 }
             }
+        }
+    }
+
+    /// Whether a line gives the number of the lab's main processes.
+    pub(crate) fn has_size(&self) -> bool {
+        let sizes = self.scenario.lab.script_profile().size_settings;
+        sizes
+            .first()
+            .is_some_and(|name| self.setting(name).is_some())
+    }
+
+    /// Lets the last processes start as non-members, if they are to join.
+    pub(crate) fn leave_outside(&mut self, starts_outside: &BTreeMap<String, bool>) {
+        let params = self.scenario.lab.spec().setup;
+        let Some(param) = params.iter().find(|param| param.name == MEMBERS_SETTING) else {
+            return;
+        };
+        let ids = self.ids_with(None);
+        let peers = ids.iter().filter(|id| name_stem(id) == name_stem(&ids[0]));
+        let outside = peers
+            .clone()
+            .rev()
+            .take_while(|id| starts_outside.get(*id) == Some(&true))
+            .count();
+        if outside > 0 && self.setting(MEMBERS_SETTING).is_none() {
+            set_count(
+                &mut self.scenario.setup,
+                param,
+                (peers.count() - outside) as u64,
+            );
         }
     }
 

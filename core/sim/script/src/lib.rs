@@ -12,6 +12,7 @@
     )
 )]
 
+mod cleanup;
 mod command;
 mod complete;
 mod correction;
@@ -19,8 +20,10 @@ mod detect;
 pub mod edit;
 mod header;
 mod messages;
+mod names;
 mod notation;
 mod parse;
+mod phrases;
 mod placement;
 mod print;
 mod reference;

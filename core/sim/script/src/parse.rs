@@ -1,12 +1,15 @@
 //! Turns the lines of a script into a scenario without actions, and a list of statements.
 
 use crate::Result;
-use crate::command::{Command, list_members};
+use crate::cleanup::{self, convert_unit};
+use crate::command::{Command, Verb, list_members};
 use crate::header::{Header, read_event_name, read_sentence, textbook_scenario};
+use crate::names;
+use crate::phrases::{split_instant, split_sequence};
 use crate::rows::{Rows, is_row_verb};
 use crate::source::{Line, LineKind, body, lines, with_keyword};
 use crate::vocabulary::{Vocabulary, usage};
-use crate::words::{Dialect, Fragment, Word, find_keyword, span_of};
+use crate::words::{Dialect, Fragment, Word, find_keyword, is_any, span_of};
 use lightcone_base::format::with_thousands;
 use lightcone_scenario::{ACTIONS_MAX, EventKey, Labs, Scenario, read_id};
 use lightcone_trace::ActionTime;
@@ -69,6 +72,8 @@ pub(crate) struct Script {
     /// A sentence before the first command, which is about the start-up.
     pub(crate) opening_sentence: Option<String>,
     pub(crate) event_names: BTreeMap<EventKey, String>,
+    /// Doubts about names.
+    pub(crate) notes: Vec<String>,
 }
 
 impl Script {
@@ -80,6 +85,7 @@ impl Script {
             script.event_names.insert(event, name.name()?);
         }
         script.read_body(&lines)?;
+        script.notes.extend(names::resolve(&mut script.statements)?);
         // A scenario with the most actions is printed with its end.
         if let Some(excess) = script.statements.get(ACTIONS_MAX + 1) {
             return excess.first_word().error(too_many_actions());
@@ -162,13 +168,28 @@ impl Script {
         // Where a command has its processes does not depend on how many there are.
         let provisional = Vocabulary::of(&textbook_scenario(header.scenario.lab));
         let mut named = BTreeSet::new();
+        // For each process that joins or leaves, whether it starts outside.
+        let mut starts_outside = BTreeMap::new();
         for line in body(lines).filter(|line| !rows.has_line(line)) {
             for statement in read_statements(line.whole, &provisional).unwrap_or_default() {
                 let words = statement.command.process_words(&provisional);
                 named.extend(words.flat_map(list_members).map(|word| word.value()));
+                if let Verb::Request(Some(operation)) = statement.command.verb
+                    && ["join", "leave"].contains(&operation.name)
+                {
+                    let id = statement.first_word().value().to_lowercase();
+                    // A printed run has exact times and sizes, and may well contain a refused join.
+                    let may_be_printed = statement.time.is_some()
+                        && (provisional.find(&id).is_some() || header.has_size());
+                    starts_outside
+                        .entry(id)
+                        .or_insert(operation.name == "join" && !may_be_printed);
+                }
             }
         }
         header.grow_to_include(named);
+        header.leave_outside(&starts_outside);
+        let notes = names::check_processes(&header.names)?;
         let scenario = header.finish()?;
         Ok(Script {
             labs,
@@ -178,6 +199,7 @@ impl Script {
             statements: Vec::new(),
             opening_sentence: None,
             event_names: BTreeMap::new(),
+            notes,
         })
     }
 }
@@ -189,6 +211,42 @@ pub(crate) fn too_many_actions() -> String {
     )
 }
 
+/// Splits `2 s:`, `t=40,` or `time 40` from what follows. The word is in milliseconds.
+fn split_moment(text: Fragment<'_>) -> Option<(Word, Fragment<'_>)> {
+    let prefix = ["time ", "t=", "t = "]
+        .into_iter()
+        .find(|prefix| text.text.starts_with(prefix));
+    let text = text.skip(prefix.map_or(0, str::len));
+    let mut ends = text
+        .text
+        .match_indices(|c: char| c.is_whitespace() || ":,".contains(c))
+        .map(|(end, _)| end)
+        .chain([text.text.len()]);
+    let with_unit = ends
+        .clone()
+        .take(2)
+        .find_map(|end| Some((end, convert_unit(&text.text[..end])?)));
+    let (end, amount) =
+        with_unit.or_else(|| ends.next().map(|end| (end, text.text[..end].into())))?;
+    let rest = text.skip(end);
+    let command = rest.skip(rest.text.starts_with([':', ',']).into());
+    amount
+        .starts_with(|c: char| c.is_ascii_digit())
+        .then(|| (text.to_word().with_text(amount), command))
+}
+
+/// Splits the time from `crash S1 at 2s`. A bare number could be an address or a process.
+fn split_final_time(line: Fragment<'_>) -> Option<(Word, Fragment<'_>)> {
+    let (command, moment) = line.text.rsplit_once(" at ")?;
+    let (time, rest) = split_moment(line.skip(line.text.len() - moment.len()))?;
+    let is_clear = rest.text.is_empty()
+        && time.text != moment.trim()
+        && !moment.contains(['"', '”'])
+        && !command.contains([',', ';'])
+        && !command.contains(" then ");
+    is_clear.then(|| (time, line.with_text(command)))
+}
+
 /// Splits `at 40:` or `after 57:` from the rest of a line.
 pub(crate) fn split_time<'a>(
     line: Fragment<'a>,
@@ -198,8 +256,16 @@ pub(crate) fn split_time<'a>(
     let is_process = vocabulary.find_exactly(first).is_some()
         && !rest.text.starts_with(|c: char| c.is_ascii_digit());
     let Some(keyword) = find_keyword(first, ["at", "after"]).filter(|_| !is_process) else {
-        return Ok((None, line));
+        return Ok(match split_final_time(line) {
+            Some((time, command)) => (Some(ActionTime::At(time.time_us()?)), command),
+            None => (None, line),
+        });
     };
+    if keyword == "at"
+        && let Some((time, command)) = split_moment(rest)
+    {
+        return Ok((Some(ActionTime::At(time.time_us()?)), command));
+    }
     let Some((number, _)) = rest.text.split_once(':') else {
         return rest.error(format!(
             "expected a number, a colon and a command, as in: {}",
@@ -220,9 +286,7 @@ pub(crate) fn read_statements(
     vocabulary: &Vocabulary,
 ) -> Result<Vec<Statement>> {
     let (time, rest) = split_time(line, vocabulary)?;
-    let separated = rest
-        .words(Dialect::Script)
-        .map_err(Into::into)
+    let separated = cleanup::words(rest, Dialect::Script)
         .and_then(|words| split_commands(&words, time, vocabulary));
     if separated.as_ref().is_ok_and(Vec::is_empty) {
         return rest.error("expected a command");
@@ -233,6 +297,7 @@ pub(crate) fn read_statements(
     // A single command may have these signs in a payload without quotes.
     let whole = rest.words(Dialect::SingleCommand).map(|words| Statement {
         time,
+        command: Command::exact(words.clone(), vocabulary),
         ..Statement::new(words, vocabulary)
     });
     let are_valid = |all: &Vec<Statement>| {
@@ -253,29 +318,38 @@ fn split_commands(
     vocabulary: &Vocabulary,
 ) -> Result<Vec<Statement>> {
     let (mut instants, mut statements) = (Vec::<Vec<Word>>::new(), Vec::new());
-    let is_side = |word: &Word| {
-        word.value()
-            .split('|')
-            .all(|name| name.is_empty() || vocabulary.find(name).is_some())
+    let is_listed = |word: &Word| {
+        word.split_sides().iter().all(|side| {
+            side.is("|") || is_any(side, "and|from|vs|/|the|rest") || vocabulary.is_process(side)
+        })
+    };
+    let is_in_call = |words: &[Word]| {
+        words.last().is_some_and(|last| {
+            !last.is_quoted() && last.text.contains('(') && !last.text.contains(')')
+        })
     };
     for part in words.split(Word::is_comma).filter(|part| !part.is_empty()) {
         match instants.last_mut() {
-            // `partition S1, S2 | S3`
-            Some(last) if last[0].is("partition") && part.iter().all(is_side) => {
+            // `partition S1, S2 | S3` and `put(x, 1)`
+            Some(last) if part.iter().all(is_listed) || is_in_call(last) => {
+                last.push(part[0].with_text(","));
                 last.extend_from_slice(part)
             }
             _ => instants.push(part.to_vec()),
         }
     }
-    for instant in instants {
-        for (i, command) in instant.split(|word| word.is("&")).enumerate() {
+    for instant in instants
+        .iter()
+        .flat_map(|words| split_sequence(words, vocabulary))
+    {
+        for (i, command) in split_instant(&instant, vocabulary).into_iter().enumerate() {
             if command.is_empty() {
                 return instant[0].error("& needs a command on each side");
             }
             statements.push(Statement {
                 time,
                 is_simultaneous: i > 0,
-                ..Statement::new(command.to_vec(), vocabulary)
+                ..Statement::new(command, vocabulary)
             });
         }
         time = None;

@@ -119,7 +119,8 @@ pub fn action_command(scenario: &Scenario, action: &Action) -> String {
 
 pub(crate) fn write_action(action: &Action, vocabulary: &Vocabulary) -> String {
     let reads_back = |line: &String| {
-        let statements = read_statements(Fragment::of(line), vocabulary).unwrap_or_default();
+        let line = crate::cleanup::without_ending(Fragment::of(line));
+        let statements = read_statements(line, vocabulary).unwrap_or_default();
         let [only] = &statements[..] else {
             return false;
         };
@@ -141,7 +142,7 @@ pub(crate) fn write_action(action: &Action, vocabulary: &Vocabulary) -> String {
 fn shorten_command(line: &str, vocabulary: &Vocabulary) -> Option<String> {
     /// Later arguments are hard to recognise by their position.
     const POSITIONAL_MAX: usize = 3;
-    let command = Command::new(
+    let command = Command::exact(
         Fragment::of(line).words(Dialect::SingleCommand).ok()?,
         vocabulary,
     );

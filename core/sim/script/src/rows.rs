@@ -3,9 +3,11 @@
 mod order;
 
 use crate::Result;
+use crate::cleanup::{self, without_tag};
 use crate::header::Header;
+use crate::names::{CONNECTIVES, is_doubtful};
 use crate::source::{Line, body};
-use crate::words::{Dialect, Word, cite, find_keyword, span_of};
+use crate::words::{Dialect, Word, cite, find_keyword, is_any, span_of};
 use lightcone_protocol::RowSend;
 use lightcone_scenario::{ParseContext, console};
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +22,9 @@ const ROW_VERBS: [&str; 7] = [
     "lose",
     "local",
 ];
+
+/// Labels of lines on a sheet that are not about a process.
+const HEADINGS: &str = "name|author|date|note|question|answer|task|exercise|homework|scenario|steps|setup|nodes|messages|delay|todo";
 
 pub(crate) fn is_row_verb(word: &str) -> bool {
     find_keyword(word, ROW_VERBS).is_some()
@@ -85,6 +90,64 @@ fn split_call(word: &Word) -> Vec<Word> {
     vec![word.clone()]
 }
 
+/// Splits `a b recv(m2) send(m3)`, where each word is an event, and `send m1 recv m2`.
+fn split_events(words: &[Word], has_commas: bool) -> Vec<Vec<Word>> {
+    let calls: Vec<Vec<Word>> = words.iter().map(split_call).collect();
+    let is_event =
+        |word: &Word| word.is("local") || !(is_row_verb(&word.text) || is_any(word, CONNECTIVES));
+    let whole = calls.concat();
+    // In `b send(m1)`, b is the name of the send.
+    let is_single = read_event(&whole).is_ok()
+        && whole.iter().filter(|word| is_row_verb(&word.text)).count() < 2;
+    let are_short = words
+        .iter()
+        .all(|word| word.text.chars().filter(|c| c.is_alphabetic()).count() == 1);
+    if is_single || has_commas {
+        vec![whole]
+    } else if words.iter().all(is_event) && (whole.len() > words.len() || are_short) {
+        calls
+    } else if whole.len() > 2 && is_row_verb(&whole[0].text) {
+        whole
+            .chunk_by(|_, next| !is_row_verb(&next.text))
+            .map(<[Word]>::to_vec)
+            .collect()
+    } else {
+        vec![whole]
+    }
+}
+
+/// Refuses a process that would come from a heading, or from the rest of a sentence.
+fn check_processes(row: &Row) -> Result<()> {
+    let is_idle = row
+        .events
+        .iter()
+        .all(|event| event.kind == EventKind::Local);
+    if is_idle && is_any(&row.label, HEADINGS) {
+        return row.label.error(format!(
+            "{} would be a process; start a comment with #, or put the name in quotes",
+            cite(&row.label.text)
+        ));
+    }
+    let is_no_name = |word: &&Word| {
+        is_doubtful(word)
+            || is_row_verb(&word.text)
+            || is_any(word, CONNECTIVES)
+            || is_any(word, "all|everyone|everybody|others|both|process|&")
+    };
+    match row
+        .events
+        .iter()
+        .flat_map(|event| &event.peers)
+        .find(is_no_name)
+    {
+        Some(word) => word.error(format!(
+            "{} would be a process; name each process, and put commas between events",
+            cite(&word.text)
+        )),
+        None => Ok(()),
+    }
+}
+
 fn read_event(words: &[Word]) -> Result<RowEvent> {
     let verb_at = |i: usize| Some((i, find_keyword(&words.get(i)?.text, ROW_VERBS)?));
     let (first, span) = (words[0].clone(), span_of(words));
@@ -104,6 +167,7 @@ fn read_event(words: &[Word]) -> Result<RowEvent> {
     };
     let (message, peers) = match (kind, rest) {
         (EventKind::Local, []) => (&first, rest),
+        (EventKind::Local, [noun]) if noun.is("event") => (&first, &rest[1..]),
         (EventKind::Local, [extra, ..]) => {
             return extra.error(format!(
                 "expected send, recv or a comma before {}, as in: A: a, b send m1, c recv m2",
@@ -149,17 +213,18 @@ impl Rows {
             return Ok(rows);
         }
         for (label, rest) in body(lines).filter_map(|line| line.whole.split_label()) {
-            let words: Vec<Word> = rest
-                .words(Dialect::Script)?
-                .iter()
-                .flat_map(split_call)
-                .collect();
+            let words = without_tag(cleanup::words(rest, Dialect::Script)?);
+            let is_separator = |word: &Word| is_any(word, ",|;|then|->|→");
+            let has_commas = words.iter().any(is_separator);
             let events = words
-                .split(Word::is_comma)
+                .split(is_separator)
                 .filter(|event| !event.is_empty())
-                .map(read_event)
+                .flat_map(|words| split_events(words, has_commas))
+                .map(|event| read_event(&event))
                 .collect::<Result<_>>()?;
-            rows.by_line.insert(label.line, Row { label, events });
+            let row = Row { label, events };
+            check_processes(&row)?;
+            rows.by_line.insert(row.label.line, row);
         }
         Ok(rows)
     }

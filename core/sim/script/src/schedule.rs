@@ -120,7 +120,7 @@ pub(crate) fn schedule(
             .iter()
             .map(|sentence| (0, sentence.clone()))
             .collect(),
-        notes: Vec::new(),
+        notes: script.notes.clone(),
     };
     scheduler.builder.set_holding(holds_from_start(script), 0);
     for instant in script.instants() {

@@ -1,10 +1,33 @@
 //! Splits a script into lines, and tells their kinds apart without knowing the lab.
 
-use crate::words::{Dialect, Fragment, find_keyword};
+use crate::cleanup::{
+    Quotes, is_blank, is_number, is_soft_break, plain, trim, without_ending, without_marker,
+};
+use crate::rows::is_row_verb;
+use crate::words::{Dialect, Fragment, find_keyword, leading_key};
 
 /// The first words of the lines that describe the whole run, wherever they stand.
 pub(crate) const HEADER_KEYWORDS: [&str; 8] = [
     "lab", "title", "subtitle", "seed", "set", "break", "names", "event",
+];
+
+/// What a line such as `3 servers` or `Loss: 10%` can set without `set`.
+const SETTING_NOUNS: [&str; 15] = [
+    "process",
+    "processor",
+    "core",
+    "cpu",
+    "node",
+    "server",
+    "client",
+    "cache",
+    "broker",
+    "producer",
+    "consumer",
+    "replica",
+    "protocol",
+    "algorithm",
+    "loss",
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,27 +42,35 @@ pub(crate) enum LineKind {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Line<'a> {
     pub(crate) kind: LineKind,
+    /// Without a list marker, and for most kinds without a comment and a final stop.
     pub(crate) whole: Fragment<'a>,
     /// What follows the keyword or sign.
     pub(crate) rest: Fragment<'a>,
 }
 
+/// The lines with their line breaks.
+pub(crate) fn split_lines(text: &str) -> impl Iterator<Item = &str> {
+    let line_break = if text.contains('\n') { '\n' } else { '\r' };
+    text.split_inclusive(line_break).flat_map(|paragraph| {
+        let mut quotes = Quotes::default();
+        paragraph.split_inclusive(move |c| !quotes.cover(c) && is_soft_break(c))
+    })
+}
+
 /// The trimmed lines, other than blank ones and Markdown fences.
 pub(crate) fn fragments<'a>(text: &'a str) -> impl Iterator<Item = Fragment<'a>> {
     let mut offset = 0;
-    let line_break = if text.contains('\n') { '\n' } else { '\r' };
     let fragment = move |(line, text): (usize, &'a str)| {
         let mut fragment = Fragment::of(text.trim_end());
         (fragment.line, fragment.offset) = (line, offset);
         offset += text.len();
-        let without_mark = text.strip_prefix('\u{feff}').unwrap_or(text);
-        fragment.skip(text.len() - without_mark.len())
+        trim(fragment)
     };
     let is_content = |line: &Fragment<'_>| {
         !line.text.is_empty() && !line.text.starts_with("```") && !line.text.starts_with("~~~")
     };
     (1..)
-        .zip(text.split_inclusive(line_break))
+        .zip(split_lines(text))
         .map(fragment)
         .filter(is_content)
 }
@@ -54,7 +85,7 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
         .filter(|name| header_keyword(name).is_some())
         .collect();
     for line in &mut lines {
-        let first = line.whole.split_first().0;
+        let first = line.whole.split_first().0.trim_end_matches(':');
         if !HEADER_KEYWORDS.contains(&first) && names.iter().any(|name| name == first) {
             (line.kind, line.rest) = (LineKind::Body, line.whole);
         }
@@ -63,25 +94,79 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
 }
 
 fn header_keyword(word: &str) -> Option<&'static str> {
-    let with_colon = || {
-        HEADER_KEYWORDS
-            .into_iter()
-            .find(|keyword| word.strip_suffix(':') == Some(keyword))
-    };
-    find_keyword(word, HEADER_KEYWORDS)
-        .or_else(with_colon)
+    find_keyword(&plain(word), HEADER_KEYWORDS)
         .or(word.eq_ignore_ascii_case("name").then_some("names"))
 }
 
-fn classify(whole: Fragment<'_>) -> Line<'_> {
-    let (first, rest) = whole.split_first();
-    let (kind, rest) = match header_keyword(first) {
-        Some(keyword) => (LineKind::Header(keyword), rest),
-        None if first.starts_with('#') => (LineKind::Comment, whole.skip(1)),
-        None if first.starts_with('>') => (LineKind::Sentence, whole.skip(1)),
+/// The keyword and the value of `lab mesi`, `Lab: mesi` or `3 servers`.
+fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
+    let key = line
+        .text
+        .split(|c: char| c.is_whitespace() || ":=".contains(c))
+        .next()?;
+    let after_key = line.skip(key.len());
+    let has_sign = after_key.text.starts_with([':', '=']);
+    let value = trim(after_key.skip(has_sign.into()));
+    let parts: Vec<&str> = without_ending(value)
+        .text
+        .split(|c| is_blank(c) || ",(".contains(c))
+        .collect();
+    let is_event =
+        |part: &&str| is_row_verb(part) || crate::notation::compact::split_event(part).is_some();
+    // A row's process may be called Lab or Server.
+    let is_row = has_sign && !HEADER_KEYWORDS.contains(&key) && parts.iter().any(is_event);
+    let is_noun = |word| find_keyword(word, SETTING_NOUNS).is_some();
+    let is_amount = value.text.starts_with(|c: char| c.is_ascii_digit());
+    match (header_keyword(key), key.to_lowercase().as_str()) {
+        // This is the student's own name.
+        (_, "name") if has_sign => None,
+        (Some(keyword @ ("title" | "subtitle" | "names")), _) => Some((keyword, value)),
+        (Some("lab"), _)
+            if parts
+                .last()
+                .is_some_and(|last| is_row_verb(last) && *last != "local") =>
+        {
+            Some(("lab", value))
+        }
+        _ if is_row => None,
+        (Some(keyword), _) => Some((keyword, value)),
+        (_, "processes" | "participants") if !is_amount && !value.text.starts_with(['[', '{']) => {
+            Some(("names", value))
+        }
+        (_, "protocol" | "algorithm") if parts.len() == 1 => Some(("set", line)),
+        _ => {
+            let is_setting = (is_noun(key)
+                && key.ends_with('s')
+                && is_amount
+                && !key.eq_ignore_ascii_case("process"))
+                || (is_number(key) && !has_sign && is_noun(parts[0]))
+                || (after_key.text.starts_with('=') && leading_key(&format!("{key}=")).is_some());
+            is_setting.then_some(("set", line))
+        }
+    }
+}
+
+fn classify(typed: Fragment<'_>) -> Line<'_> {
+    let whole = without_marker(typed);
+    let (kind, rest) = match split_header(whole) {
+        Some((keyword, rest)) => (LineKind::Header(keyword), rest),
+        None if whole.text.starts_with('#') => (LineKind::Comment, whole.skip(1)),
+        None if whole.text.starts_with("//") => (LineKind::Comment, whole.skip(2)),
+        // `Step 3:` alone is a heading.
+        None if whole.text.is_empty() => (LineKind::Comment, whole),
+        None if whole.text.starts_with('>') => (LineKind::Sentence, whole.skip(1)),
         None => (LineKind::Body, whole),
     };
-    Line { kind, whole, rest }
+    match kind {
+        LineKind::Comment | LineKind::Sentence | LineKind::Header("title" | "subtitle") => {
+            Line { kind, whole, rest }
+        }
+        _ => Line {
+            kind,
+            whole: without_ending(whole),
+            rest: without_ending(rest),
+        },
+    }
 }
 
 pub(crate) fn with_keyword<'a>(

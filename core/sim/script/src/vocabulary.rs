@@ -1,12 +1,13 @@
 //! The words that a script can use in one run: keywords, processes and roles.
 
+use crate::cleanup::{fold, is_number};
 use crate::command::Verb;
 use crate::source::HEADER_KEYWORDS;
 use crate::words::{Word, find_keyword, unknown};
 use crate::{MessageFate, Result};
 use lightcone_base::json::{JsonValue, quote};
-use lightcone_protocol::DynamicRole;
 use lightcone_protocol::erased::DynProtocol;
+use lightcone_protocol::{DynamicRole, ScriptProfile};
 use lightcone_scenario::console::Keyword;
 use lightcone_scenario::{ParseContext, Scenario};
 use lightcone_spec::Operation;
@@ -106,22 +107,41 @@ pub(crate) fn literal(text: &str) -> String {
         && text
             .chars()
             .all(|c| c.is_alphanumeric() || "_-./'".contains(c))
+        && !text.ends_with('.')
         && JsonValue::parse(text).is_err()
         && find_keyword(
             text,
             command_keywords()
                 .chain(HEADER_KEYWORDS)
                 .chain(LINKING_WORDS)
-                .chain(["name"]),
+                .chain([
+                    "name",
+                    "processes",
+                    "participants",
+                    "protocol",
+                    "algorithm",
+                    "and",
+                    "then",
+                    "it",
+                ]),
         )
         .is_none();
     if is_bare { text.into() } else { quote(text) }
+}
+
+/// An id without its number or letter: `S` for S1, and `client_` for client_A.
+fn id_prefix(id: &str) -> &str {
+    id.strip_suffix(|c: char| c.is_ascii_uppercase())
+        .filter(|prefix| prefix.ends_with('_'))
+        .unwrap_or(id.trim_end_matches(|c: char| c.is_ascii_digit()))
 }
 
 pub(crate) struct Vocabulary {
     pub(crate) machine: Box<dyn DynProtocol>,
     /// What the user calls each process.
     pub(crate) names: Vec<String>,
+    pub(crate) profile: ScriptProfile,
+    pub(crate) is_program: bool,
 }
 
 impl Vocabulary {
@@ -129,6 +149,8 @@ impl Vocabulary {
         Vocabulary {
             machine: scenario.machine(),
             names: scenario.display_names(),
+            profile: scenario.lab.script_profile(),
+            is_program: scenario.lab.language().is_some(),
         }
     }
 
@@ -162,6 +184,100 @@ impl Vocabulary {
                 .position(is_id)
                 .map(|node| node as NodeId)
         })
+    }
+
+    /// The ids of the processes that a noun such as `server` or `s` stands for.
+    fn ids_called(&self, noun: &str) -> Vec<&String> {
+        let (ids, roles) = (self.machine.names(), self.machine.roles());
+        let listed = self
+            .profile
+            .process_nouns
+            .iter()
+            .find(|(nouns, _)| nouns.split('|').any(|known| known == noun));
+        let fits = |(id, role): &(&String, &&str)| match listed {
+            Some((_, prefix)) if id_prefix(id) == *prefix => true,
+            _ => **role == noun || fold(id_prefix(id)) == noun,
+        };
+        ids.iter()
+            .zip(roles)
+            .filter(fits)
+            .map(|(id, _)| id)
+            .collect()
+    }
+
+    /// Whether a word may start a process's name, as in `client A`.
+    pub(crate) fn is_process_noun(&self, text: &str) -> bool {
+        text.len() > 2 && self.find(text).is_none() && !self.ids_called(&fold(text)).is_empty()
+    }
+
+    /// The exact word for a spelling such as `P₁`, `clientA` or `server7`, even if the run has yet
+    /// to grow to include that process.
+    pub(crate) fn id_for(&self, text: &str) -> Option<String> {
+        if self.find(text).is_some() {
+            return Some(text.into());
+        }
+        let folded = fold(text);
+        let id = match self.ids_called(&folded)[..] {
+            [only] if folded.len() > 1 => only.clone(),
+            // Those who only make requests are all alike, unlike servers.
+            [first, ..] if ["client", "consumer", "reader"].contains(&folded.as_str()) => {
+                first.clone()
+            }
+            _ => self.numbered_id(text)?,
+        };
+        // Once the user has named a process, its number may no longer be its position.
+        let is_renamed = self
+            .machine
+            .names()
+            .iter()
+            .zip(&self.names)
+            .any(|(own, name)| own != name && (*own == id || *name == id));
+        (!is_renamed).then_some(id)
+    }
+
+    fn numbered_id(&self, text: &str) -> Option<String> {
+        let folded = fold(text);
+        let mut noun = folded.trim_end_matches(|c: char| c.is_ascii_digit());
+        let has_number = noun != folded;
+        let number: u8 = if has_number {
+            folded[noun.len()..].parse().ok()?
+        } else {
+            noun = folded.strip_suffix(|c| matches!(c, 'a'..='h'))?;
+            folded.bytes().last()? - b'a' + 1
+        };
+        // Short words such as `pa`, `a` and `1` are not processes.
+        let is_clear = if has_number {
+            !noun.is_empty()
+        } else {
+            noun.len() > 2 || (noun.is_empty() && text != folded)
+        };
+        let sample = *self.ids_called(noun).first().filter(|_| is_clear)?;
+        let prefix = id_prefix(sample);
+        match &sample[prefix.len()..] {
+            "" if number == 1 => Some(sample.clone()),
+            "A" => Some(format!(
+                "{prefix}{}",
+                ('A'..='Z').nth(number.checked_sub(1)?.into())?
+            )),
+            suffix => (suffix.is_empty() || is_number(suffix)).then(|| format!("{prefix}{number}")),
+        }
+    }
+
+    /// Whether a word stands for a process or a role, in any spelling.
+    pub(crate) fn is_process(&self, word: &Word) -> bool {
+        let is_known = if word.is_quoted() {
+            self.find(&word.value()).is_some()
+        } else {
+            self.id_for(&word.text).is_some()
+        };
+        word.key.is_none() && (is_known || self.role(word).is_some())
+    }
+
+    /// The first client uses the first server, the second the second, and so on.
+    pub(crate) fn usual_server(&self, client: NodeId) -> &str {
+        let roles = self.machine.roles();
+        let servers = roles.iter().filter(|role| **role == roles[0]).count();
+        &self.names[usize::from(client) % servers]
     }
 
     pub(crate) fn role(&self, word: &Word) -> Option<DynamicRole> {

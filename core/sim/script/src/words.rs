@@ -58,3 +58,22 @@ pub(crate) fn join_words(words: &[Word]) -> String {
 pub(crate) fn span_of(words: &[Word]) -> Range<usize> {
     words.first().map_or(0, |first| first.span.start)..words.last().map_or(0, |last| last.span.end)
 }
+
+/// One word in the place of several, with the key of the first.
+pub(crate) fn merge(first: &Word, last: &Word, text: String) -> Word {
+    let mut word = first.clone();
+    (word.text, word.span.end) = (text, last.span.end);
+    word
+}
+
+/// A word that was not typed. It has no bytes, and its errors point to `place`.
+pub(crate) fn implied(place: &Word, text: &str) -> Word {
+    let mut word = place.with_text(text);
+    word.span.end = word.span.start;
+    word
+}
+
+/// Whether a word is one of `a|b|c`, in any case.
+pub(crate) fn is_any(word: &Word, choices: &str) -> bool {
+    choices.split('|').any(|choice| word.is(choice))
+}

@@ -5,8 +5,67 @@ use lightcone_base::json::Payload;
 use lightcone_protocol::ScriptProfile;
 use std::sync::Arc;
 
+const PHRASES: &[(&str, &str)] = &[
+    (
+        "put|write|set|store|update|w $key=$value at|on|to|via|in? @node",
+        "put @node $key $value",
+    ),
+    (
+        "put|write|set|store|update|w at|on|to|via|in? @node $key=$value",
+        "put @node $key $value",
+    ),
+    (
+        "put|write|set|store|update|w at|on|to|via|in? @node $key $value",
+        "put @node $key $value",
+    ),
+    ("put|write|set|store|update|w @node $key?", "put @node $key"),
+    (
+        "put|write|set|store|update|w $key at|on|to|via|in @node",
+        "put @node $key",
+    ),
+    (
+        "put|write|set|store|update|w #value to|into $key at|on|to|via|in @node",
+        "put @node $key #value",
+    ),
+    (
+        "put|write|set|store|update|w key? $key $value at|on|to|via|in? @node",
+        "put @node $key $value",
+    ),
+    (
+        "set|update $key to $value at|on|to|via|in @node",
+        "put @node $key $value",
+    ),
+    (
+        "put|write|set|store|update|w key? $key=$value",
+        "put ~ $key $value",
+    ),
+    (
+        "put|write|set|store|update|w #value to|into $key",
+        "put ~ $key #value",
+    ),
+    ("set|update $key to $value", "put ~ $key $value"),
+    (
+        "put|write|set|store|update|w key? $key $value?",
+        "put ~ $key $value",
+    ),
+    ("get|read|r from|at|on? @node $key?", "get @node $key"),
+    (
+        "get|read|r key? $key from|at|on|via? @node",
+        "get @node $key",
+    ),
+    ("get|read|r key? $key", "get ~ $key"),
+    ("delete|remove @node $key?", "delete @node $key"),
+    (
+        "delete|remove key? $key from|at|on|via? @node",
+        "delete @node $key",
+    ),
+    ("delete|remove key? $key", "delete ~ $key"),
+];
+
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = PHRASES;
+    profile.process_nouns = &[("n|s|r|replica|server", "node"), ("c", "client")];
     profile.background_kinds = &["anti-entropy"];
     profile.size_settings = &["nodes", "clients"];
     profile.message_names = &[

@@ -3,8 +3,36 @@
 use crate::protocol::Message;
 use lightcone_protocol::ScriptProfile;
 
+const PHRASES: &[(&str, &str)] = &[
+    ("r", "read x"),
+    ("w", "write x"),
+    (
+        "r|rd|read|load|get|prrd from? address|variable|block|line? $key",
+        "read $key",
+    ),
+    (
+        "w|wr|write|store|set|put|prwr to? $key=$value",
+        "write $key $value",
+    ),
+    (
+        "w|wr|write|store|set|put|prwr value? #value to|into|in $key",
+        "write $key #value",
+    ),
+    (
+        "w|wr|write|store|set|put|prwr to? $key to|with|<-|←? value? #value",
+        "write $key #value",
+    ),
+    (
+        "w|wr|write|store|set|put|prwr to? address|variable|block|line? $key",
+        "write $key",
+    ),
+    ("$key=$value", "write $key $value"),
+];
+
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = PHRASES;
+    profile.process_nouns = &[("p|cpu|core|processor|process", "C")];
     profile.size_settings = &["caches"];
     profile.delay_us = 2_000;
     profile.message_names = &[

@@ -6,8 +6,55 @@ use lightcone_base::json::JsonValue;
 use lightcone_protocol::ScriptProfile;
 use lightcone_spec::{Delay, LinkChange, LinkSettings};
 
+const PHRASES: &[(&str, &str)] = &[
+    (
+        "start|call|begin|hold|initiate? a|an|the? election",
+        "elect",
+    ),
+    (
+        "start|take|begin|initiate|record a|the? snapshot",
+        "snapshot",
+    ),
+    ("enter|request|want the? critical section", "enter"),
+    (
+        "enter|request|want|acquire the? cs|lock|entry|access?",
+        "enter",
+    ),
+    ("acquire|request|want|take|lock the? lock?", "acquire"),
+    ("release|unlock the? lock?", "release"),
+    ("propose the? value? $value", "propose $value"),
+    (
+        "start|begin|initiate a|the? commit|transaction|2pc|3pc",
+        "commit",
+    ),
+    ("commit the? transaction", "commit"),
+    ("vote no|abort", "abort"),
+    ("broadcast|multicast a? message", "broadcast"),
+    ("multicast", "broadcast"),
+    ("pay|send|transfer #amount to @p", "pay @p #amount"),
+    ("pay|send|transfer @p #amount", "pay @p #amount"),
+    ("tell|send a? message? to? @p", "tell @p"),
+    ("throw|pass the? ball? to @p", "throw @p"),
+    ("do|has? a|an? local|internal event|step?", "work"),
+    ("put|write|set $key=$value", "put $key $value"),
+    ("put|write|set #value to|into $key", "put $key #value"),
+    ("write|set $key $value", "put $key $value"),
+    ("get|read key? $key", "get $key"),
+    ("write the? value $value", "write $value"),
+    ("look|lookup|find up? key? #key", "lookup #key"),
+    ("join the? ring", "join"),
+    ("increment the? counter", "increment"),
+    ("order $order", "command $order"),
+];
+
 pub(crate) fn profile(lab: &ProgramLab) -> ScriptProfile {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = PHRASES;
+    profile.process_nouns = &[
+        ("process|node", "P"),
+        ("participant", "site"),
+        ("c", "client"),
+    ];
     let description = lab.description;
     let is_count = description
         .default_processes

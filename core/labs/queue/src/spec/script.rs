@@ -3,8 +3,51 @@
 use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Message, StoredMessage};
 use lightcone_protocol::ScriptProfile;
 
+const PHRASES: &[(&str, &str)] = &[
+    (
+        "produce|send|publish|put|push|enqueue a? message to|into|on|in the? queue? $queue queue?",
+        "produce $queue",
+    ),
+    (
+        "produce|send|publish|put|push|enqueue message? $m+? to|into|on|in the? queue",
+        "produce it $m",
+    ),
+    (
+        "produce|send|publish|put|push|enqueue message? $m+? to|into|on|in the? queue? $queue queue?",
+        "produce $queue $m",
+    ),
+    (
+        "produce|send|publish|put|push|enqueue a message",
+        "produce it",
+    ),
+    ("send|publish|put|push|enqueue message? $m", "produce it $m"),
+    (
+        "consume|read|take|get|poll|pull|fetch|dequeue a|one|the? next? message",
+        "consume it",
+    ),
+    (
+        "consume|read|take|get|poll|pull|fetch|dequeue|receive a|one|the? message? from the? queue",
+        "consume it",
+    ),
+    (
+        "consume|read|take|get|poll|pull|fetch|dequeue|receive a|one|the? message? from the? queue? $queue queue?",
+        "consume $queue",
+    ),
+    (
+        "consume|read|take|get|poll|pull|fetch|dequeue the? queue? $queue",
+        "consume $queue",
+    ),
+    ("read|take|get|poll|pull|fetch|dequeue", "consume it"),
+    ("ack|acknowledge the? message|it?", "ack"),
+    ("nack|reject the? message|it?", "nack"),
+    ("join the? ring|cluster", "join"),
+    ("leave the? ring|cluster", "leave"),
+];
+
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = PHRASES;
+    profile.process_nouns = &[("c|worker", "w")];
     profile.size_settings = &["brokers", "producers", "consumers"];
     profile.message_names = &[
         "Produce",

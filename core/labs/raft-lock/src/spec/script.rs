@@ -5,8 +5,52 @@ use crate::protocol::{
 };
 use lightcone_protocol::{DynamicRole, ProcessView, ScriptProfile};
 
+const PHRASES: &[(&str, &str)] = &[
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|the? shared|read lock",
+        "acquire it shared",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|the? shared|read lock? on|for? $name",
+        "acquire $name shared",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|an|the? exclusive|write|same? lock",
+        "acquire it",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|an|the? exclusive|write? lock|resource on|for? $name",
+        "acquire $name",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? exclusive? $name",
+        "acquire $name",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask lock? $name in? shared mode?",
+        "acquire $name shared",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask lock? $name in? exclusive|exclusively mode?",
+        "acquire $name",
+    ),
+    ("release|unlock|free the|its? lock", "release it"),
+    (
+        "release|unlock|free the|its? lock|resource? on? $name",
+        "release $name",
+    ),
+    ("lock", "acquire it"),
+    ("unlock", "release it"),
+    ("start|call|begin a|an? new? election", "timeout election"),
+    ("become a? candidate", "timeout election"),
+    ("election timeout|timer fire|expire?", "timeout election"),
+    ("transfer leadership to @server", "transfer @server"),
+];
+
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = PHRASES;
+    profile.process_nouns = &[("n|node", "S"), ("c|", "client_")];
     profile.textbook_settings = &[("prevote", "false"), ("check_quorum", "false")];
     profile.size_settings = &["servers", "clients"];
     profile.message_names = &[

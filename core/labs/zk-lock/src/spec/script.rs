@@ -7,8 +7,58 @@ use crate::protocol::{
 };
 use lightcone_protocol::{DynamicRole, ProcessView, ScriptProfile};
 
+const PHRASES: &[(&str, &str)] = &[
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|the? shared|read lock",
+        "lock it shared",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|the? shared|read lock? on|for? $name",
+        "lock $name shared",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|an|the? exclusive|write|same? lock",
+        "lock it",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask for? a|an|the? exclusive|write? lock|resource on|for? $name",
+        "lock $name",
+    ),
+    (
+        "acquire|lock|take|request|want|grab|ask for? exclusive? $name",
+        "lock $name",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask lock? $name in? shared mode?",
+        "lock $name shared",
+    ),
+    (
+        "acquire|lock|take|get|request|want|grab|ask lock? $name in? exclusive|exclusively mode?",
+        "lock $name",
+    ),
+    ("release|unlock|free the|its? lock", "unlock it"),
+    (
+        "release|unlock|free the|its? lock|resource? on? $name",
+        "unlock $name",
+    ),
+    ("acquire", "lock it"),
+    ("release", "unlock it"),
+    ("increment the? counter", "increment"),
+    ("increment the? counter? #count times", "increment #count"),
+    ("read the? file|counter", "read"),
+    (
+        "create an? ephemeral node|znode? $path",
+        "create $path ephemeral=true",
+    ),
+    ("create a? node|znode $path", "create $path"),
+    ("watch $path", "stat $path watch=true"),
+    ("close the|its? session", "close"),
+];
+
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.phrases = PHRASES;
+    profile.process_nouns = &[("s", "zk")];
     profile.size_settings = &["servers", "clients"];
     profile.delay_us = 5_000;
     profile.message_names = &[

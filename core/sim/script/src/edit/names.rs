@@ -54,7 +54,8 @@ pub fn rename_process(
     let mentions = commands
         .flat_map(|statement| statement.command.process_words(vocabulary))
         .chain(script.rows.process_words())
-        .chain(&in_events);
+        .chain(&in_events)
+        .filter(|word| !word.span.is_empty());
     let renamed = |word: &Word| {
         let member = |member: Word| {
             if vocabulary.find(&member.value()) == Some(node) {

@@ -1,8 +1,9 @@
 //! Compact rows, such as `p0: a s1 r3 b`. Courses number either the messages or the other process.
 
+use crate::cleanup::{self, plain, without_tag};
 use crate::header::Header;
 use crate::rows::{are_commands, is_row_verb};
-use crate::source::{Line, body, lines};
+use crate::source::{Line, body, lines, split_lines};
 use crate::vocabulary::literal;
 use crate::words::{Dialect, Fragment, Word, join};
 use crate::{CompiledScript, Result, ScriptError, compile_script};
@@ -10,8 +11,8 @@ use lightcone_scenario::{Labs, Scenario};
 use lightcone_trace::Action;
 use std::collections::BTreeSet;
 
-/// Pads the rows of a matrix to one length.
-const PADDING: [&str; 2] = ["null", "-"];
+/// Pads the rows of a matrix to one length, or stands between events.
+const PADDING: [&str; 5] = ["null", "-", "–", "->", "→"];
 
 struct CompactRow<'a> {
     label: Word,
@@ -21,7 +22,10 @@ struct CompactRow<'a> {
 
 /// The verb and the number of `s1` or `r3`.
 pub(crate) fn split_event(word: &str) -> Option<(&'static str, usize)> {
-    let number = word.strip_prefix(['s', 'S', 'r', 'R'])?.parse().ok()?;
+    let number = plain(word)
+        .strip_prefix(['s', 'S', 'r', 'R'])?
+        .parse()
+        .ok()?;
     Some((
         if word.starts_with(['s', 'S']) {
             "send"
@@ -34,7 +38,7 @@ pub(crate) fn split_event(word: &str) -> Option<(&'static str, usize)> {
 
 fn read_row(line: Line<'_>) -> Option<CompactRow<'_>> {
     let (label, rest) = line.whole.split_label()?;
-    let mut events = rest.words(Dialect::Script).ok()?;
+    let mut events = without_tag(cleanup::words(rest, Dialect::Script).ok()?);
     events.retain(|word| !word.is_comma() && !PADDING.iter().any(|padding| word.is(padding)));
     let is_compact = !events.iter().any(|word| is_row_verb(&word.text));
     is_compact.then_some(CompactRow {
@@ -60,8 +64,7 @@ fn compile_reading(
         |row: &CompactRow<'_>| (row.rest.span(), join(row.events.iter().map(event), ", "));
     let script = crate::edit::replace_spans(text, rows.iter().map(replacement).collect());
     compile_script(labs, &script, previous).map_err(|error| {
-        let before = script
-            .lines()
+        let before = split_lines(&script)
             .nth(error.line - 1)
             .unwrap_or_default()
             .chars()

@@ -1,0 +1,258 @@
+//! Removes what lists, prose and word processors add to a line, before the grammar sees it.
+//!
+//! Every fragment and word keeps its place in the text as typed. Quoted text never changes.
+
+use crate::Result;
+use crate::words::{Dialect, Fragment, Word, find_keyword, find_meaning, merge};
+use lightcone_base::json::JsonValue;
+
+const BULLETS: &str = "-*+•◦▪‣·●–—\u{f0b7}";
+const DASHES: &str = "‐‑‒–—−";
+/// Brackets after these words hold processes.
+const GROUP_KEYWORDS: [&str; 4] = ["partition", "split", "isolate", "to"];
+/// The power of ten that turns each unit into milliseconds, or into a probability.
+const UNITS: [(&str, i8); 10] = [
+    ("ms", 0),
+    ("msec", 0),
+    ("millisecond", 0),
+    ("s", 3),
+    ("sec", 3),
+    ("second", 3),
+    ("us", -3),
+    ("µs", -3),
+    ("%", -2),
+    ("percent", -2),
+];
+
+/// Joiners are not among these, since emoji and some alphabets need them.
+fn is_invisible(c: char) -> bool {
+    "\u{ad}\u{200b}\u{200e}\u{200f}\u{2060}\u{feff}".contains(c)
+}
+
+pub(crate) fn is_blank(c: char) -> bool {
+    c.is_whitespace() || is_invisible(c)
+}
+
+/// What word processors put between the lines of one paragraph.
+pub(crate) fn is_soft_break(c: char) -> bool {
+    "\u{b}\u{85}\u{2028}\u{2029}".contains(c)
+}
+
+/// A text with ordinary digits, dashes and letters in place of typographic ones.
+pub(crate) fn plain(text: &str) -> String {
+    let shift = |c: char, from: char, to: u8| char::from(to + (c as u32 - from as u32) as u8);
+    let plain_char = |c| match c {
+        '₀'..='₉' => shift(c, '₀', b'0'),
+        '！'..='～' => shift(c, '！', b'!'),
+        _ if DASHES.contains(c) => '-',
+        _ => c,
+    };
+    text.chars()
+        .filter(|c| !is_invisible(*c))
+        .map(plain_char)
+        .collect()
+}
+
+/// What all spellings of a name have in common, such as `p1` for P₁ and P_1.
+pub(crate) fn fold(name: &str) -> String {
+    plain(name).to_lowercase().replace(['_', '-'], "")
+}
+
+/// Follows the quotes of a line.
+#[derive(Default)]
+pub(crate) struct Quotes {
+    /// What would close the open quote.
+    closing: &'static str,
+    is_escaped: bool,
+}
+
+impl Quotes {
+    /// Takes the next character, and says whether it is part of a quoted text.
+    pub(crate) fn cover(&mut self, c: char) -> bool {
+        if self.closing.is_empty() {
+            self.closing = match c {
+                '"' => "\"",
+                '“' | '”' | '„' => "“”\"",
+                '‘' => "’",
+                _ => return false,
+            };
+        } else if !self.is_escaped && self.closing.contains(c) {
+            self.closing = "";
+        }
+        self.is_escaped = !self.is_escaped && c == '\\' && self.closing == "\"";
+        true
+    }
+}
+
+pub(crate) fn trim(line: Fragment<'_>) -> Fragment<'_> {
+    let line = line.skip(line.text.len() - line.text.trim_start_matches(is_blank).len());
+    line.with_text(line.text.trim_end_matches(is_blank))
+}
+
+pub(crate) fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Skips `*`, `2.`, `(b)` or `Step 3:`.
+pub(crate) fn without_marker(line: Fragment<'_>) -> Fragment<'_> {
+    let (first, rest) = line.split_first();
+    let (second, after_second) = rest.split_first();
+    if first.eq_ignore_ascii_case("step") && is_number(second.trim_end_matches([':', '.', ')'])) {
+        return trim(after_second);
+    }
+    let is_counter =
+        |text: &str| is_number(text) || text.len() == 1 || text.trim_matches(['i', 'v']).is_empty();
+    let is_marker = BULLETS.contains(first)
+        || first
+            .trim_start_matches('(')
+            .strip_suffix(['.', ')'])
+            .is_some_and(is_counter);
+    if is_marker && !first.starts_with(['#', '>']) && !rest.text.is_empty() {
+        trim(rest)
+    } else {
+        line
+    }
+}
+
+/// Cuts off a comment and a final stop.
+pub(crate) fn without_ending(line: Fragment<'_>) -> Fragment<'_> {
+    let mut quotes = Quotes::default();
+    let starts_comment = |&(at, c): &(usize, char)| {
+        if quotes.cover(c) || !"#/-".contains(c) || !line.text[..at].ends_with(is_blank) {
+            return false;
+        }
+        let (sign, rest) = line.skip(at).split_first();
+        sign.starts_with("//") || (["#", "##", "--"].contains(&sign) && !rest.text.is_empty())
+    };
+    let comment = line.text.char_indices().find(starts_comment);
+    let end = comment.map_or(line.text.len(), |(at, _)| at);
+    let text = line.text[..end].trim_end_matches(is_blank);
+    let sentence = text
+        .strip_suffix(['.', '。', ';'])
+        .filter(|rest| !rest.is_empty() && !rest.ends_with('.'));
+    trim(line.with_text(sentence.unwrap_or(text)))
+}
+
+/// Cuts off `#comment`. This is only for words that cannot be a payload such as `#news`.
+pub(crate) fn without_tag(mut words: Vec<Word>) -> Vec<Word> {
+    let is_tag = |word: &Word| {
+        word.key.is_none()
+            && word
+                .text
+                .strip_prefix('#')
+                .is_some_and(|rest| !is_number(rest))
+    };
+    if let Some(start) = (1..words.len()).find(|&i| is_tag(&words[i])) {
+        words.truncate(start);
+    }
+    words
+}
+
+/// Whether `rest` starts with processes in brackets, as in `partition {S1, S2}`.
+fn starts_group(before: &str, rest: &str) -> bool {
+    let Some(end) = rest.find(['}', ']', ')']) else {
+        return false;
+    };
+    JsonValue::parse(&rest[..=end]).is_err()
+        && !rest[..end].contains([':', '"'])
+        && before
+            .split(' ')
+            .any(|word| find_keyword(word, GROUP_KEYWORDS).is_some())
+}
+
+/// The words of a line, where `x = 1` is `x=1`, and `{A, B} {C}` is `A B | C`.
+pub(crate) fn words(line: Fragment<'_>, dialect: Dialect) -> Result<Vec<Word>> {
+    let (mut clean, mut quotes, mut is_in_group) = (String::new(), Quotes::default(), false);
+    // For each byte of `clean`, the column and the bytes that it comes from.
+    let mut origins = Vec::new();
+    for (column, (at, c)) in (line.column..).zip(line.text.char_indices()) {
+        let after = &line.text[at + c.len_utf8()..];
+        let precedes_value = || {
+            let sign = after.trim_start().trim_start_matches(':');
+            sign.len() > 1 && sign.starts_with('=')
+        };
+        match c {
+            _ if quotes.cover(c) => clean.push(c),
+            _ if is_invisible(c) => {}
+            _ if c.is_whitespace() && after.starts_with(char::is_whitespace) => {}
+            _ if (c.is_whitespace() || c == ':') && precedes_value() => {}
+            _ if c.is_whitespace() && clean.ends_with('=') && !clean.ends_with("==") => {}
+            _ if c.is_whitespace() => clean.push(' '),
+            _ if DASHES.contains(c)
+                && after.starts_with(|c: char| c == '>' || c.is_ascii_digit()) =>
+            {
+                clean.push('-')
+            }
+            '{' | '[' | '('
+                if clean.ends_with([' ', '|', ',']) && starts_group(&clean, &line.text[at..]) =>
+            {
+                is_in_group = true
+            }
+            ',' if is_in_group => clean.push(' '),
+            '}' | ']' | ')' if is_in_group => {
+                let next = after
+                    .trim_start_matches([' ', ','])
+                    .trim_start_matches("and ");
+                is_in_group = next.starts_with(['{', '[', '(']);
+                clean.push_str(if is_in_group { " | " } else { " " });
+            }
+            _ => clean.push(c),
+        }
+        let start = line.offset + at;
+        origins.resize(clean.len(), (column, start..start + c.len_utf8()));
+    }
+    let mut words = Fragment::of(&clean).words(dialect).map_err(|mut error| {
+        let place = clean.char_indices().nth(error.column - 1);
+        error.column = place.map_or(line.column, |(at, _)| origins[at].0);
+        error.line = line.line;
+        error
+    })?;
+    for word in &mut words {
+        let (column, first) = &origins[word.span.start];
+        let (_, last) = &origins[word.span.end - 1];
+        (word.line, word.column, word.span) = (line.line, *column, first.start..last.end);
+    }
+    Ok(words)
+}
+
+/// Multiplies a decimal number by a power of ten, exactly.
+fn scale(number: &str, power: i8) -> Option<String> {
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    if !is_number(&[whole, fraction].concat()) {
+        return None;
+    }
+    let padded = format!("0000{whole}{fraction}000");
+    let (whole, fraction) = padded.split_at((whole.len() + 4).checked_add_signed(power.into())?);
+    let scaled = format!(
+        "{}.{}",
+        whole.parse::<u64>().ok()?,
+        fraction.trim_end_matches('0')
+    );
+    Some(scaled.trim_end_matches('.').into())
+}
+
+/// `1.5s` as `1500`, `5-20ms` as `5..20`, and `10%` as `0.1`. `None` without a unit.
+pub(crate) fn convert_unit(text: &str) -> Option<String> {
+    let amount = text.trim_end_matches(|c: char| !c.is_ascii_digit());
+    let power = find_meaning(text[amount.len()..].trim(), &UNITS)?;
+    match amount.split_once("..").or(amount.split_once('-')) {
+        Some((min, max)) => Some(format!("{}..{}", scale(min, power)?, scale(max, power)?)),
+        None => scale(amount, power),
+    }
+}
+
+/// Converts every amount with a unit. This is only for words that cannot be a payload.
+pub(crate) fn without_units(words: Vec<Word>) -> Vec<Word> {
+    let mut result: Vec<Word> = Vec::new();
+    for mut word in words {
+        if let Some(last) = result.last_mut()
+            && let Some(amount) = convert_unit(&format!("{} {}", last.text, word.to_source()))
+        {
+            *last = merge(last, &word, amount);
+        } else {
+            word.text = convert_unit(&word.text).unwrap_or(word.text);
+            result.push(word);
+        }
+    }
+    result
+}

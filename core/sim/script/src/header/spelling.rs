@@ -1,0 +1,99 @@
+//! The ways in which people name a lab and write a setting.
+
+use crate::cleanup::{is_number, plain};
+use crate::words::{Word, find_keyword, is_any, merge};
+use lightcone_scenario::Labs;
+
+/// Names that are in neither a lab's id nor its title. A lab's profile cannot list them, because
+/// the page only has that after it has downloaded the lab.
+const OTHER_NAMES: [(&str, &str); 7] = [
+    ("mesi", "coherence"),
+    ("total-order", "broadcast ordering"),
+    ("causal-multicast", "broadcast"),
+    ("causal-kv", "consistency"),
+    ("program/two-phase-commit", "2pc 2"),
+    ("program/three-phase-commit", "3pc 3"),
+    ("program/clock-sync", "synchronization"),
+];
+
+fn terms(name: &str) -> Vec<String> {
+    let lower = plain(name).to_lowercase();
+    lower
+        .split(|c: char| !c.is_alphanumeric())
+        .map(|term| term.trim_end_matches('s'))
+        .filter(|term| !["", "the", "lab", "algorithm", "protocol"].contains(term))
+        .map(String::from)
+        .collect()
+}
+
+/// The ids of the labs and gallery programs whose names have all the words of `typed`.
+pub(crate) fn labs_called(labs: Labs, typed: &str) -> Vec<String> {
+    let mut titles = Vec::new();
+    for lab in labs.all() {
+        let spec = lab.spec();
+        let Some(language) = lab.language() else {
+            titles.push((spec.id.to_string(), spec.title));
+            continue;
+        };
+        for example in language.examples {
+            let title = example.source.split([':', '\n']).next().unwrap_or_default();
+            titles.push((format!("{}/{}", spec.id, example.id), title));
+        }
+    }
+    let (wanted, mut found) = (terms(typed), Vec::new());
+    for (id, title) in titles {
+        if id
+            .rsplit('/')
+            .next()
+            .is_some_and(|own| terms(own).concat() == wanted.concat())
+        {
+            return vec![id];
+        }
+        let other = OTHER_NAMES
+            .iter()
+            .find(|(lab, _)| *lab == id)
+            .map_or("", |(_, names)| names);
+        let known = terms(&format!("{id} {title} {other}"));
+        if !wanted.is_empty() && wanted.iter().all(|term| known.contains(term)) {
+            found.push(id);
+        }
+    }
+    found
+}
+
+/// Makes `servers=3` of `3 servers`, `servers: 3` and `servers to 3`.
+pub(super) fn with_keys(mut words: Vec<Word>) -> Vec<Word> {
+    words.retain(|word| !is_any(word, "to|:"));
+    let mut result: Vec<Word> = Vec::new();
+    for word in words {
+        let Some(first) = result.pop_if(|first| first.key.is_none() && word.key.is_none()) else {
+            result.push(word);
+            continue;
+        };
+        let is_amount = is_number(&first.text.replace('.', ""));
+        let (key, value) = if is_amount {
+            (&word, &first)
+        } else {
+            (&first, &word)
+        };
+        let mut setting = merge(&first, &word, value.text.clone());
+        setting.key = Some(key.text.trim_end_matches(':').into());
+        result.push(setting);
+    }
+    result
+}
+
+/// The key that a word stands for, such as `network.loss` for `loss` and `lease_ms` for `lease`.
+pub(crate) fn find_key<'k>(typed: &str, keys: &[&'k str]) -> Option<&'k str> {
+    let short = typed.trim_start_matches("network.").trim_end_matches("_ms");
+    let forms = [
+        typed.into(),
+        typed.replace('-', "_"),
+        format!("{typed}s"),
+        format!("{typed}_ms"),
+        format!("network.{short}"),
+    ];
+    forms
+        .iter()
+        .find_map(|form| find_keyword(form, keys.iter().copied()))
+}

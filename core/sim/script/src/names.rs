@@ -1,0 +1,147 @@
+//! Keeps a script from inventing a process, key, lock or queue that its author did not mean.
+
+use crate::Result;
+use crate::cleanup::{fold, plain};
+use crate::command::{Command, Verb};
+use crate::parse::Statement;
+use crate::words::{Word, cite, is_any};
+use lightcone_base::json::quote;
+use lightcone_spec::{Param, ParamType};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Words that say to whom, when or how often, and so are no part of a payload without quotes.
+pub(crate) const CONNECTIVES: &str = "to|from|at|via|and|then|but|after|before|while|when|with|\
+    which|except|only|as|twice|times|messages|concurrently|simultaneously|later|first|lost|\
+    delayed|->|→";
+const FILLERS: &str = "the|an|to|from|on|at|in|into|of|for|and|then|with|via|again|twice|back";
+/// The parameters whose value names something that several lines share.
+const NAMING_PARAMS: [&str; 4] = ["key", "resource_id", "queue", "path"];
+const NOTES_MAX: usize = 10;
+
+/// Whether a word is more likely a part of a sentence than a name.
+pub(crate) fn is_doubtful(word: &Word) -> bool {
+    let text = &word.text;
+    let has_punctuation = text.ends_with(['.', ':', '!', '?'])
+        || text.starts_with(['\'', '`'])
+        || text.contains([',', ';', '(', ')', '=', '<', '>', '→', '←'])
+        || text == "-";
+    word.key.is_none()
+        && !text.starts_with(['"', '[', '{'])
+        && (has_punctuation || is_any(word, FILLERS))
+}
+
+/// Refuses a request such as `p1 produce to orders`, whose queue would be called "to".
+pub(crate) fn check_arguments(command: &Command) -> Result<()> {
+    for (i, word) in command.words.iter().enumerate() {
+        let Some(param) = command.param_at(i) else {
+            continue;
+        };
+        let is_name = NAMING_PARAMS.contains(&param.name);
+        let is_inner = i + 1 < command.words.len();
+        if (is_name && is_doubtful(word))
+            || (is_inner && word.is_comma())
+            || (is_inner && is_any(word, FILLERS))
+        {
+            return word.error(format!(
+                "{} would be the {}; leave it out, or put it in quotes if you mean that",
+                cite(&word.text),
+                param.name
+            ));
+        }
+    }
+    Ok(())
+}
+
+fn twin_problem(first: &str, second: &Word) -> String {
+    format!(
+        "{} and {} are different names; spell them alike if they are one",
+        cite(first),
+        cite(&second.value())
+    )
+}
+
+/// Refuses processes such as P2 and P₂, and returns notes about those such as P2 and p2.
+pub(crate) fn check_processes(names: &[Word]) -> Result<Vec<String>> {
+    let (mut spellings, mut notes) = (BTreeMap::new(), Vec::new());
+    for word in names {
+        let name = word.value();
+        match spellings
+            .insert(fold(&name), name.clone())
+            .filter(|first| *first != name)
+        {
+            Some(first) if plain(&first) == plain(&name) => {
+                return word.error(twin_problem(&first, word));
+            }
+            Some(first) => notes.push(twin_problem(&first, word)),
+            None => {}
+        }
+    }
+    Ok(notes)
+}
+
+/// The parameter that names a request's key, lock or queue, and the index of its word.
+fn naming_argument(command: &Command) -> Option<(&'static Param, Option<usize>)> {
+    let Verb::Request(Some(operation)) = command.verb else {
+        return None;
+    };
+    let param = operation
+        .args
+        .iter()
+        .find(|param| NAMING_PARAMS.contains(&param.name))?;
+    Some((
+        param,
+        (2..command.words.len()).find(|&i| command.param_at(i) == Some(param)),
+    ))
+}
+
+/// Replaces `it` and `lock` by the only name that earlier lines use. Returns notes about names that
+/// are probably slips.
+pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
+    let (mut names, mut payloads) = (BTreeSet::<String>::new(), BTreeSet::new());
+    let (mut spellings, mut notes) = (BTreeMap::new(), Vec::new());
+    for Statement { command, .. } in statements {
+        let Some((param, index)) = naming_argument(command) else {
+            continue;
+        };
+        let line = command.words[0].line;
+        let mut default = command.words[0].with_text(param.default.unwrap_or("it"));
+        let word = index.map_or(&mut default, |i| &mut command.words[i]);
+        let is_noun = is_any(word, "lock|queue|message") && !names.is_empty();
+        if (word.is("it") || is_noun) && !names.contains(&word.text) {
+            word.text = match (names.first(), param.default) {
+                (Some(only), _) if names.len() == 1 => quote(only),
+                (None, Some(default)) => default.into(),
+                _ => {
+                    return word.error(format!(
+                        "it is not clear which {} is meant; give its name",
+                        param.name
+                    ));
+                }
+            };
+        }
+        let name = word.value();
+        if !name.is_empty() && names.insert(name.clone()) {
+            if let Some(first) = spellings.insert(fold(&name), name.clone()) {
+                notes.push(format!("in line {line}, {}", twin_problem(&first, word)));
+            } else if (index.is_none() && names.len() > 1)
+                || (param.name == "queue" && payloads.contains(&name))
+            {
+                notes.push(format!(
+                    "line {line} uses the {} {}, which no earlier line does",
+                    param.name,
+                    cite(&name)
+                ));
+            }
+        }
+        for (i, word) in command.words.iter().enumerate() {
+            if command
+                .param_at(i)
+                .is_some_and(|param| param.takes == ParamType::Json)
+            {
+                payloads.insert(word.value());
+            }
+        }
+    }
+    notes.truncate(NOTES_MAX);
+    Ok(notes)
+}

@@ -1,0 +1,377 @@
+//! Turns the courses' words into the grammar's, such as `kill the leader` into `crash leader`.
+//!
+//! A phrase must account for every word. Whatever fits none is left for the grammar to refuse.
+
+mod pattern;
+
+use crate::cleanup::{fold, is_number, without_tag, without_units};
+use crate::vocabulary::{VERBS, Vocabulary};
+use crate::words::{Word, find_meaning, implied, is_any, merge};
+use pattern::rewrite;
+
+/// Longer commands are not sentences, and matching them would be slow.
+const WORDS_MAX: usize = 40;
+
+/// Commands that every lab has.
+const COMMANDS: &[(&str, &str)] = &[
+    ("crash|kill|fail @p+", "crash @p"),
+    ("shut|take|bring down @p+", "crash @p"),
+    (
+        "@p+ is|are|has|get? crash|crashed|fail|failed|die|died|dead|killed",
+        "crash @p",
+    ),
+    ("@p+ go|is|are|shut? down", "crash @p"),
+    ("restart|recover|revive|reboot @p+", "restart @p"),
+    ("bring back? @p+ back? up|online?", "restart @p"),
+    (
+        "@p+ is|are? restart|restarted|recover|recovered|reboot",
+        "restart @p",
+    ),
+    ("@p+ come|is|are? back|up up|online?", "restart @p"),
+    ("pause|freeze|suspend @p+", "pause @p"),
+    ("@p+ is|are? pause|paused|freeze|hang|stall", "pause @p"),
+    ("resume|unpause|unfreeze|wake up? @p+", "resume @p"),
+    ("@p+ resume|unpause|unfreeze|wake|continue up?", "resume @p"),
+    ("@p+ time|timed out", "timeout @p"),
+    ("timeout on|at? @p+", "timeout @p"),
+    ("@p+ timeout", "timeout @p"),
+    (
+        "isolate|disconnect|partition|cut off? @p+ off|away? from the|all? rest|other|everyone|network|cluster else?",
+        "partition @p",
+    ),
+    ("isolate|disconnect @p", "partition @p"),
+    ("cut off @p", "partition @p"),
+    (
+        "@p is|get? isolated|partitioned|disconnected|cut off|away?",
+        "partition @p",
+    ),
+    (
+        "network? partition|split|isolate|separate the? network? into? @a+ from|vs|/ @b+",
+        "partition @a | @b",
+    ),
+    ("network? partition between @a and @b", "partition @a | @b"),
+    (
+        "heal|repair|fix|restore|reconnect|remove|end the? network? network|partition|all",
+        "heal",
+    ),
+    ("the? network? partition? is? heal|healed", "heal"),
+    ("wait|sleep|run for? $time", "wait $time"),
+    ("run|wait until $time", "until $time"),
+    ("hold all? message", "hold"),
+    (
+        "delay between? @a and? @b by|is? $time",
+        "delay @a @b $time",
+    ),
+];
+
+/// These come after the lab's own, since a consumer that receives from a queue makes a request.
+const ARRIVALS: &[(&str, &str)] = &[
+    (
+        "@p receive|recv|rcv|received a|the? message|msg|it",
+        "@p receive",
+    ),
+    (
+        "@p receive|recv|rcv|received a|the? message|msg|it? from @q",
+        "@p receive from @q",
+    ),
+    (
+        "@p receive|recv|rcv|received the? message|msg? $m+ from @q",
+        "@p receive $m from @q",
+    ),
+    (
+        "@p receive|recv|rcv|received the? message|msg? $m+",
+        "@p receive $m",
+    ),
+    ("the? message? $m arrive|reach at? @p", "@p receive $m"),
+    (
+        "drop|lose the? message? $m? from @q to @p",
+        "@p lose $m from @q",
+    ),
+    (
+        "the? message? $m? from @q to @p is|get? lost|dropped",
+        "@p lose $m from @q",
+    ),
+    ("drop|lose the? message? $m? to @p", "@p lose $m"),
+    ("the? message? $m? to @p is|get? lost|dropped", "@p lose $m"),
+];
+
+/// Makes one word of `client A`, `process P1` and `the leader`.
+fn join_mentions(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
+    let mut result: Vec<Word> = Vec::new();
+    for word in words {
+        let mut word = word.clone();
+        while let Some(last) = result
+            .last()
+            .filter(|last| last.key.is_none() && word.key.is_none())
+        {
+            let is_noun = vocabulary.is_process_noun(&last.text);
+            let is_filler = is_noun
+                || last.is("the")
+                || (is_any(last, "current|new|lock") && vocabulary.role(&word).is_some());
+            let joined = merge(last, &word, format!("{}{}", last.text, word.text));
+            word = if is_noun
+                && vocabulary.find(&word.text).is_none()
+                && vocabulary.is_process(&joined)
+            {
+                joined
+            } else if is_filler && vocabulary.is_process(&word) {
+                merge(last, &word, word.text.clone())
+            } else {
+                break;
+            };
+            result.pop();
+        }
+        result.push(word);
+    }
+    result
+}
+
+/// Makes words of `put(x, 1)` and `W(x)1`.
+fn split_call(words: Vec<Word>) -> Vec<Word> {
+    let is_call =
+        |word: &Word| word.text.starts_with(char::is_alphabetic) && word.text.contains('(');
+    if !words.iter().take(2).any(is_call)
+        || words
+            .iter()
+            .any(|word| word.key.is_some() || word.text.contains('"'))
+    {
+        return words;
+    }
+    let mut result = Vec::new();
+    for word in &words {
+        let mut start = word.span.start;
+        for text in word.text.split(['(', ')', ',', '=']) {
+            let mut piece = word.with_text(text);
+            // After a clean-up inside the word, its bytes are no longer those of the text.
+            if word.span.len() == word.text.len() {
+                piece.span = start..start + text.len();
+            }
+            start += text.len() + 1;
+            result.extend((!text.is_empty()).then_some(piece));
+        }
+    }
+    result
+}
+
+/// Drops the words and signs that only make a sentence of a command.
+fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
+    let mut words = without_tag(words.to_vec());
+    while words.len() > 1
+        && is_any(&words[0], "then|now|next|first|finally|later|let")
+        && !vocabulary.is_process(&words[0])
+    {
+        words.remove(0);
+    }
+    if words.len() > 2 {
+        words.pop_if(|word| is_any(word, "again|too"));
+    }
+    for word in words.iter_mut().take(2).filter(|word| word.text.len() > 1) {
+        if word.text.ends_with(':') {
+            word.text.pop();
+            word.span.end -= 1;
+        }
+    }
+    let mut words = join_mentions(&split_call(words), vocabulary);
+    if words.len() > 2 && is_any(&words[1], "also|then|now") {
+        words.remove(1);
+    }
+    if words.len() > 3 && is_any(&words[1], "tries|wants|asks|attempts") && words[2].is("to") {
+        words.drain(1..3);
+    }
+    words
+}
+
+fn first_fit(
+    phrases: &[(&str, &str)],
+    words: &[Word],
+    vocabulary: &Vocabulary,
+) -> Option<Vec<Word>> {
+    phrases
+        .iter()
+        .find_map(|phrase| rewrite(*phrase, words, vocabulary))
+}
+
+/// The request that one of the lab's phrases makes of a process and what follows it.
+fn request(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
+    let (subject, rest) = words.split_first()?;
+    let node = vocabulary
+        .id_for(&subject.value())
+        .and_then(|id| vocabulary.find(&id));
+    let operations = vocabulary.operations_of(node);
+    let is_option = |word: &Word| {
+        operations
+            .clone()
+            .flat_map(|operation| operation.args)
+            .any(|param| word.has_key(param.name))
+    };
+    let (mut options, mut rest): (Vec<Word>, Vec<Word>) = rest.iter().cloned().partition(is_option);
+    if let [_, .., keyword, server] = &rest[..]
+        && is_any(keyword, "via|through|at")
+        && vocabulary.is_process(server)
+    {
+        let mut via = server.clone();
+        via.key = Some("via".into());
+        if is_option(&via) {
+            options.push(via);
+            rest.truncate(rest.len() - 2);
+        }
+    }
+    // A program's own word means what the program says, whatever it means in the gallery.
+    let own = vocabulary
+        .operation(node, &rest.first()?.text)
+        .filter(|_| vocabulary.is_program);
+    let is_taken = |name: &str| {
+        own.is_none_or(|own| own.name == name) && operations.clone().any(|known| known.name == name)
+    };
+    let mut meant = vocabulary
+        .profile
+        .phrases
+        .iter()
+        .filter_map(|phrase| rewrite(*phrase, &rest, vocabulary))
+        .find(|meant| {
+            is_taken(&meant[0].text) || meant[0].is("timeout") || meant[0].is("receive")
+        })?;
+    for word in meant
+        .iter_mut()
+        .filter(|word| word.is("~") && word.span.is_empty())
+    {
+        word.text = vocabulary.usual_server(node.unwrap_or(0)).into();
+    }
+    Some([vec![subject.clone()], meant, options].concat())
+}
+
+/// Puts the process of `write x=5 on C1` or `send m from P1 to P2` first.
+fn front_subject(words: &mut Vec<Word>, vocabulary: &Vocabulary) {
+    let names_subject =
+        |pair: &[Word]| is_any(&pair[0], "on|at|by|from") && vocabulary.is_process(&pair[1]);
+    if !vocabulary.is_process(&words[0])
+        && let Some(at) = words.windows(2).position(names_subject)
+    {
+        words.remove(at);
+        words[..=at].rotate_right(1);
+    }
+}
+
+/// A command in the grammar's words, as far as they are known. Never empty.
+pub(crate) fn rephrase(typed: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
+    if typed.len() > WORDS_MAX {
+        return typed.to_vec();
+    }
+    let mut words = essentials(typed, vocabulary);
+    let has_name = matches!(&words[..], [_, _, .., keyword, _] if keyword.is("as"));
+    let name = words.split_off(words.len() - if has_name { 2 } else { 0 });
+    let mut converted = without_units(words.clone());
+    let is_request = words.get(1).is_some_and(|verb| {
+        vocabulary.is_program && vocabulary.operation(None, &verb.text).is_some()
+    });
+    let is_keyword =
+        find_meaning(&words[0].text, &VERBS).is_some() && !vocabulary.is_process(&words[0]);
+    let mut fronted = words.clone();
+    front_subject(&mut fronted, vocabulary);
+    let meant = first_fit(COMMANDS, &converted, vocabulary)
+        .filter(|_| !is_request)
+        .or_else(|| request(&fronted, vocabulary).filter(|_| !is_keyword))
+        .or_else(|| first_fit(ARRIVALS, &words, vocabulary));
+    let meant = match meant {
+        Some(meant) => meant,
+        None if is_any(&words[0], "partition|split") => {
+            // Without a bar, `S1 and S2` may be one side or two.
+            let has_sides = words.iter().any(|word| word.text.contains('|'));
+            converted.retain(|word| {
+                !(word.is_comma() || (has_sides && is_any(word, "and|into|the|network")))
+            });
+            converted[0].text = "partition".into();
+            converted
+        }
+        None if is_keyword => converted,
+        None if vocabulary.operation(None, &words[0].text).is_some() => fronted,
+        None => words,
+    };
+    [meant, name].concat()
+}
+
+/// `R1` as `C1 R`, if the lab has a phrase of that one letter.
+fn short_form(word: &Word, vocabulary: &Vocabulary) -> Option<Vec<Word>> {
+    let (head, call) = word
+        .text
+        .split_at(word.text.find('(').unwrap_or(word.text.len()));
+    let head = fold(head);
+    let (letter, number) = head.split_at_checked(1)?;
+    let is_listed = vocabulary
+        .profile
+        .phrases
+        .iter()
+        .any(|(pattern, _)| *pattern == letter);
+    if !is_listed || !is_number(number) || word.key.is_some() || vocabulary.is_process(word) {
+        return None;
+    }
+    let process = implied(word, &format!("P{number}"));
+    Some(vec![process, word.with_text(format!("{letter}{call}"))])
+}
+
+/// Splits commands that follow each other without a comma: `R1 W2`, or two with `then` between.
+pub(crate) fn split_sequence(words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec<Word>> {
+    let has_short_forms = short_form(&words[0], vocabulary).is_some();
+    let (mut commands, mut current) = (Vec::new(), Vec::<Word>::new());
+    for (i, word) in words.iter().enumerate() {
+        let is_joined = current.last().is_some_and(|last| last.is("&"));
+        if has_short_forms && let Some(command) = short_form(word, vocabulary) {
+            if !is_joined {
+                commands.push(std::mem::take(&mut current));
+            }
+            current.extend(command);
+        } else if word.is("then")
+            && i > 1
+            && words
+                .get(i + 1)
+                .is_some_and(|next| !is_any(next, "&|to|as|from"))
+        {
+            current.pop_if(|last| last.is("and"));
+            commands.push(std::mem::take(&mut current));
+        } else {
+            current.push(word.clone());
+        }
+    }
+    commands.push(current);
+    commands.retain(|command| !command.is_empty());
+    commands
+}
+
+/// Splits the commands of one instant: at `&`, at `and` if the line says that they are concurrent,
+/// and for each process of `crash S1 and S2`.
+pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec<Word>> {
+    let mut separators = "&";
+    for ending in [
+        "at the same time",
+        "at once",
+        "concurrently",
+        "simultaneously",
+    ] {
+        let (rest, end) = words.split_at(words.len().saturating_sub(ending.split(' ').count()));
+        if end
+            .iter()
+            .zip(ending.split(' '))
+            .all(|(word, expected)| word.is(expected))
+            && rest.iter().any(|word| is_any(word, "and|&"))
+        {
+            (words, separators) = (rest, "&|and");
+        }
+    }
+    if (3..=WORDS_MAX).contains(&words.len())
+        && words
+            .iter()
+            .filter(|word| vocabulary.is_process(word))
+            .count()
+            > 1
+        && let Some(meant) = first_fit(COMMANDS, &essentials(words, vocabulary), vocabulary)
+        && meant.len() > 2
+        && is_any(&meant[0], "crash|restart|pause|resume|timeout")
+    {
+        let command = |process: &Word| vec![implied(process, &meant[0].text), process.clone()];
+        return meant[1..].iter().map(command).collect();
+    }
+    words
+        .split(|word| is_any(word, separators))
+        .map(<[Word]>::to_vec)
+        .collect()
+}

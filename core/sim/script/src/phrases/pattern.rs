@@ -1,0 +1,103 @@
+//! Matches words against a phrase, in the notation of `ScriptProfile::phrases`.
+
+use crate::cleanup::is_number;
+use crate::names::{CONNECTIVES, is_doubtful};
+use crate::vocabulary::Vocabulary;
+use crate::words::{Word, find_keyword, implied, is_any, join_words, merge};
+use lightcone_base::json::quote;
+
+/// The words that each variable stands for.
+type Bindings<'a> = Vec<(&'a str, Word)>;
+
+/// Several words as one payload, unless they may also say to whom, when or how it is sent.
+fn payload(words: &[Word], vocabulary: &Vocabulary) -> Option<Word> {
+    let says_more = |word: &Word| {
+        is_any(word, CONNECTIVES) || vocabulary.is_process(word) || word.text.starts_with('(')
+    };
+    match words {
+        _ if words.iter().any(says_more) => None,
+        [only] if only.key.is_none() && !only.text.starts_with('\'') => Some(only.clone()),
+        _ if words.iter().any(|word| {
+            word.is_quoted() || word.is_comma() || word.text.starts_with(['[', '{'])
+        }) =>
+        {
+            None
+        }
+        _ => Some(merge(
+            &words[0].with_text(""),
+            words.last()?,
+            quote(join_words(words).trim_matches('\'')),
+        )),
+    }
+}
+
+/// What one part of a pattern makes of exactly these words.
+fn bind_part<'a>(part: &'a str, words: &[Word], vocabulary: &Vocabulary) -> Option<Bindings<'a>> {
+    let word = &words[0];
+    let name = part.trim_end_matches('+');
+    if let Some((key, value)) = part.split_once('=') {
+        return Some(vec![
+            (key, word.with_text(word.key.as_ref()?)),
+            (value, word.with_text(&word.text)),
+        ]);
+    }
+    let members = words
+        .iter()
+        .filter(|word| words.len() == 1 || !is_any(word, "and|,"));
+    let fits = match &part[..1] {
+        "$" if part.ends_with('+') => return Some(vec![(name, payload(words, vocabulary)?)]),
+        _ if word.key.is_some() => false,
+        "$" => !is_doubtful(word),
+        "#" => is_number(word.text.trim_start_matches('-')),
+        "@" => members.clone().all(|word| vocabulary.is_process(word)),
+        _ => find_keyword(&word.text, part.split('|')).is_some(),
+    };
+    fits.then(|| members.map(|word| (name, word.clone())).collect())
+}
+
+fn bind<'a>(pattern: &[&'a str], words: &[Word], vocabulary: &Vocabulary) -> Option<Bindings<'a>> {
+    let Some((part, later)) = pattern.split_first() else {
+        return words.is_empty().then(Vec::new);
+    };
+    let required = part.trim_end_matches('?');
+    let longest = if required.ends_with('+') {
+        words.len()
+    } else {
+        words.len().min(1)
+    };
+    for len in 1..=longest {
+        if let Some(first) = bind_part(required, &words[..len], vocabulary)
+            && let Some(rest) = bind(later, &words[len..], vocabulary)
+        {
+            return Some([first, rest].concat());
+        }
+    }
+    part.ends_with('?')
+        .then(|| bind(later, words, vocabulary))?
+}
+
+/// The words of `meaning`, if `words` fit the pattern.
+pub(super) fn rewrite(
+    (pattern, meaning): (&str, &str),
+    words: &[Word],
+    vocabulary: &Vocabulary,
+) -> Option<Vec<Word>> {
+    let bindings = bind(&Vec::from_iter(pattern.split(' ')), words, vocabulary)?;
+    let mut result = Vec::new();
+    for part in meaning.split(' ') {
+        let (key, value) = part
+            .split_once('=')
+            .map_or((None, part), |(key, value)| (Some(key), value));
+        let start = result.len();
+        if value.starts_with(['$', '#', '@']) {
+            let bound = bindings.iter().filter(|(name, _)| *name == value);
+            result.extend(bound.map(|(_, word)| word.clone()));
+        } else {
+            result.push(implied(words.first()?, value));
+        }
+        if let Some(word) = result.get_mut(start) {
+            word.key = key.map(String::from);
+        }
+    }
+    Some(result)
+}
