@@ -7,6 +7,7 @@ mod holding;
 mod language;
 mod notations;
 mod properties;
+mod typed;
 
 use lightcone_core::script::{CompiledScript, compile};
 use lightcone_engine::Run;

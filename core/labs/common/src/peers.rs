@@ -22,6 +22,7 @@ pub const PHRASES: &[(&str, &str)] = &[
         "do|has|perform|execute? a|an? local|internal event? $name",
         "local as $name",
     ),
+    ("do|has? an? event $name", "local as $name"),
     ("do|has? an? event|compute|tick", "local"),
     (
         "send|multicast|broadcast|bcast|mcast a? message|msg to all|everyone|everybody",

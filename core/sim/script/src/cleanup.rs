@@ -3,7 +3,7 @@
 //! Every fragment and word keeps its place in the text as typed. Quoted text never changes.
 
 use crate::Result;
-use crate::words::{Dialect, Fragment, Word, find_keyword, find_meaning, merge};
+use crate::words::{Dialect, Fragment, Word, find_keyword, find_meaning, leading_key, merge};
 use lightcone_base::json::JsonValue;
 
 const BULLETS: &str = "-*+•◦▪‣·●–—\u{f0b7}";
@@ -129,6 +129,9 @@ pub(crate) fn without_ending(line: Fragment<'_>) -> Fragment<'_> {
     let text = line.text[..end].trim_end_matches(is_blank);
     let sentence = text
         .strip_suffix(['.', '。', ';'])
+        .or(text
+            .strip_suffix('!')
+            .filter(|rest| rest.rsplit([' ', '=']).next().is_some_and(is_number)))
         .filter(|rest| !rest.is_empty() && !rest.ends_with('.'));
     trim(line.with_text(sentence.unwrap_or(text)))
 }
@@ -176,7 +179,10 @@ pub(crate) fn words(line: Fragment<'_>, dialect: Dialect) -> Result<Vec<Word>> {
             _ if is_invisible(c) => {}
             _ if c.is_whitespace() && after.starts_with(char::is_whitespace) => {}
             _ if (c.is_whitespace() || c == ':') && precedes_value() => {}
-            _ if c.is_whitespace() && clean.ends_with('=') && !clean.ends_with("==") => {}
+            _ if c.is_whitespace()
+                && clean.ends_with('=')
+                && !clean.ends_with("==")
+                && leading_key(after).is_none() => {}
             _ if c.is_whitespace() => clean.push(' '),
             _ if DASHES.contains(c)
                 && after.starts_with(|c: char| c == '>' || c.is_ascii_digit()) =>

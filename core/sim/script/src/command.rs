@@ -3,10 +3,10 @@
 
 use crate::Result;
 use crate::messages::{MessageFate, MessageQuery};
-use crate::names::check_arguments;
+use crate::names::{check_arguments, is_doubtful};
 use crate::phrases::rephrase;
 use crate::vocabulary::{MESSAGE_VERBS, VERBS, Vocabulary, command_keywords, usage};
-use crate::words::{Word, cite, find_meaning, join, join_words};
+use crate::words::{Word, cite, find_meaning, is_any, join, join_words};
 use lightcone_base::json::{JsonValue, list, quote};
 use lightcone_scenario::console::{self, Keyword};
 use lightcone_scenario::http;
@@ -149,7 +149,10 @@ impl Command {
     /// Reads the words as the grammar's own if that works, and otherwise as a phrase.
     pub(crate) fn new(mut words: Vec<Word>, vocabulary: &Vocabulary) -> Command {
         let exact = Command::exact(words.clone(), vocabulary);
-        if exact.is_certain(vocabulary) {
+        // In `P1 sends to P2 P3`, the second process is no payload.
+        let lists_receivers =
+            matches!(&words[..], [_, _, to, _, last] if to.is("to") && vocabulary.is_process(last));
+        if !lists_receivers && exact.is_certain(vocabulary) {
             return exact;
         }
         let command = Command::rephrased(&words, vocabulary);
@@ -192,6 +195,20 @@ impl Command {
         for i in 1..command.words.len() {
             if command.is_process_at(i) || command.may_be_process_at(i, vocabulary) {
                 respell(&mut command.words[i]);
+            }
+        }
+        for i in 2..command.words.len() {
+            let is_path = command
+                .param_at(i)
+                .and_then(|param| param.default)
+                .is_some_and(|usual| usual.starts_with("\"/"));
+            let word = &mut command.words[i];
+            if is_path
+                && word.text.starts_with(char::is_alphanumeric)
+                && !is_doubtful(word)
+                && !is_any(word, "it|shared|exclusive")
+            {
+                word.text.insert(0, '/');
             }
         }
         command.receivers.iter_mut().for_each(respell);

@@ -1,7 +1,7 @@
 //! Recognises scripts among other texts, without compiling them.
 
 use crate::command::Verb;
-use crate::header::lab_ids;
+use crate::header::labs_called;
 use crate::notation::arrows::{is_diagram_start, is_plain_arrow};
 use crate::notation::compact::split_event;
 use crate::parse::{Script, Statement, read_statements};
@@ -64,8 +64,7 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
 fn has_header(labs: Labs, lines: &[Line<'_>]) -> bool {
     let mut leading = lines.iter().take_while(|line| line.kind != LineKind::Body);
     let names_lab = |line: &Line<'_>| {
-        line.kind == LineKind::Header("lab")
-            && lab_ids(labs).contains(&line.rest.text.to_lowercase())
+        line.kind == LineKind::Header("lab") && !labs_called(labs, line.rest.text).is_empty()
     };
     // Further down, `lab: mesi` is more likely to be YAML.
     leading.any(|line| {

@@ -16,6 +16,8 @@ pub(crate) const CONNECTIVES: &str = "to|from|at|via|and|then|but|after|before|w
 const FILLERS: &str = "the|an|to|from|on|at|in|into|of|for|and|then|with|via|again|twice|back";
 /// The parameters whose value names something that several lines share.
 const NAMING_PARAMS: [&str; 4] = ["key", "resource_id", "queue", "path"];
+/// These refer to a name of an earlier line.
+const NOUNS: &str = "lock|queue|message";
 const NOTES_MAX: usize = 10;
 
 /// Whether a word is more likely a part of a sentence than a name.
@@ -30,6 +32,12 @@ pub(crate) fn is_doubtful(word: &Word) -> bool {
         && (has_punctuation || is_any(word, FILLERS))
 }
 
+/// Whether a printed argument would not be read back as a name.
+pub(crate) fn needs_quotes(param: &Param, word: &Word) -> bool {
+    NAMING_PARAMS.contains(&param.name)
+        && (is_doubtful(word) || word.is("it") || is_any(word, NOUNS))
+}
+
 /// Refuses a request such as `p1 produce to orders`, whose queue would be called "to".
 pub(crate) fn check_arguments(command: &Command) -> Result<()> {
     for (i, word) in command.words.iter().enumerate() {
@@ -38,10 +46,9 @@ pub(crate) fn check_arguments(command: &Command) -> Result<()> {
         };
         let is_name = NAMING_PARAMS.contains(&param.name);
         let is_inner = i + 1 < command.words.len();
-        if (is_name && is_doubtful(word))
-            || (is_inner && word.is_comma())
-            || (is_inner && is_any(word, FILLERS))
-        {
+        let is_prose = is_inner && (word.is_comma() || is_any(word, FILLERS));
+        let is_adverb = param.name == "value" && is_any(word, "again|twice|too");
+        if (is_name && is_doubtful(word)) || is_prose || is_adverb {
             return word.error(format!(
                 "{} would be the {}; leave it out, or put it in quotes if you mean that",
                 cite(&word.text),
@@ -106,7 +113,7 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
         let line = command.words[0].line;
         let mut default = command.words[0].with_text(param.default.unwrap_or("it"));
         let word = index.map_or(&mut default, |i| &mut command.words[i]);
-        let is_noun = is_any(word, "lock|queue|message") && !names.is_empty();
+        let is_noun = is_any(word, NOUNS) && !names.is_empty();
         if (word.is("it") || is_noun) && !names.contains(&word.text) {
             word.text = match (names.first(), param.default) {
                 (Some(only), _) if names.len() == 1 => quote(only),
@@ -123,7 +130,8 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
         if !name.is_empty() && names.insert(name.clone()) {
             if let Some(first) = spellings.insert(fold(&name), name.clone()) {
                 notes.push(format!("in line {line}, {}", twin_problem(&first, word)));
-            } else if (index.is_none() && names.len() > 1)
+            } else if is_any(word, "shared|exclusive")
+                || (index.is_none() && names.len() > 1)
                 || (param.name == "queue" && payloads.contains(&name))
             {
                 notes.push(format!(

@@ -331,7 +331,13 @@ fn split_commands(
     for part in words.split(Word::is_comma).filter(|part| !part.is_empty()) {
         match instants.last_mut() {
             // `partition S1, S2 | S3` and `put(x, 1)`
-            Some(last) if part.iter().all(is_listed) || is_in_call(last) => {
+            Some(last)
+                if part.iter().all(is_listed)
+                    || last
+                        .iter()
+                        .all(|word| word.is_comma() || vocabulary.is_process(word))
+                    || is_in_call(last) =>
+            {
                 last.push(part[0].with_text(","));
                 last.extend_from_slice(part)
             }

@@ -104,7 +104,10 @@ fn join_mentions(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
             .last()
             .filter(|last| last.key.is_none() && word.key.is_none())
         {
-            let is_noun = vocabulary.is_process_noun(&last.text);
+            // The only client's id has no number, but `client 1` may start a line all the same.
+            let is_noun = vocabulary.is_process_noun(&last.text)
+                && (vocabulary.find(&last.text).is_none()
+                    || (result.len() == 1 && is_number(&word.text)));
             let is_filler = is_noun
                 || last.is("the")
                 || (is_any(last, "current|new|lock") && vocabulary.role(&word).is_some());

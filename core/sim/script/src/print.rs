@@ -149,6 +149,12 @@ fn shorten_command(line: &str, vocabulary: &Vocabulary) -> Option<String> {
     let mut words = command.words.clone();
     let ids = vocabulary.machine.names();
     for (i, word) in words.iter_mut().enumerate() {
+        if command
+            .param_at(i)
+            .is_some_and(|param| crate::names::needs_quotes(param, &word.with_text(&word.text)))
+        {
+            word.text = lightcone_base::json::quote(&word.text);
+        }
         if command.is_process_at(i)
             && let Some(node) = ids.iter().position(|id| *id == word.value())
         {

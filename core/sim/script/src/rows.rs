@@ -90,34 +90,61 @@ fn split_call(word: &Word) -> Vec<Word> {
     vec![word.clone()]
 }
 
-/// Splits `a b recv(m2) send(m3)`, where each word is an event, and `send m1 recv m2`.
-fn split_events(words: &[Word], has_commas: bool) -> Vec<Vec<Word>> {
-    let calls: Vec<Vec<Word>> = words.iter().map(split_call).collect();
-    let is_event =
-        |word: &Word| word.is("local") || !(is_row_verb(&word.text) || is_any(word, CONNECTIVES));
-    let whole = calls.concat();
-    // In `b send(m1)`, b is the name of the send.
-    let is_single = read_event(&whole).is_ok()
-        && whole.iter().filter(|word| is_row_verb(&word.text)).count() < 2;
-    let are_short = words
+/// Whether each word is an event, as in `a b recv(m2) send(m3)`.
+fn is_event_list(words: &[Word]) -> bool {
+    let is_call = |word: &Word| split_call(word).len() > 1;
+    let is_short = |word: &Word| word.text.chars().filter(|c| c.is_alphabetic()).count() == 1;
+    words
         .iter()
-        .all(|word| word.text.chars().filter(|c| c.is_alphabetic()).count() == 1);
-    if is_single || has_commas {
-        vec![whole]
-    } else if words.iter().all(is_event) && (whole.len() > words.len() || are_short) {
-        calls
-    } else if whole.len() > 2 && is_row_verb(&whole[0].text) {
-        whole
-            .chunk_by(|_, next| !is_row_verb(&next.text))
-            .map(<[Word]>::to_vec)
-            .collect()
-    } else {
-        vec![whole]
+        .all(|word| is_call(word) || is_short(word) || is_any(word, "local|internal"))
+}
+
+/// `b send(m1)` is one event with its name, unless other rows are lists without commas.
+fn read_events(words: &[Word], has_lists: bool) -> Result<Vec<RowEvent>> {
+    if has_lists && is_event_list(words) {
+        return words
+            .iter()
+            .map(|word| read_event(&split_call(word)))
+            .collect();
     }
+    let words: Vec<Word> = words.iter().flat_map(split_call).collect();
+    let mut events = Vec::new();
+    for part in words.split(|word| is_any(word, ",|;|then|->|→")) {
+        // `send m1 recv m2`
+        let has_several = part.len() > 2 && is_row_verb(&part[0].text);
+        for event in part.chunk_by(|_, next| !(has_several && is_row_verb(&next.text))) {
+            events.push(read_event(event)?);
+        }
+    }
+    Ok(events)
+}
+
+/// Refuses a name of an event that was meant as a fault, a message or a process.
+fn check_event_names(row: &Row, processes: &[String]) -> Result<()> {
+    let is_numbered = row.label.text.starts_with(|c: char| c.is_ascii_digit());
+    for (i, event) in row.events.iter().enumerate() {
+        let Some(name) = event.name.as_ref().filter(|name| !name.is_quoted()) else {
+            continue;
+        };
+        let is_alone = event.span == name.span;
+        let follows_receiver = is_alone && i > 0 && !row.events[i - 1].peers.is_empty();
+        let is_process = (is_numbered || follows_receiver) && processes.contains(&name.text);
+        let is_fault = is_alone && find_keyword(&name.text, ["crash", "die", "restart"]).is_some();
+        let is_message =
+            name.text.contains("(m") || name.text.contains('(') != name.text.contains(')');
+        if is_process || is_fault || is_message {
+            return name.error(format!(
+                "{} would only be the name of an event; put it in quotes, or write a row such as: \
+                 A: a, send m1 to B C, recv m2",
+                cite(&name.text)
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Refuses a process that would come from a heading, or from the rest of a sentence.
-fn check_processes(row: &Row) -> Result<()> {
+fn check_processes(row: &Row, known: &[String]) -> Result<()> {
     let is_idle = row
         .events
         .iter()
@@ -134,13 +161,15 @@ fn check_processes(row: &Row) -> Result<()> {
             || is_any(word, CONNECTIVES)
             || is_any(word, "all|everyone|everybody|others|both|process|&")
     };
-    match row
+    let peers = row
         .events
         .iter()
-        .flat_map(|event| &event.peers)
-        .find(is_no_name)
-    {
-        Some(word) => word.error(format!(
+        .flat_map(|event| event.peers.iter().enumerate());
+    let mut unknown = peers.filter(|(_, word)| !known.contains(&word.value()));
+    // Such as the last word of `send m1 to B slowly`.
+    let is_prose = |word: &Word| word.text.len() > 2 && word.text.chars().all(char::is_lowercase);
+    match unknown.find(|(i, word)| is_no_name(word) || (*i > 0 && is_prose(word))) {
+        Some((_, word)) => word.error(format!(
             "{} would be a process; name each process, and put commas between events",
             cite(&word.text)
         )),
@@ -212,18 +241,22 @@ impl Rows {
         if are_commands(lines, header) {
             return Ok(rows);
         }
+        let (mut typed, mut processes) = (Vec::new(), header.possible_ids());
+        processes.extend(header.names.iter().map(Word::value));
         for (label, rest) in body(lines).filter_map(|line| line.whole.split_label()) {
-            let words = without_tag(cleanup::words(rest, Dialect::Script)?);
-            let is_separator = |word: &Word| is_any(word, ",|;|then|->|→");
-            let has_commas = words.iter().any(is_separator);
-            let events = words
-                .split(is_separator)
-                .filter(|event| !event.is_empty())
-                .flat_map(|words| split_events(words, has_commas))
-                .map(|event| read_event(&event))
-                .collect::<Result<_>>()?;
-            let row = Row { label, events };
-            check_processes(&row)?;
+            processes.push(label.value());
+            typed.push((label, without_tag(cleanup::words(rest, Dialect::Script)?)));
+        }
+        let has_lists = typed
+            .iter()
+            .any(|(_, words)| is_event_list(words) && read_events(words, false).is_err());
+        for (label, words) in typed {
+            let row = Row {
+                label,
+                events: read_events(&words, has_lists)?,
+            };
+            check_processes(&row, &processes)?;
+            check_event_names(&row, &processes)?;
             rows.by_line.insert(row.label.line, row);
         }
         Ok(rows)

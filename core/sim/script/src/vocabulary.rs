@@ -207,7 +207,7 @@ impl Vocabulary {
 
     /// Whether a word may start a process's name, as in `client A`.
     pub(crate) fn is_process_noun(&self, text: &str) -> bool {
-        text.len() > 2 && self.find(text).is_none() && !self.ids_called(&fold(text)).is_empty()
+        text.len() > 2 && !self.ids_called(&fold(text)).is_empty()
     }
 
     /// The exact word for a spelling such as `P₁`, `clientA` or `server7`, even if the run has yet

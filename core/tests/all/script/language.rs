@@ -151,8 +151,8 @@ fn the_processes_grow_to_include_those_that_are_named() {
 #[test]
 fn an_error_has_its_line_its_column_and_what_would_work() {
     assert_error(
-        "lab raft",
-        "line 1, column 5: there is no lab \"raft\" (available: vector-clocks,",
+        "lab boat",
+        "line 1, column 5: there is no lab \"boat\" (available: vector-clocks,",
     );
     assert_error(
         "\n  set size=3",
@@ -161,10 +161,6 @@ fn an_error_has_its_line_its_column_and_what_would_work() {
     assert_error(
         "names Łukasz\nŁukasz local, Łukasz jump",
         "line 2, column 22: this lab has no operation \"jump\"; it has send",
-    );
-    assert_error(
-        "P1 local # later",
-        "line 1, column 10: a comment needs a line of its own",
     );
     assert_error(
         "names A A",

@@ -1,0 +1,116 @@
+//! Scripts as people type them.
+
+use super::*;
+use lightcone_core::script::edit::rename_process;
+use lightcone_labs::LABS;
+use lightcone_test_support::scaled_cases;
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::RngSeed;
+
+#[test]
+fn a_typed_script_means_its_plain_form_or_is_refused() {
+    let mut header = String::new();
+    for case in include_str!("typed.txt").lines().skip(1) {
+        let Some((typed, plain)) = case.split_once(" => ") else {
+            header = match case.trim_matches(['[', ']']) {
+                "" => String::new(),
+                lab => format!("lab {lab}\n"),
+            };
+            continue;
+        };
+        let script = |text: &str| header.clone() + &text.replace('¶', "\n");
+        if let Some(expected) = plain.strip_prefix("error: ") {
+            let error = compile(&script(typed), None).expect_err(case).to_string();
+            assert!(error.contains(expected), "{case}: {error}");
+        } else {
+            assert_eq!(
+                run(&script(typed)).hash(),
+                run(&script(plain)).hash(),
+                "{case}"
+            );
+        }
+    }
+}
+
+#[test]
+fn titles_sentences_and_quoted_text_stay_as_typed() {
+    let text = "P₁ – x = 1 # 2 // 3.";
+    let scenario = compiled(&format!(
+        "Title: {text}\n1. P1 broadcasts “{text}”.\n> {text}"
+    ))
+    .scenario;
+    assert_eq!(scenario.title, text);
+    assert_eq!(
+        lightcone_core::script::print(&scenario)
+            .matches(text)
+            .count(),
+        3
+    );
+}
+
+#[test]
+fn names_that_are_probably_slips_get_a_note() {
+    for (text, note) in [
+        ("lab mesi\nC1 W x\nC2 R X", "\"x\" and \"X\""),
+        ("Bob: send m\nbob: recv m", "\"Bob\" and \"bob\""),
+        (
+            "lab queue\np1 produces tea\nw1 consumes",
+            "the queue \"orders\"",
+        ),
+    ] {
+        assert!(compiled(text).notes.concat().contains(note), "{text}");
+    }
+}
+
+#[test]
+fn an_edit_finds_its_words_in_the_text_as_typed() {
+    let script = compiled("• P₁\u{200b} sends x = 1 to process 2. // P2\u{b}2) P₂ fails");
+    assert_eq!(
+        rename_process(&script, 1, "Bo")
+            .unwrap()
+            .text()
+            .split_once('\n')
+            .unwrap()
+            .1,
+        "• P₁\u{200b} sends x = 1 to Bo. // P2\u{b}2) Bo fails"
+    );
+}
+
+/// What goes before a line, between its words, after it, and before the next.
+fn decoration() -> impl Strategy<Value = [&'static str; 4]> {
+    [
+        select(vec![
+            "", "- ", "* ", "•\t", "12. ", "2) ", "(b) ", "\u{feff}",
+        ]),
+        select(vec![" ", "  ", "\t", "\u{a0}", " \u{200b}"]),
+        select(vec!["", ".", ";", " # it is", ". // P1 local", "\u{200b}"]),
+        select(vec!["\n", "\r\n", "\u{b}", "\u{2028}"]),
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: scaled_cases(300) as u32,
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn decoration_does_not_change_a_run(
+        text in select(Vec::from_iter(LABS.iter().flat_map(|lab| lab.script_profile().examples))),
+        decorations in prop::collection::vec(decoration(), 7),
+    ) {
+        let mut typed = String::new();
+        let lines = text.lines().filter(|line| !line.is_empty());
+        for (line, [marker, space, ending, line_break]) in lines.zip(decorations.iter().cycle()) {
+            let mut line = line.replace("lab ", "Lab: ");
+            if !line.contains('"') {
+                line = line.replace('=', " = ").replace("S2", "S₂").replace(' ', space);
+            }
+            typed.extend([*marker, &line, ending, line_break]);
+        }
+        prop_assert_eq!(run(&typed).hash(), run(text).hash(), "{}", typed);
+    }
+}
