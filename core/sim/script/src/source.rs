@@ -104,6 +104,9 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
         .text
         .split(|c: char| c.is_whitespace() || ":=".contains(c))
         .next()?;
+    if !key.starts_with(char::is_alphanumeric) {
+        return None;
+    }
     let after_key = line.skip(key.len());
     let has_sign = after_key.text.starts_with([':', '=']);
     let value = trim(after_key.skip(has_sign.into()));

@@ -91,7 +91,7 @@ fn decoration() -> impl Strategy<Value = [&'static str; 4]> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: scaled_cases(300) as u32,
+        cases: scaled_cases(100) as u32,
         rng_seed: RngSeed::Fixed(1),
         failure_persistence: None,
         ..ProptestConfig::default()

@@ -55,7 +55,8 @@ pub fn rename_process(
         .flat_map(|statement| statement.command.process_words(vocabulary))
         .chain(script.rows.process_words())
         .chain(&in_events)
-        .filter(|word| !word.span.is_empty());
+        .filter(|word| !word.span.is_empty())
+        .filter(|word| word.has_key("nodes") || vocabulary.find(&word.value()) == Some(node));
     let renamed = |word: &Word| {
         let member = |member: Word| {
             if vocabulary.find(&member.value()) == Some(node) {
