@@ -171,7 +171,7 @@ pub(crate) fn words(line: Fragment<'_>, dialect: Dialect) -> Result<Vec<Word>> {
     for (column, (at, c)) in (line.column..).zip(line.text.char_indices()) {
         let after = &line.text[at + c.len_utf8()..];
         let precedes_value = || {
-            let sign = after.trim_start().trim_start_matches(':');
+            let sign = after.trim_start_matches(is_blank).trim_start_matches(':');
             sign.len() > 1 && sign.starts_with('=')
         };
         match c {
