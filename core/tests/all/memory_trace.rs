@@ -450,3 +450,38 @@ fn write_update_has_no_sharing_misses() {
     assert!(sharing_misses(CoherenceProtocol::Mesi) > 0);
     assert_eq!(sharing_misses(CoherenceProtocol::Firefly), 0);
 }
+
+#[test]
+fn excels_separator_line_is_skipped() {
+    for text in [
+        "sep=,\ncpu,op,address\n0,r,0x40\n1,w,0x40\n",
+        "\u{feff}\"SEP=;\"\r\n0;r;40\r\n1;w;40",
+    ] {
+        assert!(TraceReader::new(2).recognises(text.trim_start_matches('\u{feff}')));
+        let mut accesses = Vec::new();
+        TraceFile::new(TraceReader::new(2))
+            .push(text.as_bytes(), true, |a| {
+                accesses.push((a.processor, a.write, a.address))
+            })
+            .unwrap();
+        assert_eq!(accesses, [(0, false, 0x40), (1, true, 0x40)]);
+    }
+}
+
+#[test]
+fn addresses_that_look_decimal_get_a_hint() {
+    let has_hint = |prefix: &str, last: &str, decimal| {
+        let lines = Vec::from_iter((1024..1034).map(|address| format!("{prefix}{address}\n")));
+        let mut file = TraceFile::new(TraceReader::new(2).decimal(decimal));
+        file.push((lines.concat() + last).as_bytes(), true, |_| ())
+            .unwrap();
+        file.notes().concat().contains("--decimal")
+    };
+    for prefix in ["P0 R ", "0 r ", "r "] {
+        assert!(has_hint(prefix, "", false));
+        assert!(!has_hint(prefix, "", true));
+    }
+    assert!(!has_hint("0 r 0x", "", false));
+    assert!(!has_hint("0 r 00", "", false));
+    assert!(!has_hint("0 r ", "0 r 103a\n", false));
+}

@@ -65,14 +65,17 @@ impl TraceFile {
         }
     }
 
-    /// Warnings about the encoding, and about a label that courses use differently.
+    /// Warnings about the encoding, the base, and a label that courses use differently.
     pub fn notes(&self) -> Vec<String> {
         let fetch = "label 2 is taken for an instruction fetch and counted as a read; if it \
                      counts cycles, remove those lines";
+        let decimal = "the addresses are read as hexadecimal, but have only the digits 0 to 9; if \
+                       they are decimal, choose “Decimal addresses” (--decimal)";
         self.decoder
             .notes()
             .into_iter()
             .chain(self.reader.has_fetch_label.then(|| fetch.into()))
+            .chain(self.reader.may_be_decimal().then(|| decimal.into()))
             .collect()
     }
 

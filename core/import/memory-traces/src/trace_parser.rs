@@ -18,6 +18,11 @@ use line::{AccessLabel, is_header, parse_decimal_address, parse_processor, split
 /// Maximum number of lines buffered while they fit both kinds of [`ColumnFormat`].
 const AMBIGUOUS_LINES_MAX: usize = 1_000;
 
+/// Fewer hexadecimal addresses than this often have no letter by chance.
+const DECIMAL_SAMPLE_MIN: usize = 8;
+/// After this many addresses, the fast path takes over, and it does not look for letters.
+const DECIMAL_SAMPLE_MAX: usize = 10_000;
+
 const BYTE_ORDER_MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
 
 /// Maximum line length, which bounds the read buffer.
@@ -50,6 +55,8 @@ pub struct TraceReader {
     /// Lines that wait until the columns are known, with their numbers.
     ambiguous_lines: Vec<(u64, String)>,
     decimal: bool,
+    /// How many addresses look decimal. `None` once one does not.
+    decimal_count: Option<usize>,
     /// Number of lines read so far.
     lines_read: u64,
     /// Whether a line had Dinero's label 2.
@@ -63,6 +70,7 @@ impl TraceReader {
             columns: None,
             ambiguous_lines: Vec::new(),
             decimal: false,
+            decimal_count: Some(0),
             lines_read: 0,
             has_fetch_label: false,
         }
@@ -123,6 +131,11 @@ impl TraceReader {
                 .any(|reader| reader.end(first.as_bytes(), |_| ()).is_ok())
     }
 
+    /// Whether addresses that look decimal were read as hexadecimal.
+    pub(super) fn may_be_decimal(&self) -> bool {
+        !self.decimal && self.decimal_count >= Some(DECIMAL_SAMPLE_MIN)
+    }
+
     /// Whether the lines read so far do not name their processor.
     pub(super) fn is_single_processor(&self) -> bool {
         matches!(self.columns, Some(ColumnFormat::SingleProcessor(_)))
@@ -142,7 +155,11 @@ impl TraceReader {
             0
         };
         while start < chunk.len() {
-            let fast_path = if self.columns == Some(ColumnFormat::WithProcessor) && !self.decimal {
+            let is_sampling = self.decimal_count.is_some_and(|n| n < DECIMAL_SAMPLE_MAX);
+            let fast_path = if self.columns == Some(ColumnFormat::WithProcessor)
+                && !self.decimal
+                && !is_sampling
+            {
                 parse_line_fast(&chunk[start..])
             } else {
                 None
@@ -318,6 +335,9 @@ impl TraceReader {
             };
             format!("expected r or w{labels}, found {label:?}")
         })?;
+        let is_padded = address.len() > 1 && address.starts_with('0');
+        let looks_decimal = !is_padded && address.bytes().all(|b| b.is_ascii_digit());
+        self.decimal_count = self.decimal_count.filter(|_| looks_decimal).map(|n| n + 1);
         let (base, parsed) = if self.decimal {
             ("decimal", parse_decimal_address(address))
         } else {

@@ -29,9 +29,13 @@ impl AccessLabel {
     }
 }
 
-/// The words of a line, without comments and Valgrind's own messages.
+/// The words of a line, without comments, Valgrind's own messages and Excel's `sep=,`.
 pub(super) fn split_words(line: &str) -> Vec<&str> {
-    if line.starts_with("==") || line.starts_with("--") {
+    let names_separator = line
+        .trim_start_matches('"')
+        .get(..4)
+        .is_some_and(|start| start.eq_ignore_ascii_case("sep="));
+    if names_separator || line.starts_with("==") || line.starts_with("--") {
         return Vec::new();
     }
     let is_spreadsheet_error = ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!"]
