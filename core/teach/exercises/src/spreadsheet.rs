@@ -36,7 +36,32 @@ pub fn is_office_file(bytes: &[u8]) -> bool {
 /// # Errors
 /// Says what the file is instead, and what to do.
 pub fn read_workbook(bytes: &[u8]) -> Result<Vec<Worksheet>, String> {
-    read(bytes, WorkbookBuilder::default())
+    read_with_formulas(bytes).map(|(sheets, _)| sheets)
+}
+
+/// A formula without a stored value, as libraries write them. Its cell reads as empty.
+pub(crate) struct UncalculatedCell {
+    pub(crate) sheet: String,
+    /// Counted from 0, like `column`.
+    pub(crate) row: usize,
+    pub(crate) column: usize,
+}
+
+impl UncalculatedCell {
+    pub(crate) fn error(&self) -> String {
+        format!(
+            "row {}: this spreadsheet's formulas have no stored values; open it in Excel or \
+             LibreOffice, and save it again",
+            self.row.saturating_add(1)
+        )
+    }
+}
+
+/// Like [`read_workbook`], with the first uncalculated cell of each column.
+pub(crate) fn read_with_formulas(
+    bytes: &[u8],
+) -> Result<(Vec<Worksheet>, Vec<UncalculatedCell>), String> {
+    read(bytes, WorkbookBuilder::default()).map(|workbook| (workbook.sheets, workbook.uncalculated))
 }
 
 /// Like [`read_workbook`], but each row ends with a cell for each of its hyperlinks whose address
@@ -55,13 +80,14 @@ pub fn read_workbook_with_links(
             ..WorkbookBuilder::default()
         },
     )
+    .map(|workbook| workbook.sheets)
 }
 
 fn damaged<E>(_: E) -> String {
     "this spreadsheet is damaged; save it again, or as CSV".into()
 }
 
-fn read(bytes: &[u8], mut workbook: WorkbookBuilder) -> Result<Vec<Worksheet>, String> {
+fn read(bytes: &[u8], mut workbook: WorkbookBuilder) -> Result<WorkbookBuilder, String> {
     if bytes.starts_with(COMPOUND_FILE_MAGIC) {
         return Err(
             "this is an old Office file (.xls or .doc), or it has a password; save it as .xlsx or \
@@ -94,9 +120,10 @@ fn read(bytes: &[u8], mut workbook: WorkbookBuilder) -> Result<Vec<Worksheet>, S
         );
     }
     if workbook.sheets.is_empty() {
-        Err("this spreadsheet is empty".into())
+        let formula = workbook.uncalculated.first();
+        Err(formula.map_or("this spreadsheet is empty".into(), UncalculatedCell::error))
     } else {
-        Ok(workbook.sheets)
+        Ok(workbook)
     }
 }
 
@@ -105,6 +132,9 @@ fn read(bytes: &[u8], mut workbook: WorkbookBuilder) -> Result<Vec<Worksheet>, S
 #[derive(Default)]
 struct WorkbookBuilder {
     sheets: Vec<Worksheet>,
+    uncalculated: Vec<UncalculatedCell>,
+    /// The first row with an uncalculated cell, for each column of the current sheet.
+    uncalculated_rows: BTreeMap<usize, usize>,
     /// The current sheet's cells, by row and column, counted from 0.
     cells: BTreeMap<(usize, usize), String>,
     /// The addresses of the current sheet's hyperlinks, with their rows.
@@ -143,6 +173,10 @@ impl WorkbookBuilder {
         Ok(())
     }
 
+    fn add_uncalculated(&mut self, row: usize, column: usize) {
+        self.uncalculated_rows.entry(column).or_insert(row);
+    }
+
     fn add_link(&mut self, row: usize, address: &str) -> Result<(), String> {
         if self.keeps_link.is_some_and(|keeps| keeps(address)) {
             self.reserve(address.len())?;
@@ -166,6 +200,12 @@ impl WorkbookBuilder {
     }
 
     fn finish_sheet(&mut self, name: String) -> Result<(), String> {
+        for (column, row) in std::mem::take(&mut self.uncalculated_rows) {
+            self.reserve(name.len())?;
+            let sheet = name.clone();
+            self.uncalculated
+                .push(UncalculatedCell { sheet, row, column });
+        }
         for (row, address) in std::mem::take(&mut self.links) {
             let last = self.cells.range((row, 0)..=(row, usize::MAX)).next_back();
             self.set_cell(

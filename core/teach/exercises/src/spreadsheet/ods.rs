@@ -22,6 +22,8 @@ struct SheetReader {
     text: String,
     /// A number may be stored without its text.
     value: Option<String>,
+    /// Whether the cell has a formula, and no type for its result.
+    has_untyped_formula: bool,
     is_in_paragraph: bool,
     is_in_comment: bool,
 }
@@ -68,6 +70,8 @@ impl SheetReader {
             Node::Start("table-cell" | "covered-table-cell", cell) => {
                 self.columns = following(&self.columns, cell.number("number-columns-repeated"));
                 (self.text, self.value) = (String::new(), cell.get("value"));
+                self.has_untyped_formula =
+                    cell.get("formula").is_some() && cell.get("value-type").is_none();
                 if let Some(formula) = cell.get("formula").filter(|_| self.name.is_some()) {
                     workbook.add_formula_link(self.rows.start, &formula)?;
                 }
@@ -96,6 +100,10 @@ impl SheetReader {
         let texts = [&self.text].into_iter().chain(&self.value);
         // Empty cells are repeated up to the end of the sheet.
         let Some(text) = texts.map(|text| text.trim()).find(|text| !text.is_empty()) else {
+            // An empty result has an empty paragraph, which leaves a space.
+            if self.has_untyped_formula && self.text.is_empty() {
+                workbook.add_uncalculated(self.rows.start, self.columns.start);
+            }
             return Ok(());
         };
         for row in self.rows.clone().take_while(|_| !self.columns.is_empty()) {

@@ -174,3 +174,35 @@ fn hyperlinks_are_added_to_their_rows_on_request() {
         assert_eq!(last_text(read_workbook(&file)), "7\n8");
     }
 }
+
+#[test]
+fn a_class_list_needs_the_values_of_its_formulas_except_for_marks() {
+    let text = |text: &str| format!(r#"<c t="str"><v>{text}</v></c>"#);
+    let list = |header, cell| {
+        let [name, header, student] = ["Name", header, "Bo"].map(text);
+        xlsx(
+            "",
+            &format!("<row>{name}{header}</row><row>{student}{cell}</row>"),
+        )
+    };
+    let open_list = |content| {
+        ods(&format!(
+            "<t:table-row><t:table-cell><t:p>Bo</t:p></t:table-cell>\
+             <t:table-cell t:formula='of:=C1'>{content}</t:table-cell></t:table-row>"
+        ))
+    };
+    for file in [
+        list("Seed", "<c><f>1+2</f><v/></c>"),
+        list("ID", "<c><f>1+2</f></c>"),
+        open_list(""),
+    ] {
+        assert!(decode_class_list(&file).is_err_and(|error| error.contains("no stored values")));
+    }
+    for file in [
+        list("Points", "<c><f>1+2</f><v/></c>"),
+        list("Seed", r#"<c t="str"><f>C1</f><v></v></c>"#),
+        open_list("<t:p/>"),
+    ] {
+        assert!(decode_class_list(&file).unwrap().text.ends_with("Bo"));
+    }
+}

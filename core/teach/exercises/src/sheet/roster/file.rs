@@ -3,7 +3,7 @@
 use super::RosterColumns;
 use super::code_pages;
 use super::table::RosterTable;
-use crate::spreadsheet::{Worksheet, is_office_file, read_workbook};
+use crate::spreadsheet::{UncalculatedCell, Worksheet, is_office_file, read_with_formulas};
 use lightcone_base::decode::{DecodedText, decode};
 
 /// No Western name has this many accented letters in a row.
@@ -16,7 +16,8 @@ const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 /// Says what the file seems to be, and what to do.
 pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
     if is_office_file(bytes) {
-        return read_workbook(bytes).map(select_worksheet);
+        let (sheets, uncalculated) = read_with_formulas(bytes)?;
+        return select_worksheet(sheets, &uncalculated);
     }
     let decoded = decode(bytes)?;
     let start = decoded.text.trim_start();
@@ -52,7 +53,10 @@ pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
 }
 
 /// The first sheet with a header for the names, since a cover sheet may come first.
-fn select_worksheet(mut sheets: Vec<Worksheet>) -> DecodedText {
+fn select_worksheet(
+    mut sheets: Vec<Worksheet>,
+    uncalculated: &[UncalculatedCell],
+) -> Result<DecodedText, String> {
     let has_students = |sheet: &Worksheet| {
         RosterTable::find(&sheet.text, &RosterColumns::default())
             .is_ok_and(|table| table.is_some_and(|t| t.has_names()))
@@ -64,11 +68,26 @@ fn select_worksheet(mut sheets: Vec<Worksheet>) -> DecodedText {
         None
     };
     let Worksheet { name, text } = sheets.swap_remove(selected.unwrap_or(0));
+    let table = RosterTable::find(&text, &RosterColumns::default())
+        .ok()
+        .flatten();
+    // Marks give neither names nor seeds.
+    let is_mark = |column| {
+        table
+            .as_ref()
+            .is_some_and(|table| table.has_marks_in(column))
+    };
+    let needed = uncalculated
+        .iter()
+        .filter(|cell| cell.sheet == name && !is_mark(cell.column));
+    if let Some(cell) = needed.min_by_key(|cell| cell.row) {
+        return Err(cell.error());
+    }
     let note = format!("only the worksheet “{name}” was read; to use another one, save it as CSV");
-    DecodedText {
+    Ok(DecodedText {
         text,
         notes: Vec::from_iter(has_several.then_some(note)),
-    }
+    })
 }
 
 /// Whether a few rows in another encoding were added to a UTF-8 file.

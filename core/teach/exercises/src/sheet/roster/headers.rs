@@ -176,6 +176,10 @@ const SUMMARY_ROWS: &str = "pointspossible moglichepunkte pointspossibles puntos
 /// and "Points".
 const LABEL_WORDS: &str = "date points total average students group section datum punkte anzahl \
                            gruppe groupe fecha puntos grupo";
+/// Words in the headers of groups, which students may change during the term.
+const GROUP_WORDS: &str = "group groups section sections team tutorial lab class cohort gruppe \
+                           gruppen ubungsgruppe tutorium groupe groupes grupo grupos gruppo \
+                           gruppi groep grupa grupp turma";
 /// What a list has instead of a missing number.
 const PLACEHOLDERS: &str = "na none null tba tbd unknown missing pending guest absent";
 
@@ -310,6 +314,10 @@ pub(super) fn is_grade_header(header: &str) -> bool {
 
 pub(super) fn is_measurement_header(header: &str) -> bool {
     is_grade_header(header) || has_word_starting_with(OTHER_NUMBER_STEMS, header)
+}
+
+pub(super) fn is_group_header(header: &str) -> bool {
+    words(header).any(|word| is_among(GROUP_WORDS, &word))
 }
 
 pub(super) fn is_variant_header(header: &str) -> bool {

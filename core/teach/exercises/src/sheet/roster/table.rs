@@ -3,7 +3,9 @@
 mod seeds;
 
 use super::header_row::{SplitList, header_position, split_at_header};
-use super::headers::{ColumnRole, column_role, is_label, is_summary_row, likely_column_role};
+use super::headers::{
+    ColumnRole, column_role, is_grade_header, is_label, is_summary_row, likely_column_role,
+};
 use super::{
     LEADING_ROWS, LINE_CHARS_MAX, Roster, RosterColumns, Student, StudentLine, is_email,
     is_number_or_email,
@@ -186,6 +188,10 @@ impl<'a> RosterTable<'a> {
     /// Whether a header says which column has the names.
     pub(super) fn has_names(&self) -> bool {
         !self.name_columns_by(&self.likely_roles).is_empty()
+    }
+
+    pub(super) fn has_marks_in(&self, column: usize) -> bool {
+        is_grade_header(cell(&self.header, column))
     }
 
     fn has_known_header(&self) -> bool {

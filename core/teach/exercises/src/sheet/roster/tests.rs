@@ -348,3 +348,18 @@ fn a_date_in_a_plain_list_is_not_a_seed() {
         ["line 1: dates such as 2001-04-19 are not used as seeds"]
     );
 }
+
+#[test]
+fn a_change_of_group_changes_no_seed() {
+    for header in ["Group", "Lab section", "Übungsgruppe"] {
+        for group in ["A", "B", ""] {
+            let roster = read_roster(&format!("Name,ID,{header}\nAl,501,{group}\nBo,502,B"));
+            assert_eq!(format_roster(&roster), "Al=501 / Bo=502");
+            assert!(roster.warnings[0].ends_with("rename that column to “Other”"));
+            let roster = read_roster(&format!("Name,{header}\nAl,{group}\nBo,B"));
+            assert_eq!(roster.students, read_roster("Al\nBo").students);
+        }
+    }
+    let renamed = read_roster("Name,ID,Other\nAl,501,A\nBo,502,B");
+    assert_eq!(renamed.students[0].seed, seed_from_text("Al, 501, A"));
+}

@@ -7,7 +7,8 @@
 
 use super::{Listed, RosterTable, cell};
 use crate::sheet::roster::headers::{
-    ColumnRole, is_certain_header, is_grade_header, is_measurement_header, is_variant_header,
+    ColumnRole, is_certain_header, is_grade_header, is_group_header, is_measurement_header,
+    is_variant_header,
 };
 use crate::sheet::roster::{LEADING_ROWS, StudentLine, is_number, parse_seed, seed_from_text};
 use lightcone_base::table::CsvRow;
@@ -76,6 +77,7 @@ impl<'a> RosterTable<'a> {
         {
             line_seeds.fill(None);
         }
+        warnings.extend(self.reject_texts_with_group(&mut line_seeds));
         let values = self.complete_seeds(listed, &line_seeds, ids)?;
         // Earlier versions took all seeds from `id` as soon as one row did.
         if line_seeds.iter().any(Option::is_none)
@@ -175,6 +177,26 @@ impl<'a> RosterTable<'a> {
         let mut marked =
             (0..listed.len()).filter(|&i| line_seeds[i].is_none() && has_mark(listed[i].0));
         marked.next() == Some(0) || marked.next().is_some()
+    }
+
+    /// Removes the seeds that would change with a student's group. Returns a warning if there were
+    /// any.
+    fn reject_texts_with_group(&self, line_seeds: &mut [Option<LineSeed>]) -> Option<String> {
+        let names = self.name_columns();
+        let (_, header) = self
+            .header
+            .cells
+            .iter()
+            .enumerate()
+            .find(|(column, header)| is_group_header(header) && !names.contains(column))?;
+        let mut has_rejected = false;
+        for seed in line_seeds {
+            has_rejected |= seed.take_if(|seed| seed.column.is_none()).is_some();
+        }
+        has_rejected.then(|| format!(
+                "“{header}” does not affect the seeds, although it did in earlier versions; to keep \
+                 sheets that you printed with one of them, rename that column to “Other”"
+))
     }
 
     /// Removes the numbers that do not identify a student. Returns warnings about columns that
