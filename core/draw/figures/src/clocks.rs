@@ -77,7 +77,8 @@ impl ViewSource<'_> {
         let uses_own = self.listed_clocks() == ClockLabels::Own || !self.has_distinct_clock();
         match run.protocol_clock(id).filter(|_| uses_own) {
             _ if self.clocks == ClockLabels::Lamport => {
-                events.map(|id| vec![id.map_or(0, |id| trace.record(id).lamport)])
+                let initial = run.initial_lamport(trace.record(id).node);
+                events.map(|id| vec![id.map_or(initial, |id| trace.record(id).lamport)])
             }
             Some(clocks) => clocks.into(),
             None => events.map(|id| {

@@ -93,8 +93,9 @@ pub fn processes(size: usize) -> Vec<ProcessInfo> {
 /// A clock with a component for each process.
 pub type Vector = Arc<[u32]>;
 
-/// Parses initial vector clocks such as `{"P1": [2, 0, 0]}`; the default is zero. Fails if one
-/// process knows of more events of another than that process has counted.
+/// Parses initial vector clocks such as `{"P1": [2, 0, 0]}`; the default is zero. A single number
+/// is the process's own component. Fails if one process knows of more events of another than that
+/// process has counted.
 pub fn initial_vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, InvalidValue> {
     let read = |payload: &Payload| -> Result<Vec<Vector>, InputError> {
         let mut all = vec![vec![0; size]; size];
@@ -104,7 +105,10 @@ pub fn initial_vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, In
             let Some(given) = object.take(&format!("P{}", i + 1)) else {
                 continue;
             };
-            let list = given.list()?;
+            let Ok(list) = given.list() else {
+                vector[i] = given.int(0, CLOCK_MAX)? as u32;
+                continue;
+            };
             if list.len() != size {
                 return given.error(format!("expected one number per process, {size} in total"));
             }

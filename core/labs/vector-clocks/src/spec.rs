@@ -23,7 +23,8 @@ static MULTICAST: [Param; 2] = [
     ),
 ];
 static SETUP: [Param; 2] = peers::setup_params(
-    "Initial clocks, such as {\"P1\": [2, 0, 0]}, for an exercise that starts mid-run.",
+    "Initial clocks, such as {\"P1\": [2, 0, 0]} or {\"P1\": 2}, for an exercise that starts \
+     mid-run.",
 );
 
 static OPERATIONS: [Operation; 3] = [

@@ -7,8 +7,9 @@
 //! them.
 
 use super::record_store::RecordStore;
+use crate::sim::initial_lamport;
 use borsh::BorshSerialize;
-use lightcone_trace::{Detail, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{Detail, NodeId, Record, RecordId, RecordKind, Trace};
 use xxhash_rust::xxh64::Xxh64;
 
 /// An incremental hash of a trace.
@@ -21,6 +22,9 @@ pub(crate) struct TraceHasher {
     stamp_count: u32,
     /// Index of each process's latest stamp.
     latest_stamps: Vec<u32>,
+    /// Each process's Lamport clock after each of its events, had all clocks started at zero. Empty
+    /// if they did.
+    lamport_from_zero: Vec<Vec<u32>>,
     /// Reused buffer for encoding one record.
     bytes: Vec<u8>,
 }
@@ -32,6 +36,7 @@ impl TraceHasher {
             next_record: 0,
             stamp_count: 0,
             latest_stamps: Vec::new(),
+            lamport_from_zero: Vec::new(),
             bytes: Vec::new(),
         }
     }
@@ -50,6 +55,9 @@ impl TraceHasher {
         let names = store.machine.names();
         if id == 0 {
             self.encode(names);
+            if (0..names.len() as NodeId).any(|node| initial_lamport(&*store.machine, node) > 0) {
+                self.lamport_from_zero = vec![vec![0]; names.len()];
+            }
         }
         self.encode_record_with_stamp(&store.trace, record);
         let note = store.note(record);
@@ -95,13 +103,37 @@ impl TraceHasher {
             self.stamp_count += 1;
         }
         let stamp = *latest_stamp;
-        self.encode(&Record { stamp, ..*record });
+        let lamport = self.hashed_lamport(record, &vector);
+        self.encode(&Record {
+            stamp,
+            lamport,
+            ..*record
+        });
         if first {
             self.encode(&vec![0u32; vector.len()]);
         }
         if record.kind.ticks() {
             self.encode(&vector);
         }
+    }
+
+    /// Released hashes count Lamport clocks from zero, whatever the initial clocks are.
+    fn hashed_lamport(&mut self, record: &Record, vector: &[u32]) -> u32 {
+        let (clocks, node) = (&mut self.lamport_from_zero, usize::from(record.node));
+        if clocks.is_empty() {
+            return record.lamport;
+        }
+        if record.kind.ticks() {
+            let mut past = vector.to_vec();
+            past[node] -= 1;
+            let known = clocks
+                .iter()
+                .zip(past)
+                .map(|(clock, tick)| clock[tick as usize]);
+            let next = known.max().unwrap_or(0) + 1;
+            clocks[node].push(next);
+        }
+        clocks[node][record.tick as usize]
     }
 
     pub(crate) fn digest(&self) -> u64 {

@@ -296,18 +296,26 @@ pub(crate) struct RunShared<'a> {
     pub(crate) store: &'a mut RecordStore,
 }
 
+/// A process's Lamport clock at the start, which follows from its initial vector clock.
+pub(crate) fn initial_lamport(machine: &dyn DynProtocol, node: NodeId) -> u32 {
+    let vector = machine.observed(node, vec![0; machine.names().len()]);
+    // Learning of another process's events takes a receive, which comes after them.
+    let bound = |(other, count): (NodeId, u32)| count + u32::from(other != node && count > 0);
+    (0..).zip(vector).map(bound).max().unwrap_or(0)
+}
+
 impl World {
     /// The world before anything has happened.
     pub(crate) fn new(machine: &dyn DynProtocol, seed: u64, network: LinkSettings) -> World {
         let n = machine.names().len();
         let protocol_state = machine.interior(seed);
-        let process = Process {
+        let process = |node| Process {
             status: Status::Crashed,
             timers: Vec::new(),
             inbox: VecDeque::new(),
             pending: VecDeque::new(),
             stamp: 0,
-            lamport: 0,
+            lamport: initial_lamport(machine, node),
             band: None,
         };
         World {
@@ -323,7 +331,7 @@ impl World {
             queue: EventQueue::default(),
             flights: Vec::new(),
             free_flight_slots: Vec::new(),
-            processes: vec![process; n],
+            processes: (0..n as NodeId).map(process).collect(),
             has_checks: protocol_state.is_watched(),
             has_bands: machine.has_bands(),
             protocol_state,

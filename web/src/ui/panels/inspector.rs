@@ -396,7 +396,8 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
     let has_distinct_clock = s.lab().spec().own_clock.is_some();
     let protocol_clock = |id: RecordId| s.run().own_clock(id).filter(|_| !has_distinct_clock);
     let (before, after) = protocol_clock(id).unwrap_or_else(|| (stamped_before(), stamp.clone()));
-    let lamport_before = earlier.map_or(0, |p| trace.record(p).lamport);
+    let initial_lamport = s.run().initial_lamport(record.node);
+    let lamport_before = earlier.map_or(initial_lamport, |p| trace.record(p).lamport);
     let message = (record.kind == RecordKind::Receive).then(|| {
         let own_index = protocol_clock(record.cause).map(|(_, after)| after);
         own_index

@@ -45,6 +45,11 @@ impl Run {
             .map(|(before, after)| (before.to_vec(), after.to_vec()))
     }
 
+    /// A process's Lamport clock before its first event.
+    pub fn initial_lamport(&self, node: NodeId) -> u32 {
+        crate::sim::initial_lamport(&*self.store.machine, node)
+    }
+
     /// The observer's vector stamp of a record, offset by the initial values of the lab's clocks.
     pub fn observer_clock(&self, id: RecordId) -> Option<Vec<u32>> {
         let record = self.store.trace.record(id);
