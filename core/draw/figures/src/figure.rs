@@ -1,7 +1,7 @@
 //! A view as a figure: at one moment, or at every step side by side.
 
 use crate::drawing::{Drawing, Font, largest};
-use crate::steps::{draw_sentence, steps_of, views_at};
+use crate::steps::{Series, draw_sentence, steps_of, views_at};
 use crate::view::{View, ViewSource};
 use lightcone_base::format::pluralize;
 use lightcone_diagram::FigurePreset;
@@ -153,7 +153,9 @@ impl ViewFigure {
         story: &Story,
     ) -> Result<(Drawing, String), String> {
         let steps = steps_of(source.run, story);
-        let (views, note) = views_at(source, &self.view, &steps)?;
+        let Series { start, views, note } = views_at(source, &self.view, &steps)?;
+        let mut sentences = Vec::from_iter(start.is_some().then_some((0, "At the start.")));
+        sentences.extend((1..).zip(steps.iter().map(|step| step.event.step.says.as_str())));
         let room = self.fixed_width().unwrap_or(SERIES_WIDTH_DEFAULT);
         let draw = |view: &View| {
             let (width, height) = view.compact_size();
@@ -163,10 +165,12 @@ impl ViewFigure {
                 height,
             ))
         };
-        let drawings = Vec::from_iter(views.iter().map(draw));
+        let drawings = Vec::from_iter(start.iter().chain(&views).map(draw));
         let widest = largest(drawings.iter().map(|drawing| drawing.width)).max(CELL_WIDTH_MIN);
         let columns_max = (((room + CELL_GAP + 0.5) / (widest + CELL_GAP)) as usize).max(1);
-        let columns = steps.len().div_ceil(steps.len().div_ceil(columns_max));
+        let columns = drawings
+            .len()
+            .div_ceil(drawings.len().div_ceil(columns_max));
         let share = (room + CELL_GAP) / columns as f32 - CELL_GAP;
         let cell_width = widest.max(if self.fixed_width().is_some() {
             share
@@ -178,15 +182,10 @@ impl ViewFigure {
             let x_of = |column: usize| column as f32 * (cell_width + CELL_GAP);
             let sentence_y = top + largest(cells.iter().map(|cell| cell.height)) + 10.0;
             for (column, cell) in cells.iter().enumerate() {
-                let index = row * columns + column;
+                let (number, sentence) = sentences[row * columns + column];
                 grid.place(cell.clone(), (x_of(column), top));
                 grid.place(
-                    draw_sentence(
-                        index + 1,
-                        &steps[index].event.step.says,
-                        Font::PLAIN,
-                        cell_width,
-                    ),
+                    draw_sentence(number, sentence, Font::PLAIN, cell_width),
                     (x_of(column), sentence_y),
                 );
             }

@@ -63,7 +63,7 @@ pub fn lay_out_slides(
     if let Some(last) = steps.last_mut().filter(|last| last.event.is_automatic()) {
         (last.end, last.end_us) = (source.run.position(), source.run.now_us());
     }
-    let (views, _) = views_at(source, view_title, &steps)?;
+    let views = views_at(source, view_title, &steps)?.views;
     let drawings = draw_views(&views, view_title);
     let view_x =
         WIDTH - MARGIN - largest(drawings.iter().map(|drawing| drawing.width)).max(WIDTH / 3.0);

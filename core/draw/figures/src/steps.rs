@@ -52,12 +52,20 @@ pub(crate) fn steps_of(run: &Run, story: &Story) -> Vec<Step> {
         .collect()
 }
 
-/// The view at the end of each step, and how it marks what has changed.
+pub(crate) struct Series {
+    /// The view before the first step, if it shows something that this step changes.
+    pub(crate) start: Option<View>,
+    /// The view at the end of each step.
+    pub(crate) views: Vec<View>,
+    /// How the views mark what has changed.
+    pub(crate) note: &'static str,
+}
+
 pub(crate) fn views_at(
     source: ViewSource<'_>,
     title: &str,
     steps: &[Step],
-) -> Result<(Vec<View>, &'static str), String> {
+) -> Result<Series, String> {
     let first = steps.first().ok_or("this run has no steps")?;
     if steps.len() > STEPS_MAX {
         return Err(format!(
@@ -82,7 +90,8 @@ pub(crate) fn views_at(
         note = view.follow(views.last().unwrap_or(&start)).unwrap_or(note);
         views.push(view);
     }
-    Ok((views, note))
+    let start = start.is_changed_in(&views[0]).then_some(start);
+    Ok(Series { start, views, note })
 }
 
 /// A step's sentence beside its number.

@@ -286,6 +286,12 @@ impl View {
         }
     }
 
+    /// Whether it shows a state, and a later view shows another. A chart keeps its past.
+    pub(crate) fn is_changed_in(&self, later: &View) -> bool {
+        !matches!(self.content, Content::Empty(_) | Content::Charts(_))
+            && self.content != later.content
+    }
+
     /// Makes it one of a series: it marks what has changed, and leaves out the past. Returns how
     /// changes are marked.
     pub(crate) fn follow(&mut self, previous: &View) -> Option<&'static str> {

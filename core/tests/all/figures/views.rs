@@ -229,3 +229,22 @@ fn slides_keep_their_lanes_in_place_and_reveal_nothing_early() {
         }
     }
 }
+
+#[test]
+fn a_series_starts_with_the_ring_before_a_broker_leaves() {
+    let text = r#"lab queue
+        set ring_size=360 replicas=1 positions={"b1":200,"b2":290,"b3":81,"k":58}
+        b3 leave"#;
+    let script = lightcone_core::script::compile(text, None).unwrap();
+    let items = figure(
+        &lightcone_engine::run(script.scenario),
+        "Ring",
+        Moment::EveryStep,
+    );
+    let words = words(&items);
+    let end = words.iter().position(|text| *text == "At the start.");
+    let first_picture = &words[..end.unwrap()];
+    for text in ["b3", "81", "owner b3"] {
+        assert!(first_picture.contains(&text), "{first_picture:?}");
+    }
+}
