@@ -83,6 +83,9 @@ fn random_setup_json(rng: &mut TestRng, caches: u64, broken: &str) -> String {
         "mesi+memory" => "\"supplier\":\"memory\"".into(),
         "through" => "\"write\":\"through\",\"supplier\":\"memory\"".into(),
         "allocate" => "\"write\":\"through-allocate\"".into(),
+        "msi" | "mesif" if caches % 2 == 1 => {
+            format!("\"protocol\":\"{protocol}\",\"write_miss_flush\":false")
+        }
         other => format!("\"protocol\":\"{other}\""),
     };
     format!(

@@ -10,7 +10,7 @@ use crate::presentation::panels::{caches_panel, counters_panel, states_panel};
 use crate::protocol::note::ChangeCause;
 use crate::protocol::stats::LineTransition;
 use crate::protocol::{Ctx, Mesi};
-use lightcone_coherence::{CacheAction, Counters, LineState, Transaction, lookup_transition};
+use lightcone_coherence::{CacheAction, Counters, LineState, Transaction};
 use lightcone_lab_common::display::list_names;
 use lightcone_lab_common::former_names::with_former_headings;
 use lightcone_protocol::ProcessView;
@@ -90,8 +90,7 @@ fn edges(ctx: &Ctx, states: &[LineState], latest: &LatestTransitions<'_>) -> Vec
                 let event = causes
                     .into_iter()
                     .find(|event| transition.cause == ChangeCause::Event(*event));
-                let entry =
-                    event.and_then(|event| lookup_transition(ctx.setup.protocol(), from, event));
+                let entry = event.and_then(|event| ctx.setup.transition(from, event));
                 let action = entry.and_then(|entry| action_label(entry.does));
                 let action = action.map_or(String::new(), |action| format!(" / {action}"));
                 let mark = event.map_or(Highlight::Bad, |_| Highlight::Own);

@@ -28,7 +28,7 @@ const fn latency_param(
     Param::millis(name, min_us..=LATENCY_US_MAX, default, description)
 }
 
-pub(super) static SETUP: [Param; 16] = [
+pub(super) static SETUP: [Param; 17] = [
     Param::int("caches", CACHES_MIN..=CACHES_MAX, "3", "Number of caches."),
     Param::new(
         "protocol",
@@ -55,6 +55,13 @@ pub(super) static SETUP: [Param; 16] = [
         "\"cache\"",
         "Where a clean line comes from: another cache that has it (as in the Illinois protocol) \
          or memory. A dirty line always comes from a cache.",
+    ),
+    Param::new(
+        "write_miss_flush",
+        ParamType::Bool,
+        "true",
+        "A write miss on another cache's modified line also updates memory. Otherwise only the \
+         writer gets the line, as always in MOSI and MOESI.",
     ),
     Param::int(
         "lines",

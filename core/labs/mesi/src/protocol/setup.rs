@@ -5,8 +5,8 @@ mod contents;
 use super::{Access, Ctx, Line, LineContent, Request};
 use lightcone_base::json::{InputError, JsonValue, Payload};
 use lightcone_coherence::{
-    CacheGeometry, CoherenceConfig, CoherenceProtocol, LineState, config_from_names,
-    parse_hex_address,
+    CacheAction, CacheEvent, CacheGeometry, CoherenceConfig, CoherenceProtocol, LineState,
+    Transition, config_from_names, lookup_transition, parse_hex_address,
 };
 use lightcone_lab_common::process_names;
 use lightcone_protocol::{InvalidValue, ProcessInfo};
@@ -45,6 +45,7 @@ pub(crate) enum Arbitration {
 pub struct Setup {
     pub(crate) caches: usize,
     pub(crate) coherence: CoherenceConfig,
+    write_miss_flush: bool,
     pub(crate) sets: usize,
     pub(crate) ways: usize,
     /// `None` in key mode.
@@ -103,6 +104,16 @@ impl Setup {
 
     pub(crate) fn protocol(&self) -> CoherenceProtocol {
         self.coherence.family
+    }
+
+    /// The entry of the protocol's table, in the variant that the settings choose.
+    pub(crate) fn transition(&self, from: LineState, event: CacheEvent) -> Option<Transition> {
+        let mut entry = lookup_transition(self.protocol(), from, event)?;
+        if !self.write_miss_flush && event == CacheEvent::BusRdX && entry.does == CacheAction::Flush
+        {
+            entry.does = CacheAction::Supply;
+        }
+        Some(entry)
     }
 
     /// The bus is the last process.
@@ -189,6 +200,7 @@ pub(crate) fn parse_setup(
     let mut setup = Setup {
         caches: values.count("caches"),
         coherence: rules,
+        write_miss_flush: values.flag("write_miss_flush"),
         sets,
         ways,
         geometry,

@@ -3,7 +3,7 @@
 use super::{CacheStep, SentResponse, blank_change};
 use crate::protocol::note::{ChangeCause, LineChange};
 use crate::protocol::{Line, LineContent, Message, SnoopResponse, Timer, Txn};
-use lightcone_coherence::{CacheAction, LineState, Transaction, lookup_transition, supplies_line};
+use lightcone_coherence::{CacheAction, LineState, Transaction, supplies_line};
 
 impl CacheStep<'_> {
     /// Responds to a snoop. A repeated snoop gets the same response.
@@ -70,7 +70,7 @@ impl CacheStep<'_> {
             .expect("a write-back is not snooped");
         let way = self.state.lines.at(slot);
         let (from, content) = (way.state, way.value.clone());
-        let Some(table_entry) = lookup_transition(self.protocol(), from, event) else {
+        let Some(table_entry) = self.ctx.setup.transition(from, event) else {
             assert!(
                 broken.any(),
                 "{event:?} comes from a cache that has the line, but it is {from:?} here"
