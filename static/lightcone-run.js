@@ -73,7 +73,7 @@
         var named = lab ? ['lab=' + encodeURIComponent(lab)] : [];
         if (lab && scenario) named.push('scenario=' + encodeURIComponent(scenario));
         var script = lab ? '' : this.scriptText();
-        if (script) named.push('script=' + encodeURIComponent(script));
+        if (script) named.push('script=' + encodeURIComponent(script), 'edition=2');
         page.hash = named.join('&');
       }
       var asked = ['embed=' + encodeURIComponent(this.getAttribute('panels') || 'diagram,transport')];

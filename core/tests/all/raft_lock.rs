@@ -92,6 +92,10 @@ fn random_setup_json(rng: &mut TestRng, servers: u64, bias: ScenarioBias) -> Str
         ("deadlock", format!("\"{policy}\"")),
         ("broken", format!("[{broken}]")),
     ];
+    if bias.switch.is_empty() && servers > 3 {
+        fields.push(("stay_candidate", "true".into()));
+        fields.push(("timestamps", r#"{"client_A":2,"client_B":1}"#.into()));
+    }
     for pair in bias.fixed_settings.split(';').filter(|p| !p.is_empty()) {
         let (name, value) = pair.split_once('=').expect("a name and a value");
         fields.retain(|(n, _)| *n != name);

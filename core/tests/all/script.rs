@@ -3,6 +3,7 @@
 mod corrections;
 mod detection;
 mod editing;
+mod exercises;
 mod holding;
 mod language;
 mod notations;

@@ -34,7 +34,7 @@ const fn millis_param(
     Param::millis(name, 1_000..=max_us, default, description)
 }
 
-pub(super) static SETTINGS: [Param; 20] = [
+pub(super) static SETTINGS: [Param; 22] = [
     Param::int("servers", 1..=SERVERS_MAX as u64, "5", "Number of servers."),
     Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
     millis_param(
@@ -64,6 +64,13 @@ pub(super) static SETTINGS: [Param; 20] = [
         "true",
         "A leader steps down unless a majority replies. A server that recently heard from a \
          leader refuses to vote (thesis 6.2, 4.2.3).",
+    ),
+    Param::new(
+        "stay_candidate",
+        ParamType::Bool,
+        "false",
+        "A candidate that a majority refuses stays a candidate, as in the paper (§5.2). Otherwise \
+         it becomes a follower at once.",
     ),
     Param::new(
         "noop",
@@ -97,6 +104,13 @@ pub(super) static SETTINGS: [Param; 20] = [
         "How to handle deadlocks: cycle detection, wait-die, wound-wait or a timeout. A \
          transaction that restarts after an abort is the youngest, so it may be aborted \
          repeatedly.",
+    ),
+    Param::new(
+        "timestamps",
+        ParamType::Json,
+        "{}",
+        "Fixed ages for the clients' transactions, such as {\"client_A\": 1, \"client_B\": 2}. \
+         Lower is older, even after an abort. Other clients are younger than these.",
     ),
     millis_param(
         "wait_ms",

@@ -488,7 +488,7 @@ impl Protocol for TotalOrder {
     }
 
     fn request(
-        _ctx: &Ctx,
+        ctx: &Ctx,
         _node: NodeId,
         operation: &str,
         args: Values<'_>,
@@ -498,7 +498,8 @@ impl Protocol for TotalOrder {
             "send" => Ok(Request::Send(args.node("to"), args.json("payload"))),
             "multicast" => {
                 let payload = args.json("payload");
-                let change = account::parse_change(&payload).map_err(|error| ("payload", error))?;
+                let change = account::parse_change(&payload, ctx.setup.text_amounts)
+                    .map_err(|error| ("payload", error))?;
                 Ok(Request::Multicast(payload, change))
             }
             other => unreachable!("{other} is not one of the lab's operations"),

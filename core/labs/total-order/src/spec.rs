@@ -24,7 +24,7 @@ const GROUP: [Param; 2] = peers::setup_params(
     "Initial Lamport clocks, such as {\"P1\": 4}, for an exercise that starts mid-run.",
 );
 
-static SETUP: [Param; 3] = [
+static SETUP: [Param; 4] = [
     GROUP[0],
     GROUP[1],
     Param::new(
@@ -33,6 +33,12 @@ static SETUP: [Param; 3] = [
         "\"lamport\"",
         "Order messages by timestamps and acknowledgements, or use P1 as a sequencer to number \
          them.",
+    ),
+    Param::new(
+        "text_amounts",
+        ParamType::Bool,
+        "false",
+        "Messages such as \"deposit 100\", \"withdraw 2.50\" and \"add 1%\" change the account.",
     ),
 ];
 
@@ -177,6 +183,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
     profile.phrases = lightcone_lab_common::peers::PHRASES;
     profile.process_nouns = &[("process|node", "P")];
+    profile.textbook_settings = &[("text_amounts", "true")];
     profile.message_names = &["Multicast", "Ack", "Order", "Message"];
     profile.examples = &[
         include_str!("../scripts/concurrent.lightcone"),

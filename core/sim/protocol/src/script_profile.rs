@@ -9,6 +9,8 @@ pub struct ScriptProfile {
     pub textbook_settings: &'static [(&'static str, &'static str)],
     /// The settings that count processes. They grow to include every process that a script names.
     pub size_settings: &'static [&'static str],
+    /// The settings that give an initial state which the start-up would change.
+    pub state_settings: &'static [&'static str],
     /// The delay of every message.
     pub delay_us: u64,
     /// Whether the protocol assumes that the network keeps the order of messages.
@@ -34,6 +36,7 @@ impl ScriptProfile {
     pub const DEFAULT: ScriptProfile = ScriptProfile {
         textbook_settings: &[],
         size_settings: &["processes"],
+        state_settings: &[],
         delay_us: 10_000,
         needs_fifo: false,
         message_names: &[],

@@ -8,6 +8,7 @@ pub use commands::{EditedScript, Insertion, compile_possible, insert};
 pub use names::{rename_event, rename_process};
 pub use rows::with_rows_of;
 
+use crate::compat::unaffected_script;
 use crate::parse::Script;
 use crate::print::{changed_settings, header_lines, print, sort_key, with_time, write_action};
 use crate::source::{LineKind, fragments, lines, with_keyword};
@@ -179,7 +180,8 @@ pub fn updated_script(labs: Labs, scenario: &Scenario) -> Option<CompiledScript>
             && new.setup.hold_periods() == scenario.setup.hold_periods()
             && new.until_us == scenario.until_us
     };
-    let compiled = compile_current(labs, scenario).ok()?;
+    let compiled =
+        unaffected_script(labs, scenario).or_else(|| compile_current(labs, scenario).ok())?;
     if fits(&compiled) {
         return Some(compiled);
     }

@@ -14,6 +14,7 @@
 
 mod cleanup;
 mod command;
+mod compat;
 mod complete;
 mod correction;
 mod detect;
@@ -33,6 +34,7 @@ mod source;
 mod vocabulary;
 mod words;
 
+pub use compat::compile_first_edition;
 pub use complete::complete;
 pub use correction::{Correction, correct};
 pub use detect::{is_script, lab_id, title};

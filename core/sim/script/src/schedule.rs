@@ -15,9 +15,9 @@ use crate::words::{Fragment, Word};
 use crate::{CompiledScript, Result, ScriptError};
 use lightcone_base::json::millis_text;
 use lightcone_engine::{Run, ScenarioBuilder};
-use lightcone_scenario::EventKey;
 use lightcone_scenario::console::Keyword;
-use lightcone_spec::TIME_US_MAX;
+use lightcone_scenario::{EventKey, Scenario};
+use lightcone_spec::{Fields, TIME_US_MAX};
 use lightcone_trace::{ActionTime, NodeId};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -52,6 +52,8 @@ struct Scheduler<'a> {
     memo: memo::Memo<'a>,
     now_us: u64,
     next: Next,
+    /// Whether the settings give an initial state, and only faults have happened to it.
+    is_in_given_state: bool,
     /// The time of the latest `at` line so far, and the end of the last workload. Nothing has
     /// played out before either.
     busy_until_us: u64,
@@ -80,9 +82,35 @@ fn holds_from_start(script: &Script) -> bool {
     first_switch != Some(Verb::Hold) && (picks_messages || !script.rows.is_empty())
 }
 
+fn has_given_state(scenario: &Scenario) -> bool {
+    let (params, fields) = (scenario.lab.spec().setup, &scenario.setup.fields);
+    let is_given =
+        |name: &&str| fields.value(params, name) != Fields::default().value(params, name);
+    scenario
+        .lab
+        .script_profile()
+        .state_settings
+        .iter()
+        .any(is_given)
+}
+
+/// Whether a command can be part of the situation in which an exercise starts.
+fn describes_situation(verb: Verb) -> bool {
+    use Keyword::{Crash, Partition, Pause};
+    verb.only_configures() || matches!(verb, Verb::Action(Crash | Pause | Partition))
+}
+
 pub(crate) fn schedule(
     script: &Script,
     earlier: Option<&CompiledScript>,
+) -> Result<CompiledScript> {
+    schedule_from(script, earlier, has_given_state(&script.scenario))
+}
+
+pub(crate) fn schedule_from(
+    script: &Script,
+    earlier: Option<&CompiledScript>,
+    is_in_given_state: bool,
 ) -> Result<CompiledScript> {
     let mut agenda = Vec::new();
     for instant in script.instants() {
@@ -107,6 +135,7 @@ pub(crate) fn schedule(
         memo: memo::Memo::new(&script.scenario, earlier),
         now_us: 0,
         next: Next::AfterStartUp,
+        is_in_given_state,
         busy_until_us: 0,
         load_until_us: 0,
         agenda: agenda.into(),
@@ -126,6 +155,10 @@ pub(crate) fn schedule(
     for instant in script.instants() {
         scheduler.current = instant[0].first_word().clone();
         scheduler.add(instant)?;
+        // An `until` in the first line only sets the end of the run.
+        let is_end = |verb| verb == Verb::Until && !scheduler.is_end_provisional;
+        scheduler.is_in_given_state &=
+            verbs(instant).all(|verb| describes_situation(verb) || is_end(verb));
     }
     scheduler.finish()
 }
@@ -193,9 +226,24 @@ impl<'a> Scheduler<'a> {
         Ok(())
     }
 
+    fn acts_on_given_state(&self, instant: Instant<'_>) -> bool {
+        let needs_no_start_up = |statement: &Statement| {
+            let verb = statement.command.verb;
+            (describes_situation(verb) || verb == Verb::TIMEOUT || verb == Verb::Hold)
+                && !statement.has_role(&self.script.vocabulary)
+        };
+        self.is_in_given_state
+            && !self.builder.is_holding()
+            && instant.iter().all(needs_no_start_up)
+    }
+
     /// When commands without a time of their own start.
     fn start_us(&mut self, instant: Instant<'_>, configures: bool) -> Result<u64> {
         let at_once_us = self.now_us.max(self.busy_until_us);
+        // An election would repair the logs that the exercise asks about.
+        if at_once_us == 0 && self.acts_on_given_state(instant) {
+            return Ok(0);
+        }
         let is_hold = |verb| verb == Verb::Hold;
         let at_us = match self.next {
             Next::AfterStartUp if configures || verbs(instant).any(is_hold) => at_once_us,

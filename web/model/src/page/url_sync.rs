@@ -406,8 +406,12 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
             .unwrap_or(hash);
     }
     let link = Link::parse(platform.labs(), &hash);
+    let compile = |text: &str| match link.value("edition").as_deref() {
+        None | Some("1") => script::compile_first_edition(platform.labs(), text),
+        Some(_) => script::compile(platform.labs(), text, None),
+    };
     Some(match &link.target {
-        LinkTarget::Script(text) => match script::compile(platform.labs(), text, None) {
+        LinkTarget::Script(text) => match compile(text) {
             Ok(compiled) => Ok(open_linked_run(
                 platform.labs(),
                 compiled.scenario,

@@ -53,3 +53,12 @@ fn a_link_to_a_gallery_script_waits_for_the_interpreter() {
         "program"
     );
 }
+
+#[test]
+fn a_link_gets_the_corrected_settings_only_with_an_edition() {
+    let script = percent_encode("lab total-order\nP1 multicast \"deposit 100\"");
+    for (edition, counts) in [("", false), ("&edition=2", true)] {
+        let tab = Tab::open(&format!("#script={script}{edition}"));
+        assert_eq!(tab.scenario()["setup"]["text_amounts"], counts);
+    }
+}

@@ -258,7 +258,8 @@ impl Check<RaftLock> for NoNeedlessAbort {
     ) -> Option<RuleViolation> {
         let applied = self.cursor.advance(cx, record)?;
         let command = &*applied.entry.command;
-        self.model.begin_transaction(applied.index, command);
+        self.model
+            .begin_transaction(&cx.ctx.setup.locks, applied.index, command);
         let mut checked: BTreeSet<NodeId> = BTreeSet::new();
         let mut violation = None;
         for effect in applied.effects.iter() {

@@ -2,8 +2,8 @@
 
 use super::AppliedCursor;
 use super::model::LockModel;
-use crate::protocol::locks::LockEffectKind;
 use crate::protocol::locks::deadlock::{self, WaitForGraph};
+use crate::protocol::locks::{Age, LockEffectKind};
 use crate::protocol::server::read_index;
 use crate::protocol::{Ctx, RaftLock, Role, Server, as_client, as_server};
 use lightcone_lab_common::labels::quoted;
@@ -77,7 +77,7 @@ impl Check<RaftLock> for NoDeadlock {
     ) -> Option<RuleViolation> {
         let applied = self.cursor.advance(cx, record)?;
         self.model
-            .begin_transaction(applied.index, &applied.entry.command);
+            .begin_transaction(&cx.ctx.setup.locks, applied.index, &applied.entry.command);
         for effect in applied.effects.iter() {
             self.model.apply(effect);
             if effect.kind == LockEffectKind::Queued {
@@ -95,7 +95,8 @@ impl Check<RaftLock> for NoDeadlock {
         _processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
         let graph = self.model.wait_for_graph();
-        let is_deadlocked = |client: &&NodeId| self.model.is_in_cycle(**client, u32::MAX);
+        let is_deadlocked =
+            |client: &&NodeId| self.model.is_in_cycle(**client, Age::SinceEntry(u32::MAX));
         let members: BTreeSet<NodeId> = graph.keys().filter(is_deadlocked).copied().collect();
         if members.is_empty() {
             return None;

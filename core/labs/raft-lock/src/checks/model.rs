@@ -1,7 +1,7 @@
 //! An independent model of the lock table and the wait-for graph, built from the effects of applied
 //! entries.
 
-use crate::protocol::locks::{LockEffect, LockEffectKind};
+use crate::protocol::locks::{Age, LockEffect, LockEffectKind, LockSettings};
 use crate::protocol::{Command, Index, Mode};
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +24,7 @@ pub(super) struct ModelLock {
 #[derive(Clone, Debug, Default)]
 pub(super) struct LockModel {
     pub(super) locks: BTreeMap<Rc<str>, ModelLock>,
-    ages: BTreeMap<NodeId, Index>,
+    ages: BTreeMap<NodeId, Age>,
 }
 
 fn modes_conflict(one: Mode, two: Mode) -> bool {
@@ -34,7 +34,12 @@ fn modes_conflict(one: Mode, two: Mode) -> bool {
 impl LockModel {
     /// Call before applying an entry's effects. An acquire starts a transaction if its client has
     /// no claims.
-    pub(super) fn begin_transaction(&mut self, index: Index, command: &Command) {
+    pub(super) fn begin_transaction(
+        &mut self,
+        rules: &LockSettings,
+        index: Index,
+        command: &Command,
+    ) {
         if let Command::Acquire { call, .. } = command
             && !self.locks.values().any(|l| {
                 l.holders
@@ -43,12 +48,15 @@ impl LockModel {
                     .any(|c| c.client == call.client)
             })
         {
-            self.ages.insert(call.client, index);
+            self.ages.insert(call.client, rules.age(call.client, index));
         }
     }
 
-    pub(super) fn age(&self, client: NodeId) -> Index {
-        self.ages.get(&client).copied().unwrap_or(Index::MAX)
+    pub(super) fn age(&self, client: NodeId) -> Age {
+        self.ages
+            .get(&client)
+            .copied()
+            .unwrap_or(Age::SinceEntry(Index::MAX))
     }
 
     pub(super) fn apply(&mut self, effect: &LockEffect) {
@@ -127,7 +135,7 @@ impl LockModel {
 
     /// Whether `client` is in a cycle whose other transactions all started at or before index
     /// `youngest`.
-    pub(super) fn is_in_cycle(&self, client: NodeId, youngest: Index) -> bool {
+    pub(super) fn is_in_cycle(&self, client: NodeId, youngest: Age) -> bool {
         let graph = self.wait_for_graph();
         let mut reached = BTreeSet::new();
         let mut stack = vec![client];

@@ -5,7 +5,7 @@
 //! and compatible with the holders, so a shared request waits behind a queued exclusive one. An
 //! upgrade from shared to exclusive goes to the front. A transaction starts when a client that
 //! neither holds nor awaits a lock requests one. The index of that entry is the transaction's age:
-//! lower means older.
+//! lower means older. The setting `timestamps` gives clients fixed ages instead.
 
 pub(crate) mod committed;
 pub(crate) mod deadlock;
@@ -52,14 +52,33 @@ pub(crate) enum DeadlockPolicy {
 }
 
 /// The state machine's configuration, identical on all servers.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct LockSettings {
     pub(crate) policy: DeadlockPolicy,
+    /// The clients whose age is given.
+    pub(crate) timestamps: BTreeMap<NodeId, u32>,
     pub(crate) no_dedupe: bool,
     pub(crate) holders_only_graph: bool,
     /// A release undoes one acquisition of a re-entrant lock instead of all of them.
     pub(crate) counted_release: bool,
     pub(crate) victim_outside_cycle: bool,
+}
+
+/// The age of a transaction. Lower is older.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Age {
+    Timestamp(u32),
+    SinceEntry(Index),
+}
+
+impl LockSettings {
+    /// The age of a client's transaction that starts at an index.
+    pub(crate) fn age(&self, client: NodeId, start: Index) -> Age {
+        match self.timestamps.get(&client) {
+            Some(timestamp) => Age::Timestamp(*timestamp),
+            None => Age::SinceEntry(start),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
@@ -408,11 +427,11 @@ impl LockTable {
         let position = lock.queue_position(upgrade);
         let blockers: BTreeSet<NodeId> = lock.blockers(position, call.client, mode).collect();
         let record = self.session_entry(call.client, call.session);
-        let age = *record.transaction_start.get_or_insert(index);
+        let age = rules.age(call.client, *record.transaction_start.get_or_insert(index));
         record.claims.insert(Rc::clone(resource));
         record.outcome = Outcome::Queued;
         if rules.policy == DeadlockPolicy::WaitDie
-            && blockers.iter().any(|other| self.age(*other) < age)
+            && blockers.iter().any(|other| self.age(rules, *other) < age)
         {
             let (client, serial) = (call.client, call.serial);
             let resource = Rc::clone(resource);
@@ -442,7 +461,7 @@ impl LockTable {
             let younger: Vec<NodeId> = blockers
                 .iter()
                 .copied()
-                .filter(|other| self.age(*other) > age)
+                .filter(|other| self.age(rules, *other) > age)
                 .collect();
             for other in younger {
                 self.abort(other, result);
@@ -471,13 +490,14 @@ impl LockTable {
         self.sessions[&call.client].outcome
     }
 
-    /// The index at which a client's transaction started. A client without one counts as the
-    /// youngest.
-    pub(crate) fn age(&self, client: NodeId) -> Index {
+    /// A client without a transaction counts as the youngest.
+    fn age(&self, rules: &LockSettings, client: NodeId) -> Age {
         self.sessions
             .get(&client)
             .and_then(|s| s.transaction_start)
-            .unwrap_or(Index::MAX)
+            .map_or(Age::SinceEntry(Index::MAX), |start| {
+                rules.age(client, start)
+            })
     }
 
     pub(crate) fn ages(&self) -> BTreeMap<NodeId, Index> {
@@ -501,7 +521,7 @@ impl LockTable {
         ) {
             let mut victim = *cycle
                 .iter()
-                .max_by_key(|c| self.age(**c))
+                .max_by_key(|c| self.age(rules, **c))
                 .expect("a cycle in the wait-for graph is never empty");
             if rules.victim_outside_cycle {
                 let in_transaction = self
@@ -509,7 +529,7 @@ impl LockTable {
                     .iter()
                     .filter(|(_, s)| s.transaction_start.is_some());
                 victim = in_transaction
-                    .max_by_key(|(_, s)| s.transaction_start)
+                    .max_by_key(|(client, _)| self.age(rules, **client))
                     .map_or(victim, |(client, _)| *client);
             }
             let (members, edges, ages) = (cycle.clone(), deadlock::wait_edges(self), self.ages());

@@ -12,6 +12,7 @@ use lightcone_lab_common::process_names::{self, Servers};
 use lightcone_protocol::{InvalidValue, ProcessInfo};
 use lightcone_spec::Values;
 use lightcone_trace::NodeId;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Maximum number of locks in one `Work` job.
@@ -33,6 +34,7 @@ pub struct Setup {
     pub(crate) election_max_us: u64,
     pub(crate) prevote: bool,
     pub(crate) check_quorum: bool,
+    pub(crate) stay_candidate: bool,
     pub(crate) noop: bool,
     pub(crate) max_append_entries: usize,
     pub(crate) snapshot_every: u32,
@@ -91,6 +93,7 @@ pub(crate) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
         election_max_us,
         prevote: values.flag("prevote"),
         check_quorum: values.flag("check_quorum"),
+        stay_candidate: values.flag("stay_candidate"),
         noop: values.flag("noop"),
         max_append_entries: values.count("max_append_entries"),
         snapshot_every: values.int("snapshot_every") as u32,
@@ -99,6 +102,8 @@ pub(crate) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
         retry_us: values.int("retry_ms"),
         locks: LockSettings {
             policy,
+            timestamps: parse_timestamps(values)
+                .map_err(|e| InvalidValue::from_input_error("timestamps", e))?,
             no_dedupe: is_on("no-dedupe"),
             holders_only_graph: is_on("holders-only-graph"),
             counted_release: values.text("release") == "one",
@@ -137,11 +142,33 @@ pub(crate) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
     Ok(setup)
 }
 
+fn parse_timestamps(values: Values<'_>) -> Result<BTreeMap<NodeId, u32>, InputError> {
+    let payload = values.json("timestamps");
+    let mut object = JsonValue::parse(payload.json())?.object()?;
+    let mut timestamps = BTreeMap::new();
+    let first_client = values.count("servers") as NodeId;
+    for (node, client) in (first_client..).zip(clients(values.count("clients"))) {
+        let Some(given) = object.take(&client.name) else {
+            continue;
+        };
+        let timestamp = given.int(0, u32::MAX.into())? as u32;
+        // Two transactions of the same age could wait for each other forever.
+        if timestamps.values().any(|other| *other == timestamp) {
+            return given.error(format!("two clients have the timestamp {timestamp}"));
+        }
+        timestamps.insert(node, timestamp);
+    }
+    object.finish()?;
+    Ok(timestamps)
+}
+
+fn clients(count: usize) -> impl Iterator<Item = ProcessInfo> {
+    process_names::lettered("client_", "client", count)
+}
+
 pub(crate) fn processes(setup: &Setup) -> Vec<ProcessInfo> {
     let servers = process_names::numbered("S", "server", setup.servers.count());
-    servers
-        .chain(process_names::lettered("client_", "client", setup.clients))
-        .collect()
+    servers.chain(clients(setup.clients)).collect()
 }
 
 pub(crate) fn initial_disk(ctx: &Ctx, me: NodeId) -> Disk {

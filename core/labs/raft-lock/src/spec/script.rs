@@ -51,7 +51,12 @@ pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|node", "S"), ("c|", "client_")];
-    profile.textbook_settings = &[("prevote", "false"), ("check_quorum", "false")];
+    profile.textbook_settings = &[
+        ("prevote", "false"),
+        ("check_quorum", "false"),
+        ("stay_candidate", "true"),
+    ];
+    profile.state_settings = &["logs", "terms", "votes", "commits"];
     profile.size_settings = &["servers", "clients"];
     profile.message_names = &[
         "RequestVote",

@@ -227,6 +227,7 @@ impl LockHarness {
         };
         let rules = LockSettings {
             policy: DeadlockPolicy::Detect,
+            timestamps: Default::default(),
             no_dedupe: false,
             holders_only_graph: false,
             counted_release: false,

@@ -11,6 +11,7 @@ const CLIENTS: u64 = 6;
 fn lock_settings(policy: DeadlockPolicy) -> LockSettings {
     LockSettings {
         policy,
+        timestamps: Default::default(),
         no_dedupe: false,
         holders_only_graph: false,
         counted_release: false,

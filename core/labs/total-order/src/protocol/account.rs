@@ -39,9 +39,16 @@ pub(crate) fn apply_change(balance: i64, change: Option<BalanceChange>) -> i64 {
     new.clamp(-max, max) as i64
 }
 
-/// Parses a payload such as `{"add":100}` or `{"mul_percent":1}`. Other payloads do not affect the
-/// account.
-pub(crate) fn parse_change(payload: &Payload) -> Result<Option<BalanceChange>, String> {
+/// Parses a payload such as `{"add":100}` or `{"mul_percent":1}`, and with `text_amounts` one such
+/// as `"deposit 100"`. Other payloads do not affect the account.
+pub(crate) fn parse_change(
+    payload: &Payload,
+    text_amounts: bool,
+) -> Result<Option<BalanceChange>, String> {
+    if text_amounts && let Ok(text) = JsonValue::parse(payload.json()).and_then(|doc| doc.string())
+    {
+        return parse_text(&text);
+    }
     let Ok(mut object) = JsonValue::parse(payload.json()).and_then(|doc| doc.object()) else {
         return Ok(None);
     };
@@ -71,6 +78,59 @@ pub(crate) fn parse_change(payload: &Payload) -> Result<Option<BalanceChange>, S
             value.json()
         )),
     }
+}
+
+/// Parses one amount and the words that say what to do with it. A text with any other word is an
+/// ordinary message.
+fn parse_text(text: &str) -> Result<Option<BalanceChange>, String> {
+    let spaced = text
+        .to_lowercase()
+        .replace(['$', '€', '£', '(', ')'], " ")
+        .replace('%', " % ")
+        .replace('+', " + ")
+        .replace('-', " - ");
+    let (mut adds, mut subtractions, mut is_percent) = (false, 0, false);
+    let mut amounts = Vec::new();
+    for word in spaced.split_whitespace() {
+        match word.strip_suffix('s').unwrap_or(word) {
+            "deposit" | "add" | "credit" | "interest" | "+" => adds = true,
+            "withdraw" | "subtract" | "deduct" | "debit" | "-" => subtractions += 1,
+            "%" | "percent" => is_percent = true,
+            "dollar" | "euro" | "pound" | "to" | "from" | "the" | "account" => {}
+            _ if word
+                .chars()
+                .all(|c| c.is_ascii_digit() || c == '.' || c == ',') =>
+            {
+                amounts.push(word)
+            }
+            _ => return Ok(None),
+        }
+    }
+    let (amount, sign) = match (&amounts[..], subtractions) {
+        ([amount], 0) if adds => (amount, 1),
+        ([amount], 1) => (amount, -1),
+        _ => return Ok(None),
+    };
+    match parse_hundredths(amount).map(|n| sign * n) {
+        Some(cents) if !is_percent => Ok(Some(BalanceChange::Add(cents))),
+        Some(n) if n % 100 == 0 && (-100..=PERCENT_MAX).contains(&(n / 100)) => {
+            Ok(Some(BalanceChange::Percent(n / 100)))
+        }
+        _ if is_percent => Err(format!(
+            "expected a whole percentage from -100 to {PERCENT_MAX}, found {text:?}"
+        )),
+        _ => Err(format!(
+            "expected an amount such as 1000 or 2.50, up to {}, found {text:?}",
+            format_cents(ADD_MAX)
+        )),
+    }
+}
+
+/// Parses `2.5` as 250.
+fn parse_hundredths(text: &str) -> Option<i64> {
+    let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
+    let hundredths = format!("{whole}{decimals:0<2}").parse().ok()?;
+    (decimals.len() <= 2 && hundredths <= ADD_MAX).then_some(hundredths)
 }
 
 /// A random payload, usually an account change whose order matters.

@@ -10,6 +10,7 @@ pub struct Setup {
     pub(crate) processes: usize,
     /// Initial clock of each process.
     pub(crate) clocks: Vec<u32>,
+    pub(crate) text_amounts: bool,
     pub(crate) raw_links: bool,
     pub(crate) no_acks: bool,
     pub(crate) no_tiebreak: bool,
@@ -32,6 +33,7 @@ impl Setup {
             counter_in_memory,
             processes,
             clocks: peers::initial_counters(values, processes)?,
+            text_amounts: values.flag("text_amounts"),
             raw_links: broken.contains(&"raw-links"),
             no_acks: broken.contains(&"no-acks"),
             no_tiebreak: broken.contains(&"no-tiebreak"),

@@ -2,7 +2,7 @@
 
 use super::hold_count_suffix;
 use crate::protocol::locks::deadlock::{self, WaitEdge};
-use crate::protocol::locks::{Deadlock, Holder, LockEffect, LockEffectKind, Resource};
+use crate::protocol::locks::{Age, Deadlock, Holder, LockEffect, LockEffectKind, Resource};
 use crate::protocol::{AppliedEntry, Ctx, Index, Note, RaftLock, most_applied_server};
 use lightcone_lab_common::display::{mark_if, table_panel};
 use lightcone_lab_common::labels::shorten;
@@ -212,10 +212,12 @@ impl WaitGraphData {
             edges: waits,
             ages,
         } = last_deadlock.clone();
-        let reason = if members.contains(&victim) {
+        let reason = if !members.contains(&victim) {
+            "although it is not in the cycle"
+        } else if ctx.setup.locks.timestamps.is_empty() {
             "as it is the youngest in the cycle: its transaction started last"
         } else {
-            "although it is not in the cycle"
+            "as it is the youngest in the cycle"
         };
         let description = format!(
             "Entry {index} closed a cycle: {} was aborted, {reason}.",
@@ -289,7 +291,10 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
         let start = data
             .ages
             .get(client)
-            .map(|age| format!("since entry {age}"))
+            .map(|start| match ctx.setup.locks.age(*client, *start) {
+                Age::Timestamp(timestamp) => format!("timestamp {timestamp}"),
+                Age::SinceEntry(index) => format!("since entry {index}"),
+            })
             .unwrap_or_default();
         let (mark, description) = match data.victim {
             Some(victim) if victim == *client => (Highlight::Bad, format!("{start}, victim")),

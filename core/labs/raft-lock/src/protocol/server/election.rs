@@ -263,6 +263,7 @@ fn check_election_result(cx: StepContext<'_, RaftLock>, server: &mut Server, out
     ) {
         (ElectionResult::Won, Role::PreCandidate) => become_candidate(cx, server, false, out),
         (ElectionResult::Won, Role::Candidate) => become_leader(cx, server, out),
+        (ElectionResult::Lost, Role::Candidate) if cx.ctx.setup.stay_candidate => {}
         (ElectionResult::Lost, Role::PreCandidate | Role::Candidate) => {
             server.become_follower(cx, server.term, out)
         }
