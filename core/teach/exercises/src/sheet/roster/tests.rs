@@ -360,6 +360,9 @@ fn a_change_of_group_changes_no_seed() {
             assert_eq!(roster.students, read_roster("Al\nBo").students);
         }
     }
+    let exported = read_roster("Name,ID,Email,Groups\nAl,501,a@x,A");
+    assert_eq!(exported.students[0].seed, seed_from_text("Al, 501, a@x, A"));
+    assert!(exported.warnings[0].ends_with("(--seed-column ID)"));
     let renamed = read_roster("Name,ID,Other\nAl,501,A\nBo,502,B");
     assert_eq!(renamed.students[0].seed, seed_from_text("Al, 501, A"));
 }

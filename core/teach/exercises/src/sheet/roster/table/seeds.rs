@@ -10,7 +10,9 @@ use crate::sheet::roster::headers::{
     ColumnRole, is_certain_header, is_grade_header, is_group_header, is_measurement_header,
     is_variant_header,
 };
-use crate::sheet::roster::{LEADING_ROWS, StudentLine, is_number, parse_seed, seed_from_text};
+use crate::sheet::roster::{
+    LEADING_ROWS, StudentLine, is_email, is_number, parse_seed, seed_from_text,
+};
 use lightcone_base::table::CsvRow;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -77,7 +79,7 @@ impl<'a> RosterTable<'a> {
         {
             line_seeds.fill(None);
         }
-        warnings.extend(self.reject_texts_with_group(&mut line_seeds));
+        warnings.extend(self.reject_texts_with_group(&mut line_seeds, id));
         let values = self.complete_seeds(listed, &line_seeds, ids)?;
         // Earlier versions took all seeds from `id` as soon as one row did.
         if line_seeds.iter().any(Option::is_none)
@@ -181,7 +183,11 @@ impl<'a> RosterTable<'a> {
 
     /// Removes the seeds that would change with a student's group. Returns a warning if there were
     /// any.
-    fn reject_texts_with_group(&self, line_seeds: &mut [Option<LineSeed>]) -> Option<String> {
+    fn reject_texts_with_group(
+        &self,
+        line_seeds: &mut [Option<LineSeed>],
+        id: Option<usize>,
+    ) -> Option<String> {
         let names = self.name_columns();
         let (_, header) = self
             .header
@@ -189,14 +195,25 @@ impl<'a> RosterTable<'a> {
             .iter()
             .enumerate()
             .find(|(column, header)| is_group_header(header) && !names.contains(column))?;
-        let mut has_rejected = false;
-        for seed in line_seeds {
-            has_rejected |= seed.take_if(|seed| seed.column.is_none()).is_some();
+        line_seeds
+            .iter()
+            .flatten()
+            .find(|seed| seed.column.is_none())?;
+        // Exports from learning platforms, which have addresses, keep their released answer keys.
+        let has_address = |&column: &usize| self.values(column).take(LEADING_ROWS).any(is_email);
+        if let Some(addresses) = (0..self.roles.len()).find(has_address) {
+            let advice = seed_column_advice(&self.header.cells[id.unwrap_or(addresses)]);
+            return Some(format!(
+                "a change in “{header}” changes that student's sheet; before you print any, {advice}"
+            ));
         }
-        has_rejected.then(|| format!(
-                "“{header}” does not affect the seeds, although it did in earlier versions; to keep \
-                 sheets that you printed with one of them, rename that column to “Other”"
-))
+        for seed in line_seeds {
+            seed.take_if(|seed| seed.column.is_none());
+        }
+        Some(format!(
+            "“{header}” does not affect the seeds, although it did in earlier versions; to keep \
+             sheets that you printed with one of them, rename that column to “Other”"
+        ))
     }
 
     /// Removes the numbers that do not identify a student. Returns warnings about columns that
