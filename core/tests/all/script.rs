@@ -9,6 +9,7 @@ mod language;
 mod notations;
 mod properties;
 mod typed;
+mod sequence_diagrams;
 
 use lightcone_core::script::{CompiledScript, compile};
 use lightcone_engine::Run;

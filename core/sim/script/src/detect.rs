@@ -39,6 +39,13 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
         // It is cut off.
         lines.pop();
     }
+    // Mermaid's settings can span several lines.
+    if lines
+        .first()
+        .is_some_and(|line| line.whole.text.starts_with("%%{"))
+    {
+        return lines.iter().any(|line| is_diagram_start(line.whole.text));
+    }
     // Mermaid and PlantUML have their own comments.
     lines
         .retain(|line| line.kind != LineKind::Comment && !line.whole.text.starts_with(['%', '\'']));

@@ -16,8 +16,8 @@ fn nothing_outside_the_labs_knows_a_lab() {
         }
         for (number, line) in code(&text) {
             // In histories, "queue" is the data type, and in PlantUML a kind of participant.
-            let has_other_queue =
-                name.starts_with("core/import/histories/") || name.ends_with("notation/arrows.rs");
+            let has_other_queue = name.starts_with("core/import/histories/")
+                || name.ends_with("notation/arrows/keywords.rs");
             for id in ids.iter().filter(|id| **id != "queue" || !has_other_queue) {
                 if line.contains(&format!("\"{id}\"")) {
                     found.push(format!("{name}:{number} mentions {id}"));

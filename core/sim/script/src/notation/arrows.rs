@@ -1,119 +1,47 @@
 //! `A -> B: text`, and the participants and messages of Mermaid's and PlantUML's sequence diagrams.
 
+mod keywords;
+mod syntax;
+
 use crate::source::{body, fragments, lines};
 use crate::vocabulary::literal;
 use crate::words::{Fragment, cite};
 use crate::{CompiledScript, Result, compile_script};
+use keywords::{ACTIVATIONS, Keyword, STYLES, block_end, ends_block, first_word, is_alignment};
+use lightcone_base::json::{list, quote};
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::{Labs, Scenario, check_name};
+use syntax::{Arrow, Language, Participant, split_unquoted};
 
-const PARTICIPANT_KEYWORDS: [&str; 8] = [
-    "participant",
-    "actor",
-    "boundary",
-    "control",
-    "entity",
-    "database",
-    "collections",
-    "queue",
-];
-/// Blocks that may or may not happen.
-const CHOICE_KEYWORDS: [&str; 5] = ["alt", "else", "opt", "break", "option"];
-const STYLE_KEYWORDS: [&str; 24] = [
-    "autonumber",
-    "autoactivate",
-    "box",
-    "rect",
-    "group",
-    "critical",
-    "skinparam",
-    "hide",
-    "show",
-    "scale",
-    "link",
-    "links",
-    "header",
-    "footer",
-    "caption",
-    "newpage",
-    "create",
-    "destroy",
-    "acctitle",
-    "accdescr",
-    "properties",
-    "details",
-    "mainframe",
-    "space",
-];
 /// More than a diagram can show.
 const PARTICIPANTS_MAX: usize = lightcone_lab_common::peers::PROCESSES_MAX as usize;
 
-struct Arrow<'a> {
-    from: &'a str,
-    to: &'a str,
-    text: &'a str,
-    is_lost: bool,
-    is_two_way: bool,
-    activates: bool,
-}
-
-fn unquote(text: &str) -> &str {
-    text.trim().trim_matches(['"', '“', '”'])
-}
-
-fn read_arrow(line: &str) -> Option<Arrow<'_>> {
-    let (head, text) = line.split_once(':').unwrap_or((line, ""));
-    let start = ["-[", "->", "<-", "→", "-)", "-\\", "-/", "-x"]
-        .iter()
-        .find_map(|sign| head.find(sign))?;
-    let left = head[..start].trim_end_matches(['-', '<']);
-    let mut right = head[left.len()..].trim_start_matches(['-', '<']);
-    // PlantUML puts a colour into the shaft.
-    if let Some((_, after)) = right
-        .strip_prefix('[')
-        .and_then(|style| style.split_once(']'))
-    {
-        right = after.trim_start_matches('-');
+/// The language of the diagram that a line starts.
+fn started_language(line: &str) -> Option<Language> {
+    match first_word(line).as_str() {
+        "sequencediagram" => Some(Language::Mermaid),
+        "@startuml" => Some(Language::PlantUml),
+        _ => None,
     }
-    let tip = &right[..right.len() - right.trim_start_matches(['>', ')', '→', '\\', '/']).len()];
-    let points_left = head[left.len()..].starts_with('<');
-    right = &right[tip.len()..];
-    let is_lost =
-        right.starts_with("x ") || (tip.is_empty() && !points_left && right.starts_with('x'));
-    right = right[usize::from(is_lost || right.starts_with("o "))..].trim();
-    let name = right
-        .split(" #")
-        .next()?
-        .trim_matches(['+', '-', '*', '!', ' ']);
-    let (left, activates, right) = (unquote(left), name != right, unquote(name));
-    let (from, to) = if points_left {
-        (right, left)
-    } else {
-        (left, right)
-    };
-    let arrow = Arrow {
-        from,
-        to,
-        text: text.trim(),
-        is_lost,
-        is_two_way: points_left && !tip.is_empty(),
-        activates,
-    };
-    (!from.is_empty() && !to.is_empty()).then_some(arrow)
 }
 
 pub(crate) fn is_diagram_start(line: &str) -> bool {
-    line.trim_end_matches(';')
-        .eq_ignore_ascii_case("sequenceDiagram")
-        || line.starts_with("@startuml")
+    started_language(line).is_some()
+}
+
+/// Whether a text is one word, or is quoted.
+fn is_one_name(text: &str) -> bool {
+    !text.is_empty()
+        && split_unquoted(text, &[" ", "\t", "{", "[", "="])
+            .1
+            .is_none()
 }
 
 /// Whether a line is an arrow even outside a diagram. A command may have one in its payload.
 pub(crate) fn is_plain_arrow(line: &str) -> bool {
-    let is_name = |name: &str| {
-        !name.contains(['"', '{', '[', '=']) && (!name.contains(' ') || line.starts_with('"'))
-    };
-    read_arrow(line).is_some_and(|arrow| is_name(arrow.from)) && line.contains(['>', '<', '→'])
+    line.contains(['>', '<', '→', '←'])
+        && Arrow::read(line, Language::Plain)
+            .is_some_and(|arrow| is_one_name(arrow.left) && !arrow.right.is_empty())
 }
 
 pub(crate) fn is_sequence_diagram(text: &str) -> bool {
@@ -121,8 +49,47 @@ pub(crate) fn is_sequence_diagram(text: &str) -> bool {
         || body(&lines(text)).any(|line| is_plain_arrow(line.whole.text))
 }
 
+/// The length of a line's first statement, if a semicolon ends it.
+fn statement_len(line: &str, language: Language) -> Option<usize> {
+    let is_separator = |offset: &usize| {
+        let before = &line[..*offset];
+        let next = line[offset + 1..]
+            .split(';')
+            .next()
+            .unwrap_or_default()
+            .trim();
+        match language {
+            Language::PlantUml => false,
+            Language::Plain => is_plain_arrow(next) && is_plain_arrow(before),
+            Language::Mermaid => {
+                let ends_entity = before
+                    .trim_end_matches(char::is_alphanumeric)
+                    .ends_with('#');
+                // Mermaid rejects any other text after a semicolon. Here it stays in the label.
+                let starts_statement = next.is_empty()
+                    || next.starts_with("%%")
+                    || Keyword::find(&first_word(next), language).is_some()
+                    || Arrow::read(next, language).is_some();
+                starts_statement && !ends_entity && !line.starts_with(['%', '#'])
+            }
+        }
+    };
+    line.match_indices(';')
+        .map(|(offset, _)| offset)
+        .find(is_separator)
+}
+
+/// Lines that are text and not statements, such as those of a note.
+struct Block<'a> {
+    start: Fragment<'a>,
+    end: &'static str,
+    lines: Vec<&'a str>,
+}
+
 #[derive(Default)]
 struct Diagram<'a> {
+    language: Language,
+    has_started: bool,
     /// Each with its id and its name.
     participants: Vec<(&'a str, String)>,
     /// The lines of the script, each with the line that it comes from.
@@ -131,17 +98,7 @@ struct Diagram<'a> {
     message_count: usize,
     /// What was left out, with its first line.
     ignored: Vec<(&'static str, usize)>,
-    /// The start of the line that ends a block of text.
-    block_end: Option<&'static str>,
-}
-
-/// Text without the line breaks of either language.
-fn plain_text(text: &str) -> String {
-    ["<br/>", "<br />", "<br>", "\\n"]
-        .iter()
-        .fold(text.into(), |text: String, line_break| {
-            text.replace(line_break, " ")
-        })
+    open_block: Option<Block<'a>>,
 }
 
 impl<'a> Diagram<'a> {
@@ -151,16 +108,18 @@ impl<'a> Diagram<'a> {
         }
     }
 
-    /// The participant as a word of the script.
-    fn participant(&mut self, id: &'a str, name: &str, line: Fragment<'_>) -> Result<String> {
+    /// Adds a participant if it is new, and returns its name.
+    fn participant(
+        &mut self,
+        Participant { id, name }: Participant<'a>,
+        line: Fragment<'_>,
+    ) -> Result<String> {
         if let Some((_, name)) = self.participants.iter().find(|(known, _)| *known == id) {
-            return Ok(literal(name));
+            return Ok(name.clone());
         }
-        let name = plain_text(name);
+        let name = self.language.decode(name);
         if let Err(problem) = check_name(&name) {
             return line.error(problem);
-        } else if ["[", "]", "?"].contains(&id) {
-            return line.error("a message needs a participant at each end, as in: A -> B: text");
         } else if self.participants.iter().any(|(_, known)| *known == name) {
             return line.error(format!(
                 "two participants are called {}; give each its own name",
@@ -172,124 +131,212 @@ impl<'a> Diagram<'a> {
             ));
         }
         self.participants.push((id, name.clone()));
-        Ok(literal(&name))
+        Ok(name)
     }
 
-    /// Mermaid writes `ID as NAME`. PlantUML writes `NAME as ID`, or `ID as "NAME"`.
-    fn declare(&mut self, declaration: Fragment<'a>, is_mermaid: bool) -> Result<()> {
-        let bare = |text: &'a str| {
-            [" #", " <<", " order ", "@{"]
-                .iter()
-                .fold(text, |text, style| text.split(style).next().unwrap_or(text))
+    fn declare(&mut self, declaration: Fragment<'a>) -> Result<()> {
+        let suffixes: &[&str] = match self.language {
+            Language::Mermaid => &[" #"],
+            _ => &[" #", "<<", " order ", "[", "@{"],
         };
-        let (left, right) = declaration
-            .text
-            .split_once(" as ")
-            .unwrap_or((declaration.text, declaration.text));
-        let (id, name) = if is_mermaid || right.trim_start().starts_with('"') {
-            (left, right)
+        let text = split_unquoted(declaration.text, suffixes).0;
+        match self.language.read_participant(text) {
+            Some(participant) => self.participant(participant, declaration).map(drop),
+            None => declaration.error(not_a_name(text)),
+        }
+    }
+
+    fn has_id(&self, id: &str) -> bool {
+        self.participants.iter().any(|(known, _)| *known == id)
+    }
+
+    /// Refuses what is more likely to be prose than a new participant, as in `then B -> all`.
+    fn check_new_id(&self, id: &str, has_colon: bool, line: Fragment<'_>) -> Result<()> {
+        let last_word = id.rsplit(' ').next().unwrap_or(id);
+        if !has_colon && let Some((name, text)) = id.split_once(' ') {
+            line.error(format!(
+                "put a colon before the text, as in: A -> {name}: {text}"
+            ))
+        } else if self.language != Language::Plain {
+            Ok(())
+        } else if ["all", "everyone"].contains(&first_word(id).as_str()) {
+            line.error("name each receiver, as in: A -> B, C: text")
+        } else if self.has_id(last_word) || id.ends_with(['.', '?']) {
+            line.error(not_a_name(id))
         } else {
-            (right, left)
+            Ok(())
+        }
+    }
+
+    /// Adds the participants at one end of an arrow, and returns their names.
+    fn add_end(
+        &mut self,
+        end: &'a str,
+        has_colon: bool,
+        line: Fragment<'a>,
+    ) -> Result<Vec<String>> {
+        if ["", "[", "]", "?"].contains(&end) {
+            return line.error("a message needs a participant at each end, as in: A -> B: text");
+        }
+        let Some(participants) = self.language.read_end(end) else {
+            return line.error(not_a_name(end));
         };
-        let name = name
-            .trim()
-            .strip_prefix('"')
-            .and_then(|quoted| quoted.split('"').next())
-            .unwrap_or(unquote(bare(name)));
-        self.participant(unquote(bare(id)), name, declaration)
-            .map(drop)
+        let mut names = Vec::new();
+        for participant in participants {
+            if !self.has_id(participant.id) && !end.contains(['"', '“']) {
+                self.check_new_id(participant.id, has_colon, line)?;
+            }
+            names.push(self.participant(participant, line)?);
+        }
+        Ok(names)
     }
 
     fn add_message(&mut self, arrow: &Arrow<'a>, line: Fragment<'a>) -> Result<()> {
-        if arrow.is_two_way {
+        if arrow.has_left_head && arrow.has_right_head {
             return line
                 .error("an arrow with two heads does not say who sends first; write two arrows");
         }
         if arrow.activates {
-            self.ignore("activations", line);
+            self.ignore(ACTIVATIONS, line);
         }
         // Lanes follow the order in the text, also for `A <- B`.
-        let first = if unquote(line.text).starts_with(arrow.from) {
-            arrow.from
+        let left = self.add_end(arrow.left, true, line)?;
+        let right = self.add_end(arrow.right, arrow.text.is_some(), line)?;
+        let (senders, receivers) = if arrow.has_left_head {
+            (right, left)
         } else {
-            arrow.to
+            (left, right)
         };
-        self.participant(first, first, line)?;
-        let from = self.participant(arrow.from, arrow.from, line)?;
-        let to = self.participant(arrow.to, arrow.to, line)?;
+        let [sender] = &senders[..] else {
+            return line.error("a message has one sender; write an arrow for each");
+        };
+        if arrow.is_hidden {
+            self.ignore("hidden arrows", line);
+            return Ok(());
+        }
         self.message_count += 1;
-        let text = if arrow.text.is_empty() {
-            format!("m{}", self.message_count)
-        } else {
-            plain_text(arrow.text)
+        let text = match arrow.text {
+            None | Some("") => format!("m{}", self.message_count),
+            Some(text) => self.language.decode(text),
         };
         let fate = if arrow.is_lost { "lose" } else { "receive" };
-        self.body.push((
-            format!("{from} send {to} {}, {to} {fate}", literal(&text)),
-            line,
-        ));
+        let (sender, text) = (literal(sender), literal(&text));
+        let mut commands = match &receivers[..] {
+            [receiver] => format!("{sender} send {} {text}", literal(receiver)),
+            _ => format!(
+                "{sender} multicast {text} to={}",
+                list(receivers.iter().map(|name| quote(name)))
+            ),
+        };
+        for receiver in receivers {
+            commands += &format!(", {} {fate}", literal(&receiver));
+        }
+        self.body.push((commands, line));
         Ok(())
     }
 
-    fn add_line(&mut self, line: Fragment<'a>, is_mermaid: bool) -> Result<()> {
-        let (first, rest) = line.split_first();
-        let keyword = first.trim_end_matches(':').to_lowercase();
-        let starts_with = |signs: &[&str]| signs.iter().any(|sign| line.text.starts_with(sign));
-        if let Some(end) = self.block_end
-            && !(end == "---" && keyword == "title")
-        {
-            let is_end = line.text.replace(' ', "").starts_with(end)
-                || (end == "'/" && line.text.ends_with(end));
-            if is_end {
-                self.block_end = None;
+    fn add_header(&mut self, keyword: &str, text: &str, line: Fragment<'a>) {
+        let text = self.language.decode(text.trim());
+        self.header.push((format!("{keyword} {text}"), line));
+    }
+
+    fn add_keyword_line(&mut self, keyword: Keyword, line: Fragment<'a>) -> Result<()> {
+        let (word, rest) = (first_word(line.text), line.split_first().1);
+        match keyword {
+            Keyword::Header if self.open_block.is_none() => {
+                let text = line.text[word.len()..].trim_start_matches(':');
+                self.add_header(&word, text, line);
             }
-            return Ok(());
-        }
-        match keyword.as_str() {
-            _ if is_diagram_start(line.text) => {}
-            _ if starts_with(&["%%", "'", "#"]) => self.body.push((
-                format!("# {}", line.text.trim_start_matches(['%', '\'', '#', ' '])),
-                line,
-            )),
-            _ if starts_with(&["/'"]) => {
-                self.block_end = Some("'/").filter(|end| !line.text.ends_with(end))
+            Keyword::Header | Keyword::Delimiter => {}
+            Keyword::Participant => self.declare(rest)?,
+            Keyword::Create => {
+                let declaration = rest.split_first().1;
+                let kind = Keyword::find(&first_word(rest.text), self.language);
+                if kind == Some(Keyword::Participant) && !declaration.text.is_empty() {
+                    self.declare(declaration)?;
+                } else if rest.text.contains(" as ") {
+                    self.declare(rest)?;
+                } else {
+                    self.ignore(STYLES, line);
+                }
             }
-            _ if is_plain_arrow(line.text)
-                && let Some(arrow) = read_arrow(line.text) =>
-            {
-                self.add_message(&arrow, line)?
-            }
-            "---" => self.block_end = Some("---"),
-            "end" | "and" | "@enduml" => {}
-            "title" | "subtitle" | "lab" | "seed" => self
-                .header
-                .push((format!("{keyword} {}", plain_text(rest.text)), line)),
-            "note" | "hnote" | "rnote" | "ref" | "legend" => {
-                self.block_end = Some("end").filter(|_| !line.text.contains(':'));
-                self.ignore("notes", line);
-            }
-            "activate" | "deactivate" => self.ignore("activations", line),
-            "loop" => self.ignore("the repetition of loop", line),
-            "par" => self.ignore("the overlap of par", line),
-            "return" => return line.error("write this reply as an arrow, as in: B -> A: text"),
-            "create" if PARTICIPANT_KEYWORDS.contains(&rest.split_first().0) => {
-                self.declare(rest.split_first().1, is_mermaid)?
-            }
-            keyword if PARTICIPANT_KEYWORDS.contains(&keyword) => self.declare(rest, is_mermaid)?,
-            keyword if CHOICE_KEYWORDS.contains(&keyword) => {
+            Keyword::Choice => {
                 return line.error(format!(
-                    "{keyword} describes more than one run; keep the messages of one case, and \
+                    "{word} describes more than one run; keep the messages of one case, and \
                      delete the rest"
                 ));
             }
-            keyword
-                if STYLE_KEYWORDS.contains(&keyword) || starts_with(&["!", "==", "...", "||"]) =>
-            {
-                self.block_end = Some("}").filter(|_| line.text.ends_with('{'));
-                self.ignore("styles and groups", line);
+            Keyword::Ignored(what) => self.ignore(what, line),
+            Keyword::Refused(message) => return line.error(message),
+        }
+        Ok(())
+    }
+
+    /// The arrow of a statement, unless it is in the text after a keyword.
+    fn find_message(&self, line: Fragment<'a>) -> Result<Option<Arrow<'a>>> {
+        let Some(arrow) = Arrow::read(line.text, self.language) else {
+            return Ok(None);
+        };
+        let word = first_word(line.text);
+        let keyword = Keyword::find(&word, self.language);
+        let is_complete =
+            arrow.text.is_some() && !arrow.is_lost && self.language.read_end(arrow.left).is_some();
+        match keyword {
+            None => Ok(Some(arrow)),
+            _ if is_one_name(arrow.left) => Ok(Some(arrow)),
+            _ if !is_complete || word.ends_with("title") => Ok(None),
+            Some(Keyword::Header | Keyword::Participant) => Ok(Some(arrow)),
+            _ => line.error(format!(
+                "{word} is a keyword; if {} is a participant, put it in quotes",
+                cite(arrow.left)
+            )),
+        }
+    }
+
+    fn add_statement(&mut self, mut line: Fragment<'a>) -> Result<()> {
+        // PlantUML's `/ note`, `& note` and `center footer` only say where something is drawn.
+        let (first, rest) = line.split_first();
+        if self.language != Language::Mermaid
+            && (["/", "&"].contains(&first) || is_alignment(first))
+            && Keyword::find(&first_word(rest.text), self.language).is_some()
+        {
+            line = rest;
+        }
+        let starts_with = |signs: &[&str]| signs.iter().any(|sign| line.text.starts_with(sign));
+        let is_duration = starts_with(&["{"]) && line.text.contains("} <-> {");
+        self.open_block = block_end(line.text, self.language).map(|end| Block {
+            start: line,
+            end,
+            lines: Vec::new(),
+        });
+        match line.text {
+            "" | "---" => {}
+            _ if starts_with(&["%%{", "/'"]) => {}
+            _ if starts_with(&["%%", "'", "#", "//"]) => {
+                let comment = line.text.trim_start_matches(['%', '\'', '#', '/', ' ']);
+                self.body.push((format!("# {comment}"), line));
             }
-            _ if let Some(arrow) = read_arrow(line.text) => self.add_message(&arrow, line)?,
             _ if starts_with(&[">"]) => self.body.push((line.text.into(), line)),
+            _ if starts_with(&["==", "...", "…", "||"]) || is_duration => {
+                self.ignore(STYLES, line)
+            }
+            text if is_diagram_start(text) => {
+                if std::mem::replace(&mut self.has_started, true) {
+                    return line.error("a second diagram starts here; open one at a time");
+                }
+                if self.language == Language::Mermaid {
+                    self.add_statement(rest)?;
+                }
+            }
+            _ if let Some(arrow) = self.find_message(line)? => {
+                // A sender called Note starts no block.
+                self.open_block = None;
+                self.add_message(&arrow, line)?;
+            }
+            text if let Some(keyword) = Keyword::find(&first_word(text), self.language) => {
+                self.add_keyword_line(keyword, line)?;
+            }
+            _ if ["++", "--"].contains(&rest.text) => self.ignore(ACTIVATIONS, line),
             _ => {
                 return line.error(
                     "expected a message such as “A -> B: text”; arrows cannot be mixed with rows \
@@ -299,6 +346,57 @@ impl<'a> Diagram<'a> {
         }
         Ok(())
     }
+
+    /// Of all blocks, only PlantUML's title and Mermaid's front matter affect the run.
+    fn close_block(&mut self, block: &Block<'a>) {
+        let title_setting = block
+            .lines
+            .iter()
+            .find_map(|line| line.strip_prefix("title:"));
+        match (block.end, title_setting) {
+            ("end title", _) => self.add_header("title", &block.lines.join(" "), block.start),
+            ("---", Some(title)) => self.add_header("title", title, block.start),
+            _ => {}
+        }
+    }
+
+    fn add_line(&mut self, mut line: Fragment<'a>) -> Result<()> {
+        if let Some(block) = self
+            .open_block
+            .take_if(|block| ends_block(line.text, block.end))
+        {
+            self.close_block(&block);
+            // A statement may follow the end of a comment.
+            let end = line.text.rfind(block.end);
+            line = line.skip(end.map_or(line.text.len(), |end| end + block.end.len()));
+        } else if let Some(block) = &mut self.open_block {
+            block.lines.push(line.text);
+            return Ok(());
+        }
+        while line.text.starts_with("/'")
+            && let Some(end) = line.text.find("'/")
+        {
+            line = line.skip(end + "'/".len());
+        }
+        if line.text.ends_with("'/")
+            && let Some((statement, _)) = line.text.rsplit_once("/'")
+        {
+            line = line.with_text(statement.trim_end());
+        }
+        while let Some(len) = statement_len(line.text, self.language) {
+            self.add_statement(line.with_text(line.text[..len].trim_end()))?;
+            line = line.skip(len + 1);
+        }
+        self.add_statement(line)
+    }
+}
+
+fn not_a_name(text: &str) -> String {
+    format!(
+        "cannot read {} as a participant; put a name with spaces or punctuation in quotes, as in: \
+         A -> \"Web shop\": text",
+        cite(text)
+    )
 }
 
 pub(super) fn compile(
@@ -306,24 +404,23 @@ pub(super) fn compile(
     text: &str,
     previous: Option<&Scenario>,
 ) -> Result<CompiledScript> {
-    let is_mermaid =
-        fragments(text).any(|line| is_diagram_start(line.text) && !line.text.starts_with('@'));
-    let (mut diagram, start) = (Diagram::default(), Fragment::of(""));
-    for mut line in fragments(text) {
-        while let Some((first, rest)) = line.text.split_once(';')
-            && is_plain_arrow(first)
-            && is_plain_arrow(rest.trim_start())
-        {
-            diagram.add_line(line.with_text(first), is_mermaid)?;
-            line = line.skip(first.len() + 1);
-        }
-        diagram.add_line(line, is_mermaid)?;
+    let language = fragments(text).find_map(|line| started_language(line.text));
+    let mut diagram = Diagram {
+        language: language.unwrap_or_default(),
+        ..Diagram::default()
+    };
+    for (typed, clean) in fragments(text).zip(lines(text)) {
+        // Plain arrows are cleaned up like any script, but a message's text stays as it was typed.
+        diagram.add_line(match language {
+            Some(_) => typed,
+            None if clean.whole.text.contains(':') => typed.skip(clean.whole.offset - typed.offset),
+            None => clean.whole,
+        })?;
     }
-    if let (Some(end), Some(last)) = (diagram.block_end, fragments(text).last()) {
-        return last.error(format!(
-            "a note or block above is not closed; add a line with {end}"
-        ));
+    if let Some(Block { start, end, .. }) = diagram.open_block {
+        return start.error(format!("this block is not closed; add a line with {end}"));
     }
+    let start = Fragment::of("");
     if diagram.participants.is_empty() {
         return start
             .error("this diagram has no participants; add a message such as: A -> B: text");
