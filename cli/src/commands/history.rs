@@ -31,17 +31,17 @@ If the history is not linearizable (status 1), prints the longest linearizable p
 Example:
   lightcone history history.edn --model cas-register -o chart.svg"))]
 pub(crate) struct Options {
-    /// A history from Jepsen, Maelstrom, Porcupine or `run --history`, a built-in scenario as
-    /// LAB/ID, or - for standard input
+    /// A history from Jepsen, Maelstrom, Porcupine or `run --history`, rows such as
+    /// `P2: R(x)1 W(x)2`, a built-in scenario as LAB/ID, or - for standard input
     #[arg(value_hint = clap::ValueHint::FilePath)]
     file: String,
     /// The data type that the operations act on [default: detected]
     #[arg(long, value_parser = one_of(Model::ALL.map(Model::name), Model::ALL))]
     model: Option<Model>,
-    /// The guarantee to check
-    #[arg(long, value_name = "LEVEL", default_value = "linearizable")]
+    /// The guarantee to check [default: linearizable, or sequential for rows without times]
+    #[arg(long, value_name = "LEVEL")]
     #[arg(value_parser = one_of(Consistency::ALL.map(Consistency::name), Consistency::ALL))]
-    consistency: Consistency,
+    consistency: Option<Consistency>,
     /// Answer "unknown" (status 2) after searching N states
     #[arg(long = "states", value_name = "N", default_value_t = SearchLimits::default().states as u64)]
     #[arg(value_parser = number(1, STATES_MAX))]
@@ -66,20 +66,23 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         ..SearchLimits::default()
     };
     let (model, history) = read_history(name, options.model)?;
-    if options.consistency == Consistency::Causal && model == Model::Lock {
+    let consistency = options
+        .consistency
+        .unwrap_or(history.strictest_consistency());
+    if consistency == Consistency::Causal && model == Model::Lock {
         bail!("--consistency: causal consistency applies to reads and writes, not to locks");
     }
-    if options.consistency != Consistency::Linearizable && model == Model::TotalQueue {
+    if consistency != Consistency::Linearizable && model == Model::TotalQueue {
         bail!("--consistency: the total-queue model does not check ordering; use --model queue");
     }
-    if options.consistency != Consistency::Linearizable && model.is_workload() {
+    if consistency != Consistency::Linearizable && model.is_workload() {
         bail!(
             "--consistency: the {} model does not check ordering",
             model.name()
         );
     }
     warn_about(name, &history.notes);
-    let mut check = IncrementalCheck::new(&history, model, options.consistency, limits)
+    let mut check = IncrementalCheck::new(&history, model, consistency, limits)
         .context(format!("{name}: --consistency"))?;
     while check.step(&history) {}
     let judgements = check.into_results(&history);

@@ -288,3 +288,67 @@ fn no_command_overwrites_its_input() {
         );
     }
 }
+
+#[test]
+fn textbook_rows_are_checked_without_real_time() {
+    // Each with whether it is sequentially and causally consistent.
+    for (rows, sequential, causal) in [
+        ("P1: W(x)a\nP2:       R(x)NIL R(x)a", true, true),
+        ("P1: R(x)1\nP2:       W(x)1", true, true),
+        (
+            "P1: W(x)a\nP2: W(x)b\nP3: R(x)b R(x)a\nP4: R(x)b R(x)a",
+            true,
+            true,
+        ),
+        (
+            "P1: W(x)a\nP2: W(x)b\nP3: R(x)b R(x)a\nP4: R(x)a R(x)b",
+            false,
+            true,
+        ),
+        (
+            "P1: W(x)1\nP2: R(x)1 W(x)2\nP3: R(x)2\nP3: R(x)1",
+            false,
+            false,
+        ),
+        (
+            "# Dekker\nP1: w(x, 1); r(y)=0.\nP2: W2(y=1), read(x) -> 0",
+            false,
+            true,
+        ),
+        ("P1: R(x)1 W(y)1\nP2: R(y)1 W(x)1", false, false),
+    ] {
+        let file = temp_file("rows.txt", rows);
+        let output = lightcone(&["history", &file]);
+        let not = if sequential { "" } else { "not " };
+        assert!(
+            stdout(&output).starts_with(&format!("{not}sequentially consistent")),
+            "{rows}"
+        );
+        assert!(stderr(&output).contains("not for linearizability"));
+        let output = lightcone(&["history", &file, "--consistency", "causal"]);
+        assert_eq!(output.status.code(), Some(i32::from(!causal)), "{rows}");
+        assert!(!stdout(&output).contains("never written"), "{rows}");
+    }
+}
+
+#[test]
+fn textbook_rows_are_not_misread() {
+    let file = temp_file("rows.lightcone", "P1: W(x)1\nP2: R(x)1 W(x)2");
+    let broken = temp_file("no-value.txt", "P1: W(x)1\nP2: R(x) W(x)2");
+    for (args, message) in [
+        (&["run", &file][..], "check it with lightcone history"),
+        (&["import", &file], "check it with lightcone history"),
+        (
+            &["history", &file, "--consistency", "linearizable"],
+            "needs the times",
+        ),
+        (
+            &["history", &broken],
+            "line 2: expected an operation with its value",
+        ),
+    ] {
+        let output = lightcone(args);
+        assert_eq!(output.status.code(), Some(2), "{args:?}");
+        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+    }
+}

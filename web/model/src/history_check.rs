@@ -240,6 +240,9 @@ impl HistoryCheckState {
         if !self.model.consistencies().contains(&self.shown_consistency) {
             self.shown_consistency = self.model.consistencies()[0];
         }
+        if self.shown_consistency == Consistency::Linearizable {
+            self.shown_consistency = self.history.strictest_consistency();
+        }
         (
             self.results,
             self.shown_part,
@@ -349,6 +352,10 @@ impl HistoryCheckState {
             self.judgements().first(),
         ) {
             (Some(ConsistencyResult::Inapplicable(reason)), _) => format!("{reason}."),
+            (_, Some(worst)) if !self.history.has_real_time() => {
+                let summary = format_summary(&self.history, worst);
+                format!("{summary} Note: {}.", self.history.notes.join("; "))
+            }
             (_, Some(worst)) => {
                 format_summary(&self.history, worst) + &self.failed_test_note().unwrap_or_default()
             }

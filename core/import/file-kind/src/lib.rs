@@ -136,7 +136,12 @@ pub fn may_be_script(labs: Labs, text: &str) -> bool {
 /// Whether a file is a script, by its content or else by its name.
 pub fn is_script_file(labs: Labs, name: &str, text: &str) -> bool {
     let extension = name.rsplit_once('.').unwrap_or_default().1.to_lowercase();
-    script::is_script(labs, text)
-        || ([script::EXTENSION, "mmd", "puml"].contains(&extension.as_str())
-            && may_be_script(labs, text))
+    let has_extension = [script::EXTENSION, "mmd", "puml"].contains(&extension.as_str());
+    let seems_script = script::is_script(labs, text) || has_extension && may_be_script(labs, text);
+    // A textbook's history has rows too.
+    let is_textbook_history = || {
+        is_history(text)
+            && parse_with_best_model(text).is_ok_and(|(_, history)| !history.has_real_time())
+    };
+    seems_script && !is_textbook_history()
 }

@@ -164,10 +164,12 @@ impl<'a> HistoryPrefix<'a> {
             .last()
             .and_then(|n| history.operations[*n].return_place())
             .unwrap_or(0);
+        // Without times, a read may have seen a write that is listed after it.
+        let is_timed = history.has_real_time();
         let called = history
             .operations
             .iter()
-            .filter(|o| o.invoked.place < end_position);
+            .filter(|o| !is_timed || o.invoked.place < end_position);
         // Pending reads constrain nothing, but pending writes may have been seen.
         let operations: Vec<&Operation> = called
             .filter(|o| {

@@ -21,7 +21,8 @@ const ROUND_GROWTH_FACTOR: usize = 16;
 /// Checks a history against a model and a consistency level.
 ///
 /// # Errors
-/// If [`Consistency::Causal`] is requested for operations other than reads and writes.
+/// If [`Consistency::Causal`] is requested for operations other than reads and writes, or
+/// [`Consistency::Linearizable`] for a history without times.
 pub fn check_history(
     history: &History,
     model: Model,
@@ -79,6 +80,12 @@ impl IncrementalCheck {
         } else {
             consistency
         };
+        if consistency == Consistency::Linearizable && !history.has_real_time() {
+            return Err(LineError::new(
+                0,
+                "linearizability needs the times of calls and returns; check sequential consistency",
+            ));
+        }
         if consistency == Consistency::Causal {
             causal::require_reads_and_writes(history)?;
         }

@@ -1,5 +1,6 @@
 //! Operations and histories.
 
+use crate::verdict::Consistency;
 use std::fmt;
 use std::rc::Rc;
 
@@ -258,11 +259,31 @@ pub struct Fault {
 pub struct History {
     pub operations: Vec<Operation>,
     pub faults: Vec<Fault>,
-    /// Warnings about input that was left out, one sentence each.
+    /// Warnings about input that was left out or is missing, one sentence each.
     pub notes: Vec<String>,
     /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated
     /// run can stop at any time.
     pub undrained: bool,
     /// In Jepsen's formats: the kinds of operations that failed or timed out every time.
     pub never_succeeded: Vec<String>,
+}
+
+/// Also marks such a history, because a new field would break code that constructs one.
+pub(crate) const NO_TIMES_NOTE: &str = "these rows have no times, so they can be checked for sequential or causal consistency, \
+     but not for linearizability";
+
+impl History {
+    /// Whether it says how the operations of different processes are ordered in real time.
+    pub fn has_real_time(&self) -> bool {
+        self.notes.iter().all(|note| note != NO_TIMES_NOTE)
+    }
+
+    /// The strictest order that it can be checked for.
+    pub fn strictest_consistency(&self) -> Consistency {
+        if self.has_real_time() {
+            Consistency::Linearizable
+        } else {
+            Consistency::Sequential
+        }
+    }
 }

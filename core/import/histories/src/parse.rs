@@ -6,6 +6,7 @@
 //! - Jepsen's `history.txt` and its logs: `0 :invoke :write 3`, optionally after a logger's prefix.
 //! - JSON from `lightcone run --history`, or with the EDN keys: lines, pretty-printed objects or an
 //!   array.
+//! - A textbook's rows, which have no times: `P2: R(x)1 W(x)2`.
 //!
 //! `:fail` means that the operation did not happen. With `:info` or no return, its outcome is
 //! unknown.
@@ -15,6 +16,7 @@ mod edn;
 mod jepsen;
 mod json;
 mod lightcone;
+mod textbook;
 mod value;
 
 use super::model::Model;
@@ -69,6 +71,7 @@ pub fn parse_history(text: &str, model: Model) -> Result<History, LineError> {
         Some(HistoryFormat::Json) => json::parse(text, model),
         Some(HistoryFormat::Edn) => edn::parse(text, model),
         Some(HistoryFormat::Columns) => columns::parse(text, model),
+        Some(HistoryFormat::Textbook) => textbook::parse(text, model),
         None => Err(
             match text.lines().position(|line| !line.trim().is_empty()) {
                 None => LineError::new(0, "this history is empty"),
@@ -80,8 +83,8 @@ pub fn parse_history(text: &str, model: Model) -> Result<History, LineError> {
 
 const UNKNOWN_FORMAT_MESSAGE: &str = "this is not a history: expected EDN maps such as {:process \
                                       0, :type :invoke, :f :read, :value nil}, their JSON \
-                                      equivalent, lines such as \"0 :invoke :read nil\", or the \
-                                      output of lightcone run --history";
+                                      equivalent, lines such as \"0 :invoke :read nil\" or \
+                                      \"P2: R(x)1 W(x)2\", or the output of lightcone run --history";
 /// Bytes at the start of a text in which the keys of a history must appear.
 const DETECTION_BYTES: usize = 20_000;
 
@@ -89,6 +92,7 @@ enum HistoryFormat {
     Json,
     Edn,
     Columns,
+    Textbook,
 }
 
 fn detect_format(text: &str) -> Option<HistoryFormat> {
@@ -103,6 +107,7 @@ fn detect_format(text: &str) -> Option<HistoryFormat> {
         Some(map) if map.trim_start().starts_with('"') => Some(HistoryFormat::Json),
         Some(_) => Some(HistoryFormat::Edn),
         None if start.starts_with(';') || start.starts_with("#jepsen") => Some(HistoryFormat::Edn),
+        None if textbook::matches_format(text) => Some(HistoryFormat::Textbook),
         None if columns::matches_format(text) => Some(HistoryFormat::Columns),
         None => start
             .starts_with(['[', '(', '#'])
@@ -125,6 +130,7 @@ pub fn is_history(text: &str) -> bool {
             has_keys(&[":type ", ":process "]) || has_keys(&[":type ", ":f "])
         }
         Some(HistoryFormat::Columns) => text.contains(":invoke") || text.contains("\tinvoke"),
+        Some(HistoryFormat::Textbook) => true,
         None => false,
     }
 }

@@ -79,3 +79,11 @@ fn sequence_diagrams_become_scripts() {
         "line 2, column 3: alt describes more than one run",
     );
 }
+
+#[test]
+fn a_textbook_history_is_not_a_script() {
+    assert_error(
+        "P1: W(x)1\nP2: R(x)1",
+        "line 1, column 1: this seems to be a history",
+    );
+}

@@ -84,3 +84,16 @@ fn a_parse_error_is_reported_and_a_wrong_model_keeps_the_history() {
     checker.open("no.edn".into(), "{:process 0, :type".into());
     assert!(checker.error.is_some() && checker.history.operations.is_empty());
 }
+
+#[test]
+fn textbook_rows_open_at_sequential_consistency() {
+    let mut checker = HistoryCheckState::default();
+    checker.open("rows".into(), "P1: W(x)1 R(y)0\nP2: W(y)1 R(x)0".into());
+    checker.check_or_delegate(|| false);
+    assert_eq!(checker.shown_consistency, Consistency::Sequential);
+    assert_eq!(
+        verdicts(&checker),
+        [None, Some(Verdict::No), Some(Verdict::Yes)]
+    );
+    assert!(checker.describe_verdict().contains("have no times"));
+}
