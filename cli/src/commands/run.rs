@@ -2,6 +2,7 @@
 
 mod diagram;
 mod json;
+mod questions;
 mod summary;
 
 use crate::input::{SCENARIO_HELP, ScenarioOptions};
@@ -65,6 +66,8 @@ pub(crate) struct Options {
     /// Write the lab's table as CSV, or else the events with their clocks
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     table: Option<PathBuf>,
+    #[command(flatten)]
+    questions: questions::QuestionOptions,
 }
 
 impl Options {
@@ -73,6 +76,8 @@ impl Options {
             ("--history", self.history.is_some()),
             ("--table", self.table.is_some()),
             ("--diagram", self.diagram),
+            ("--concurrent", self.questions.concurrent.is_some()),
+            ("--cut", self.questions.cut.is_some()),
         ];
         match (need_all.iter().find(|(_, given)| *given), self.max_records) {
             (Some((option, _)), Some(_)) => Err(input_error(format!(
@@ -213,6 +218,7 @@ fn print_result(
     options: &Options,
     stream: ResultStream,
 ) -> Result<(), Failure> {
+    let answers = options.questions.answer(run)?;
     let width = terminal::width();
     let diagram = if options.diagram {
         diagram::format_diagram(run, width)
@@ -223,7 +229,8 @@ fn print_result(
         options.diagram || stream == ResultStream::Stderr || std::io::stdout().is_terminal();
     if human_readable && !options.json {
         let (story, steps) = story_and_steps(run);
-        let text = diagram + &summary::format_summary(run, &story, &steps, options, width);
+        let text =
+            diagram + &summary::format_summary(run, &story, &steps, options, width) + &answers.text;
         return if stream == ResultStream::Stdout {
             print_styled(&text)
         } else {
@@ -233,7 +240,7 @@ fn print_result(
     write_stderr(&diagram);
     let with_ids = run.with_ids();
     let (story, steps) = story_and_steps(&with_ids);
-    stream.print(&(json::result_json(&with_ids, stats, &story, &steps) + "\n"))?;
+    stream.print(&(json::result_json(&with_ids, stats, &story, &steps, &answers) + "\n"))?;
     for violation in run.violations() {
         print_message(format!(
             "{} violated at event {}: {}",

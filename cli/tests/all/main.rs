@@ -22,6 +22,7 @@ mod memory_trace;
 mod programming_task;
 mod programs;
 mod programs_data;
+mod questions;
 mod released;
 mod released_files;
 mod render;

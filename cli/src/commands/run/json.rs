@@ -1,5 +1,6 @@
 //! The result of a run for programs: one JSON object.
 
+use super::questions::Answers;
 use lightcone_core::base::json::{JsonObject, list, quote};
 use lightcone_core::diagram::{KeyEvent, ResolvedSteps};
 use lightcone_core::engine::Run;
@@ -34,6 +35,7 @@ pub(super) fn result_json(
     stats: &RecordStats,
     story: &Story,
     steps: &[KeyEvent],
+    answers: &Answers,
 ) -> String {
     let scenario = run.scenario();
     let mut o = JsonObject::new();
@@ -83,6 +85,9 @@ pub(super) fn result_json(
         steps.map(|(step, end)| step_json(story, step, end)),
     );
     o.text("outcome", &story.outcome);
+    for (key, answer) in &answers.json {
+        o.raw(key, answer);
+    }
     o.raw("state", &state_json(run)).end()
 }
 

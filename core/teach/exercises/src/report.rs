@@ -1,15 +1,17 @@
 //! A student's report on a run: the figure, the lab's table, the events with their clocks, and
-//! answers to "is a → b?".
+//! answers to questions about causality.
 
 mod figure;
 mod markdown;
+mod questions;
 
 pub use figure::ReportFigures;
+pub use questions::{CausalAnswer, CausalQuestion, EventNames, question_and_answer};
 
 use crate::document::{Document, SMALL_SIZE, TEXT_SIZE};
 use lightcone_base::json::millis_text;
 use lightcone_base::table::TextTable;
-use lightcone_diagram::{DiagramIndex, KeyEvent, ResolvedSteps, display_event_name, tooltips};
+use lightcone_diagram::{KeyEvent, ResolvedSteps, display_event_name, tooltips};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_export::picture::Page;
@@ -35,6 +37,7 @@ pub struct ReportInput {
     pub name: String,
     pub caption: String,
     /// Pairs of [event names](event_name). Unlike record ids, they survive most edits of the run.
+    /// [`CausalQuestion::to_entry`] gives the entries for questions other than "is a → b?".
     pub questions: Vec<[String; 2]>,
 }
 
@@ -193,11 +196,9 @@ impl Report<'_> {
 
     /// The questions about events that still exist, with their answers.
     fn answers(&self) -> Vec<(String, String)> {
-        let answered = |pair: &[String; 2]| {
-            Some((
-                format!("Is {}?", format_question(self.run, pair)),
-                answer_happened_before(self.run, pair)?,
-            ))
+        let answered = |entry: &[String; 2]| {
+            let (question, answer) = question_and_answer(self.run, entry);
+            Some((question, answer.ok()?))
         };
         self.draft.questions.iter().filter_map(answered).collect()
     }
@@ -274,6 +275,7 @@ impl Report<'_> {
                 .questions
                 .iter()
                 .flatten()
+                .flat_map(|names| names.lines())
                 .filter_map(|name| find_event(run, name)),
         );
         event_table(run, &Vec::from_iter(events), &|id| {
@@ -297,16 +299,11 @@ fn panel_table(panel: &Panel) -> Option<TextTable> {
 pub fn complete_table(run: &Run) -> TextTable {
     let from_view = || panel_table(&run.unabridged_table()?);
     run.summary_table().or_else(from_view).unwrap_or_else(|| {
-        let index = DiagramIndex::of(run);
+        let names = EventNames::as_drawn(run);
         let events = Vec::from_iter(
             (0..run.position()).filter(|&id| causality::is_event(run.trace().record(id))),
         );
-        event_table(run, &events, &|id| {
-            index
-                .drawn_name(id)
-                .map(String::from)
-                .or_else(|| display_event_name(run, id))
-        })
+        event_table(run, &events, &|id| Some(names.name(id)))
     })
 }
 

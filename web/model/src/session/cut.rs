@@ -30,6 +30,11 @@ impl CutTool {
         &self.report
     }
 
+    /// For each lane, the first record outside the cut.
+    pub fn bounds(&self) -> Vec<RecordId> {
+        self.handles.iter().map(|(_, bound)| *bound).collect()
+    }
+
     pub fn selected_lane(&self) -> NodeId {
         self.selected_lane
     }
@@ -96,8 +101,7 @@ impl CutTool {
                 *bound = index.first_record_after(axis, trace, *position);
             }
         }
-        let bounds: Vec<RecordId> = self.handles.iter().map(|(_, bound)| *bound).collect();
-        self.report = causality::cut(trace, &bounds);
+        self.report = causality::cut(trace, &self.bounds());
     }
 
     /// Keeps the cut at the same times on another axis.

@@ -12,7 +12,8 @@ use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{DetailLevel, display_event_name, tooltips};
 use lightcone_core::engine::Run;
 use lightcone_core::exercises::report::{
-    Report, ReportFigures, ReportInput, answer_happened_before, event_name, format_question,
+    CausalQuestion, Report, ReportFigures, ReportInput, event_name, format_question,
+    question_and_answer,
 };
 use lightcone_model::command::Command;
 use lightcone_model::export::short_link;
@@ -53,6 +54,8 @@ pub(crate) struct ReportDialog {
     /// events.
     selected_pair: Option<[String; 2]>,
     picked_indices: [usize; 2],
+    /// The question about the cut in the diagram.
+    cut_question: Option<CausalQuestion>,
     preview: Html,
     preview_timer: Option<Timeout>,
     error: Option<String>,
@@ -106,6 +109,10 @@ impl Component for ReportDialog {
             drawing: build_drawing(&s, &run, false),
             selected_pair: a.zip(b).map(Into::into),
             picked_indices: [0, 1],
+            cut_question: s
+                .cut
+                .as_ref()
+                .map(|cut| CausalQuestion::about_cut(&run, &cut.bounds())),
             preview: Html::default(),
             preview_timer: None,
             error: None,
@@ -245,6 +252,7 @@ fn render_questions(
         drawing,
         selected_pair: selected,
         picked_indices: picked,
+        cut_question,
         ..
     }: &ReportDialog,
     on_message: &Callback<Msg>,
@@ -269,10 +277,11 @@ fn render_questions(
             on_message.reform(move |_| Msg::AddQuestion(pair.clone())),
         )
     };
+    let event_a = drawing.events.iter().nth(picked[0]).copied();
+    let concurrent = |event: Option<u32>| CausalQuestion::Concurrent(event).to_entry(run);
     let item = |(i, pair): (usize, &[String; 2])| {
-        let question = format!("Is {}?", format_question(run, pair));
-        let answer = answer_happened_before(run, pair)
-            .unwrap_or("Left out: the run no longer has one of these events.".into());
+        let (question, answer) = question_and_answer(run, pair);
+        let answer = answer.unwrap_or_else(|reason| format!("Left out: {reason}."));
         html! {
             <li>
                 <p>
@@ -292,7 +301,7 @@ fn render_questions(
     };
     html! {
         <fieldset>
-            <legend>{ "Questions: is a → b?" }</legend>
+            <legend>{ "Questions" }</legend>
             if let Some(pair) = selected.as_ref().filter(|pair| !draft.questions.contains(pair)) {
                 { add(
                     &format!("Add the selected pair: is {}?", format_question(run, pair)),
@@ -316,7 +325,12 @@ fn render_questions(
                         &on_message.reform(|event| Msg::PickEvent(1, event)),
                     ) }
                 </div>
-                { add("Add question", picked.map(|i| names[i].clone())) }
+                { add("Add question: is a → b?", picked.map(|i| names[i].clone())) }
+                { add("List events concurrent with a", concurrent(event_a)) }
+                { add("List all concurrent pairs", concurrent(None)) }
+            }
+            if let Some(question) = cut_question {
+                { add("Check the diagram's cut", question.to_entry(run)) }
             }
             <ul aria-live="polite">{ for draft.questions.iter().enumerate().map(item) }</ul>
         </fieldset>

@@ -191,3 +191,34 @@ fn figures_follow_the_level_of_detail_and_number_the_steps_as_the_table_does() {
         );
     }
 }
+
+#[test]
+fn a_report_lists_concurrent_events_and_judges_cuts() {
+    let run = first_run(0);
+    let event = |name| find_event(&run, name).unwrap();
+    let questions = [
+        CausalQuestion::Concurrent(Some(event("P3.1"))),
+        CausalQuestion::about_cut(&run, &[event("P1.2"), event("P2.2"), 0]),
+    ];
+    let mut draft = ReportInput::default();
+    draft
+        .questions
+        .extend(questions.map(|question| question.to_entry(&run)));
+    draft.questions.push(["cut".into(), "P1.99".into()]);
+    let report = Report {
+        run: &run,
+        drawing: &ReportFigures::default(),
+        draft: &draft,
+        link: None,
+    };
+    let answers = report.answers().into_iter();
+    assert_eq!(
+        Vec::from_iter(answers.flat_map(<[String; 2]>::from)),
+        [
+            "Which events are concurrent with P3.1?",
+            "7 events: P1.1, P1.2, P1.3, P2.1, P2.2, P2.3, P2.4.",
+            "Is the cut after P1.1, P2.1 consistent?",
+            "No. m1 (P1 → P2) is received at P2.1, inside the cut, but sent at P1.2, outside it.",
+        ]
+    );
+}
