@@ -1,8 +1,8 @@
 //! Reads each process's role, term or another word from its lines, for the bands along its lane.
 
-use super::roles::RoleReader;
+use super::roles::{RoleReader, may_end_role};
 use crate::text::{FILLERS, TERM_KEYS, Token, is_process_noun, tokenize};
-use crate::{Execution, LogEvent, PREFIX_FIELD};
+use crate::{Execution, LogEvent, PREFIX_FIELD, UNJOINED_FIELD};
 use std::collections::BTreeMap;
 
 /// The word for bands with role and term, and for the term alone.
@@ -61,7 +61,7 @@ impl Execution {
                 && !FILLERS.contains(word)
                 && !is_process_noun(word)
                 && !TERM_KEYS.contains(word)
-                && word != ROLE
+                && ![ROLE, UNJOINED_FIELD].contains(&word)
         };
         let mut others: Vec<(usize, String)> = words
             .into_iter()
@@ -123,6 +123,8 @@ impl Execution {
 struct HostState {
     role: Option<String>,
     term: Option<u64>,
+    /// Whether it has started an election since, for a term that it does not name.
+    is_term_over: bool,
     value: Option<String>,
 }
 
@@ -135,20 +137,21 @@ impl HostState {
             self.value = value.map(|(_, value)| value.into()).or(self.value.take());
             return;
         }
-        let role = roles.stated_role(event);
+        let role = roles.stated_role(event).map(str::to_lowercase);
         // A process adopts any higher term that it sees, so a lower one is somebody else's, unless
         // it starts again.
-        let term = stated_term(event)
-            .filter(|term| Some(*term) > self.term || role.is_some() && *term <= 1);
-        // Few logs say that a leader steps down, and two leaders would be a false alarm.
-        if term.is_some() && self.term.is_some() && self.role.as_deref() == Some("leader") {
-            self.role = None;
-        }
+        let stated = stated_term(event);
+        let term = stated.filter(|term| Some(*term) > self.term || role.is_some() && *term <= 1);
+        // Few logs say that a leader or candidate steps down, but neither outlasts its term.
+        let is_new_term = term.is_some() && (self.term.is_some() || self.is_term_over);
+        let campaigns =
+            role.as_deref() == Some("candidate") && (role != self.role || stated.is_none());
+        let is_advanced = term.is_some_and(|term| term > 0) && term != self.term;
+        self.is_term_over = (self.is_term_over || campaigns) && !is_advanced;
+        self.role
+            .take_if(|role| is_new_term && role != "follower" || may_end_role(event, role));
         self.term = term.or(self.term);
-        self.role = role
-            .map(str::to_lowercase)
-            .or(self.role.take())
-            .filter(|_| word == ROLE);
+        self.role = role.or(self.role.take()).filter(|_| word == ROLE);
     }
 
     fn describe(
@@ -156,9 +159,10 @@ impl HostState {
         word: &str,
         value_numbers: &mut BTreeMap<String, usize>,
     ) -> (Vec<String>, BandTone) {
-        let term = self.term.map(|term| term.to_string());
+        let term = self.term.filter(|_| !self.is_term_over);
+        let term = term.map(|term| term.to_string());
         let Some(role) = &self.role else {
-            let value = self.value.clone().or(term).unwrap_or_default();
+            let value = self.value.clone().or(term).unwrap_or("unknown".into());
             let count = value_numbers.len();
             let tone = BandTone::Value(*value_numbers.entry(value.clone()).or_insert(count));
             let (name, tone) = if word == ROLE {
@@ -217,6 +221,8 @@ fn named_values(event: &LogEvent) -> Vec<(&str, &str)> {
             };
             match &tokens[at + 1..] {
                 [value, ..] if is_value(value) => values.push((word.text, value.text)),
+                // "Sends its term to 2" states no term.
+                _ if TERM_KEYS.contains(word.text) => {}
                 [link, value, ..] if link.is("to") && value.is_number || link.is("is") => {
                     values.push((word.text, value.text))
                 }
@@ -231,6 +237,6 @@ fn named_values(event: &LogEvent) -> Vec<(&str, &str)> {
 fn stated_term(event: &LogEvent) -> Option<u64> {
     let terms = named_values(event)
         .into_iter()
-        .filter(|(word, _)| TERM_KEYS.contains(word) || *word == "T");
+        .filter(|(word, _)| TERM_KEYS.contains(word));
     terms.filter_map(|(_, value)| value.parse().ok()).max()
 }

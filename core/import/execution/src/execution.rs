@@ -7,6 +7,10 @@ use super::clock::VectorClock;
 pub const CLOCK_FIELD: &str = "clock";
 /// The field for what stands between a line's timestamp and its message.
 pub const PREFIX_FIELD: &str = "prefix";
+/// The field that marks a send or receive without an arrow.
+pub const UNJOINED_FIELD: &str = "unjoined";
+/// Every broadcast is offered to every host, so more hosts than this get no inferred arrows.
+pub const INFERRED_HOSTS_MAX: usize = 200;
 
 /// An event of a log. Kept compact, since there can be hundreds of thousands.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -125,7 +129,7 @@ pub struct Execution {
     pub impossible: Vec<Warning>,
     /// What orders the events of a log without clocks, or of a trace.
     pub order: EventOrder,
-    /// For [`ClockKind::Inferred`]: the messages, including those with only one end.
+    /// For [`ClockKind::Inferred`]: the messages whose send and receive were joined.
     pub inferred: Vec<InferredMessage>,
     /// The word whose values the bands show, and the bands in the order of their events.
     pub band_word: String,
@@ -166,6 +170,26 @@ impl Execution {
                 .events
                 .first()
                 .is_some_and(|event| event.fields.iter().any(is_vector))
+    }
+
+    /// Why arrows are missing from a log without clocks. The sentence has no full stop.
+    pub fn missing_arrows_warning(&self) -> Option<String> {
+        if self.clocks != ClockKind::Inferred {
+            return None;
+        }
+        let fields = self.events.iter().flat_map(|event| &event.fields);
+        let subject = match fields.filter(|(name, _)| name == UNJOINED_FIELD).count() {
+            _ if self.hosts.len() > INFERRED_HOSTS_MAX => {
+                let count = self.hosts.len();
+                return Some(format!(
+                    "{count} processes exceed the limit of {INFERRED_HOSTS_MAX}, so there are no arrows"
+                ));
+            }
+            0 => return None,
+            1 => "1 line about a message is".into(),
+            count => format!("{count} lines about messages are"),
+        };
+        Some(format!("{subject} left unjoined: no certain match"))
     }
 
     /// Puts the lanes in another order.

@@ -26,7 +26,8 @@ pub mod text;
 pub use bands::{Band, BandTone};
 pub use clock::VectorClock;
 pub use execution::{
-    CLOCK_FIELD, ClockKind, EventOrder, Execution, InferredMessage, LogEvent, PREFIX_FIELD, Warning,
+    CLOCK_FIELD, ClockKind, EventOrder, Execution, INFERRED_HOSTS_MAX, InferredMessage, LogEvent,
+    PREFIX_FIELD, UNJOINED_FIELD, Warning,
 };
 pub use happened_before::{PAIRS_EVENTS_MAX, PairCounts, Relation};
 pub use pattern::PATTERN_LANES_MAX;

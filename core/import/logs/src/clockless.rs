@@ -2,6 +2,7 @@
 //! here is a guess from the wording, so the front ends mark it as inferred and let the user correct
 //! it.
 
+mod channels;
 mod fields;
 mod line_prefix;
 mod message_text;

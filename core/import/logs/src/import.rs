@@ -43,6 +43,11 @@ pub struct Reading {
 }
 
 impl Reading {
+    /// The doubts as sentences for the note below a figure.
+    pub fn figure_notes(&self) -> Vec<String> {
+        Vec::from_iter(self.doubts.iter().map(|doubt| format!("Warning: {doubt}.")))
+    }
+
     /// For a text in which the user has to point out the process.
     pub fn of_unknown(text: &str) -> Reading {
         let preview = preview::first_lines(

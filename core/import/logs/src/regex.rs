@@ -108,7 +108,7 @@ impl LogParser {
                 ),
                 None if text.trim().is_empty() => "this log is empty".into(),
                 None => format!(
-                    "{}, or describe the lines with --process or --parser",
+                    "{}, or use --process file to draw each file as one lane",
                     describe_unknown_log(text)
                 ),
             })

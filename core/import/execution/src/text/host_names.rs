@@ -5,7 +5,7 @@ use super::vocabulary::{BROADCAST_TARGETS, OTHER_NOUNS, Words, is_process_noun};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The process in `terminal1.txt` need not be process 1.
-const FILE_NOUNS: Words = Words("terminal console window out output log run file");
+pub const FILE_NOUNS: Words = Words("terminal console window out output log run file");
 
 /// Recognises the hosts in the text of an event.
 pub struct HostNames {
@@ -58,19 +58,6 @@ impl HostNames {
             }
         }
         hosts.retain(|key, _| !ambiguous.contains(key));
-        // The only "leader-1" is also "leader".
-        for (noun, host) in hosts
-            .clone()
-            .into_iter()
-            .map(|((noun, _), host)| (noun, host))
-        {
-            let same = hosts
-                .range((noun.clone(), String::new())..)
-                .take_while(|((other, _), _)| *other == noun);
-            if noun.len() > 2 && same.take(2).count() == 1 {
-                hosts.entry((String::new(), noun)).or_insert(host);
-            }
-        }
         HostNames {
             hosts,
             accepts_bare_numbers: true,

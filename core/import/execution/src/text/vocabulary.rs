@@ -44,7 +44,7 @@ pub const QUANTITIES: Words = Words(
     "t term currentterm index idx log entry entries commit commitindex view epoch round ballot \
      slot seq step time ts at in of for by to from after on with is as and or len length size \
      count line test key value val cmd command msg m message version v port thread pool \
-     dispatcher exec goroutine timeout timer vote votes ms lab part debug info",
+     dispatcher exec goroutine timeout timer vote votes ms lab part debug info logterm",
 );
 /// Words that can be neither a name nor a kind of message.
 pub const FILLERS: Words = Words(

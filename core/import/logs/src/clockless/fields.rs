@@ -4,8 +4,9 @@ use super::vocabulary::{RECEIVE_STEMS, SEND_STEMS};
 use lightcone_execution::LogEvent;
 use lightcone_execution::text::{Words, is_process_noun};
 
-const SENDER_KEYS: Words = Words("from src source sender peer");
-const RECEIVER_KEYS: Words = Words("to dst dest destination receiver recipient target peer");
+pub(super) const SENDER_KEYS: Words = Words("from src source sender peer");
+pub(super) const RECEIVER_KEYS: Words =
+    Words("to dst dest destination receiver recipient target peer");
 const KIND_KEYS: Words = Words("type msg_type message_type kind msg message");
 const HEADER_LINE_MAX: usize = 10;
 /// By priority.

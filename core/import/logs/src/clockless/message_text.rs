@@ -1,8 +1,9 @@
 //! Reads what the text of an event says about a message.
 
+use super::fields::{RECEIVER_KEYS, SENDER_KEYS};
 use super::vocabulary::{
-    ANSWER_STEMS, ASKING_VERBS, FAILURES, KIND_SUFFIXES, MESSAGE_ID_KEYS, MESSAGE_STEMS,
-    RECEIVE_STEMS, REPLY_STEMS, SEND_STEMS, SYNONYMS, is_receive_verb, is_send_verb,
+    FAILURES, KIND_SUFFIXES, MESSAGE_ID_KEYS, MESSAGE_STEMS, RECEIVE_STEMS, REPLY_STEMS,
+    SEND_STEMS, SYNONYMS, is_receive_verb, is_send_verb,
 };
 use lightcone_execution::text::{
     BROADCAST_TARGETS, FILLERS, HostNames, NEGATIONS, QUANTITIES, Token, Words, is_process_noun,
@@ -18,6 +19,8 @@ pub(crate) struct MessageEnd {
     pub(crate) is_send: bool,
     /// The other host, if the text names one.
     pub(crate) peer: Option<u32>,
+    /// Whether the text names a peer that is no host, such as an address.
+    pub(super) has_unknown_peer: bool,
     /// Such as "RequestVote" or "RequestVote reply". May be empty.
     pub(super) kind: String,
     pub(super) id: Option<String>,
@@ -62,22 +65,20 @@ pub(crate) fn read_message_end(text: &str, host: u32, names: &HostNames) -> Opti
     if sentence.is_negated() || sentence.verb().is_some_and(|(_, sends)| sends != is_send) {
         return None;
     }
-    let (mut kind, id) = (sentence.kind(verb), sentence.id());
+    let (kind, id) = (sentence.kind(verb), sentence.id());
     let has_word = |fits: fn(&str) -> bool| sentence.tokens.iter().any(|token| fits(token.text));
-    // "Requests a vote" sends no vote.
-    if verb.is_none()
-        && kind.to_lowercase().starts_with("vote")
-        && has_word(|word| ASKING_VERBS.contains(word))
-    {
-        kind = "vote request".into();
-    }
     let is_explicit = verb.is_some() && peer.is_some();
     let is_broadcast = has_word(|word| {
         BROADCAST_TARGETS.contains(word) || Words("broadcast multicast").starts(word)
     });
+    let names_peer = match is_send {
+        true => !is_broadcast && has_word(|word| RECEIVER_KEYS.contains(word)),
+        false => has_word(|word| SENDER_KEYS.contains(word)),
+    };
     (peer.is_some() || id.is_some() || !kind.is_empty()).then_some(MessageEnd {
         is_send,
         peer,
+        has_unknown_peer: peer.is_none() && names_peer,
         kind,
         id,
         is_explicit,
@@ -198,31 +199,13 @@ impl Sentence<'_> {
             .then_some((is_send, peer, Some(at)))
     }
 
-    /// As in "requests votes from S2", "grants its vote to S2" and "heartbeat from S2".
+    /// As in "heartbeat from S2". After any other word, as in "queues request from S2", the message
+    /// may have arrived earlier.
     fn without_verb(&self) -> Option<Direction> {
-        let own_name = self
-            .names
-            .at_start(&self.tokens)
-            .filter(|(host, _)| *host == self.host);
-        let words = &self.tokens[own_name.map_or(0, |(_, length)| length)..];
-        let first = words.first()?.text;
-        let names_message =
-            |pair: &[Token<'_>]| MESSAGE_STEMS.starts(pair[0].text) && pair[1].is("from");
-        let is_asking = ASKING_VERBS.contains(first)
-            || first == "request" && words.get(1).is_some_and(|next| !next.is("from"));
-        let (is_send, peer) = if is_asking {
-            (true, self.peer_after("from", false))
-        } else if words.windows(2).take(3).any(names_message) {
-            (false, self.peer_after("from", false))
-        } else {
-            (
-                true,
-                self.peer_after("to", true)
-                    .filter(|_| ANSWER_STEMS.starts(first)),
-            )
-        };
-        peer.filter(|peer| *peer != self.host)
-            .map(|peer| (is_send, Some(peer), None))
+        let is_receive =
+            self.tokens.get(1)?.is("from") && MESSAGE_STEMS.starts(self.tokens[0].text);
+        let peer = self.peer_after("from", false)?;
+        (is_receive && peer != self.host).then_some((false, Some(peer), None))
     }
 
     /// The position of the first verb, and whether it sends.
@@ -329,11 +312,6 @@ impl Sentence<'_> {
             }
             at += name.unwrap_or(1);
         }
-        let is_verb = |word: &str| {
-            ANSWER_STEMS.starts(word)
-                || ASKING_VERBS.contains(word)
-                || word.eq_ignore_ascii_case("request")
-        };
         match words.as_slice() {
             [first, second]
                 if KIND_SUFFIXES.contains(second)
@@ -341,12 +319,6 @@ impl Sentence<'_> {
                         && second.eq_ignore_ascii_case("vote") =>
             {
                 format!("{first} {second}")
-            }
-            // As in "Granting vote to S1" and "Request: AppendEntries from S0".
-            [first, second]
-                if verb.is_none() && is_verb(first) && !first.eq_ignore_ascii_case("vote") =>
-            {
-                (*second).into()
             }
             [first, ..] => (*first).into(),
             [] => String::new(),

@@ -666,10 +666,14 @@ impl Guess {
 
             _ => 10,
         };
+        let has_time = |line: &&str| finder.timestamps.find(line).is_some();
+        let is_one_machine = names.len() == 1 && repeats && sample.iter().all(has_time);
         let score = match rule {
             ProcessRule::PREFIX if names.len() > 1 => 100,
             // One container may run all processes.
             ProcessRule::PREFIX => GUESSED_SCORE_MIN,
+            // `syslog` names the machine after the time, and a distributed program has peers.
+            ProcessRule::Position(1) if is_one_machine && !peers.is_empty() => GUESSED_SCORE_MIN,
             _ => points * confidence / (100 * sample.len().max(1)),
         };
         names.sort();

@@ -28,26 +28,18 @@ fn execution(text: &str) -> Execution {
     execution
 }
 
-/// Each message as `kind sender:line>receiver:line`, with `?` for a line that is not in the log.
-fn messages(execution: &Execution) -> Vec<String> {
-    let end = |host: u32, event: Option<u32>| {
-        let line = event.map_or("?".into(), |n| {
-            execution.events[n as usize].line.to_string()
-        });
-        format!("{}:{line}", execution.hosts[host as usize])
-    };
-    execution
-        .inferred
-        .iter()
-        .map(|m| {
-            format!(
-                "{} {}>{}",
-                m.kind,
-                end(m.from, m.send),
-                end(m.to, m.receive)
-            )
-        })
-        .collect()
+/// Each arrow as `kind line>line`, and then each unjoined line as `line?`.
+fn messages(execution: &Execution) -> String {
+    let line = |n: Option<u32>| execution.events[n.expect("both ends") as usize].line;
+    let arrows = execution.inferred.iter();
+    let mut parts =
+        Vec::from_iter(arrows.map(|m| format!("{} {}>{}", m.kind, line(m.send), line(m.receive))));
+    for event in &execution.events {
+        if event.fields.iter().any(|(name, _)| name == "unjoined") {
+            parts.push(format!("{}?", event.line));
+        }
+    }
+    parts.join(", ")
 }
 
 fn bands(execution: &Execution) -> Vec<String> {
@@ -150,18 +142,8 @@ fn every_style_tells_the_same_story() {
             style.0.contains("%t"),
             "{text}"
         );
-        let found: Vec<_> = execution
-            .inferred
-            .iter()
-            .map(|m| (m.kind.as_str(), m.from, m.to, m.send, m.receive))
-            .collect();
-        let expected = [
-            ("RequestVote", 1, 2, Some(0), Some(2)),
-            ("RequestVote", 1, 0, Some(1), None),
-            ("vote", 2, 1, Some(5), Some(6)),
-            ("heartbeat", 1, 0, None, Some(7)),
-        ];
-        assert_eq!(found, expected, "{text}");
+        let expected = "RequestVote 1>3, vote 6>7, 2?, 8?";
+        assert_eq!(messages(&execution), expected, "{text}");
     }
 }
 
@@ -275,96 +257,72 @@ fn the_user_can_choose_another_process() {
     }
 }
 
-#[test]
-fn wordings_of_messages() {
-    for (text, expected) in [
-        (
-            "S1 -> S2 AE: term 1\nS2 <- S1 AE: term 1\n",
-            &["AE S1:1>S2:2"][..],
-        ),
-        (
-            "S1 -> All RV\nS2 <- S1 RV\nS3 <- S1 RV\n",
-            &["RV S1:1>S2:2", "RV S1:1>S3:3"],
-        ),
-        (
-            "S1 Sending Heartbeat\nS2 AppendEntries from S1\n",
-            &["Heartbeat S1:1>S2:2"],
-        ),
-        (
-            "S1 sendRequestVote to 2\nS2 RequestVote received from 1\n",
-            &["RequestVote S1:1>S2:2"],
-        ),
-        (
-            "S1 requests votes from S2\nS2 Granting vote to S1\n",
-            &["vote request S1:1>S2:?", "vote S2:2>S1:?"],
-        ),
-        (
-            "Node 1 sends m7\nNode 1 sends m8\nNode 2 got m8\nNode 2 got m7\n",
-            &[" Node 1:1>Node 2:4", " Node 1:2>Node 2:3"],
-        ),
-        (
-            "Client 1 sends Put to server 1\nServer 1 got Put from client 1\n",
-            &["Put Client 1:1>Server 1:2"],
-        ),
-        (
-            "Participant 1 sends NO to Coordinator\nCoordinator got NO from participant 1\n",
-            &["NO Participant 1:1>Coordinator:2"],
-        ),
-        (
-            "S1 failed to send vote to S2\nS2 moves its index from 1 to 2\nS2 index 0->1\nS1 votes for S1\n",
-            &[],
-        ),
-    ] {
-        assert_eq!(messages(&execution(text)), expected, "{text}");
+/// Each case is a log with semicolons between its lines, then `=>` and the expected result.
+fn assert_cases(describe: fn(&Execution) -> String, cases: &[&str]) {
+    for case in cases {
+        let (log, expected) = case.split_once(" =>").expect("a result");
+        let found = describe(&execution(&log.replace("; ", "\n")));
+        assert_eq!(found.trim(), expected.trim(), "{log}");
     }
 }
 
 #[test]
-fn a_receive_takes_the_latest_send_but_messages_do_not_overtake() {
-    let (send, receive) = ("S1 sends beat to S2\n", "S2 got beat from S1\n");
-    assert_eq!(
-        messages(&execution(&[send, send, receive].concat())),
-        ["beat S1:1>S2:?", "beat S1:2>S2:3"]
-    );
-    assert_eq!(
-        messages(&execution(&[send, send, receive, receive].concat())),
-        ["beat S1:1>S2:3", "beat S1:2>S2:4"]
-    );
+fn wordings_of_messages() {
+    let cases = [
+        "S1 -> S2 AE: term 1; S2 <- S1 AE: term 1 => AE 1>2",
+        "S1 -> All RV; S2 <- S1 RV; S3 <- S1 RV => RV 1>2, RV 1>3",
+        "S1 Sending Heartbeat; S2 AppendEntries from S1 => Heartbeat 1>2",
+        "S1 sendRequestVote to 2; S2 RequestVote received from 1 => RequestVote 1>2",
+        "Node 1 sends m7; Node 1 sends m8; Node 2 got m8; Node 2 got m7 => 1>4,  2>3",
+        "Client 1 sends Put to server 1; Server 1 got Put from client 1 => Put 1>2",
+        "Worker 1 sends NO to Master; Master got NO from worker 1 => NO 1>2",
+        "S1 sends ping to S2; S2 got ping from S1; S2 Queueing ping from S1 => ping 1>2",
+        "S1 sends ping to S2; S2 got ping from S1; S2 handles ping from S1 => ping 1>2",
+        "S1 failed to send vote to S2; S2 moves its index from 1 to 2; S2 index 0->1 =>",
+    ];
+    assert_cases(messages, &cases);
+}
+
+#[test]
+fn an_arrow_is_the_only_reading() {
+    let cases = [
+        "S1 -> S2 hi; S1 -> S2 hi; S2 <- S1 hi; S2 <- S1 hi => hi 1>3, hi 2>4",
+        "S1 -> S2 hi; S1 -> S2 hi; S2 <- S1 hi => 1?, 2?, 3?",
+        "S1 -> S2 hi; S2 got a message from S1 => 1?, 2?",
+        "S1 -> all hi; S2 -> all hi; S3 got hi => 1?, 2?, 3?",
+        // An address could be any process.
+        "S2 sends vote to S3; S3 got vote from localhost:7001 => 1?, 2?",
+        "S2 sends vote to localhost:7001; S3 got vote from S2 => 1?, 2?",
+        // A send may be logged a little after its receive, but not in a cycle.
+        "1ms S2 <- S1 hi; 2ms S2 -> S1 ok; 3ms S1 -> S2 hi; 4ms S1 <- S2 ok => hi 3>1, ok 2>4",
+        "1ms S2 <- S1 hi; 2ms S2 -> S1 ok; 3ms S1 <- S2 ok; 4ms S1 -> S2 hi => 1?, 2?, 3?, 4?",
+        "1s S2 <- S1 hi; 9s S1 -> S2 hi => 1?, 2?",
+        "S2 <- S1 hi; S1 -> S2 hi; S2 <- S1 hi; S1 -> S2 hi => 1?, 2?, 3?, 4?",
+    ];
+    assert_cases(messages, &cases);
+}
+
+#[test]
+fn missing_arrows_are_explained() {
+    for (hosts, expected) in [(200, "200 lines about"), (201, "the limit of 200")] {
+        let lines = (0..hosts).map(|n| format!("[P{n}] sends Ping to P{}\n", (n + 1) % hosts));
+        let warning = execution(&String::from_iter(lines)).missing_arrows_warning();
+        assert!(warning.expect("a warning").contains(expected));
+    }
 }
 
 #[test]
 fn events_follow_their_times_unless_a_clock_starts_again() {
-    let lines = |text: &str| {
-        execution(text)
-            .events
-            .iter()
-            .map(|event| event.line)
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(
-        lines("10:00:01 S1 a\n10:00:03 S1 b\n10:00:02 S2 c\n"),
-        [1, 3, 2]
-    );
-    assert_eq!(
-        lines("2025-12-31 23:59:59 S1 a\n2026-01-01 00:00:01 S1 b\n2026-01-01 00:00:00 S2 c\n"),
-        [1, 3, 2]
-    );
-    assert_eq!(
-        lines("2025-03-01T10:00:00Z S1 a\n2025-03-01T10:59:00+01:00 S2 b\n"),
-        [2, 1]
-    );
-    assert_eq!(
-        lines("00:59.5 S1 a\n01:01.0 S1 b\n01:00.2 S2 c\n"),
-        [1, 3, 2]
-    );
-    assert_eq!(
-        lines("[950ms] S1 a\n[1.2s] S1 b\n[990ms] S2 c\n"),
-        [1, 3, 2]
-    );
-    assert_eq!(
-        lines("000100 S1 a\n000900 S2 b\n000005 S2 c\n000010 S1 d\n"),
-        [1, 2, 3, 4]
-    );
+    let cases = [
+        "10:00:01 S1 a; 10:00:03 S1 b; 10:00:02 S2 c => acb",
+        "2025-12-31 23:59:59 S1 a; 2026-01-01 00:00:01 S1 b; 2026-01-01 00:00:00 S2 c => acb",
+        "2025-03-01T10:00:00Z S1 a; 2025-03-01T10:59:00+01:00 S2 b => ba",
+        "00:59.5 S1 a; 01:01.0 S1 b; 01:00.2 S2 c => acb",
+        "[950ms] S1 a; [1.2s] S1 b; [990ms] S2 c => acb",
+        "000100 S1 a; 000900 S2 b; 000005 S2 c; 000010 S1 d => abcd",
+        "S1 a; 10:00:01 S1 b; 10:00:09 S1 c; S2 d; 10:00:02 S2 e => abdec",
+    ];
+    assert_cases(|log| log.events.iter().map(|e| &*e.text).collect(), &cases);
 }
 
 #[test]
@@ -385,10 +343,7 @@ fn files_without_names_or_times_are_interleaved_along_their_messages() {
             files: &files,
         },
     );
-    assert_eq!(
-        messages(&log.executions[0]),
-        ["ping a:1>b:3", "pong b:4>a:2"]
-    );
+    assert_eq!(messages(&log.executions[0]), "ping 1>3, pong 4>2");
 }
 
 #[test]
@@ -434,6 +389,21 @@ fn bands_show_only_what_a_process_says_about_itself() {
 }
 
 #[test]
+fn a_band_ends_when_it_becomes_uncertain() {
+    let cases = [
+        "S1 up since 2026-02-03T17:05:00Z; S2 sends its term to 3 =>",
+        "S1 entering candidate state; S1 election won: tally=2 => S1: Candidate, S1: Leader",
+        "S1 becomes candidate; S1 election won by S2 => S1: Candidate, S1: unknown",
+        "S1 becomes candidate, term 1; S1 sees term 2 => S1: Candidate, term 1, S1: term 2",
+        "S1 sees term 4; S1 starts an election => S1: term 4, S1: Candidate",
+        "S1 starts an election; S1 votes for S2 in term 5 => S1: Candidate, S1: term 5",
+        "S1 becomes leader; S1 recovered => S1: Leader, S1: unknown",
+        "S1 becomes leader; S1 steps down => S1: Leader, S1: unknown",
+    ];
+    assert_cases(|log| bands(log).join(", "), &cases);
+}
+
+#[test]
 fn each_go_test_is_an_execution() {
     let test = |name| {
         format!(
@@ -461,7 +431,7 @@ fn a_json_array_needs_no_clocks() {
     let execution = execution(text);
     assert_eq!(
         (messages(&execution), bands(&execution)),
-        (vec!["hi a:2>b:4".into()], vec!["a: Leader".into()])
+        ("hi 2>4".into(), vec!["a: Leader".into()])
     );
 }
 
@@ -477,7 +447,7 @@ fn named_fields_and_columns_describe_messages() {
         let execution = execution(text);
         assert_eq!(
             (messages(&execution), execution.order),
-            (vec!["PING A:2>B:3".into()], EventOrder::Times),
+            ("PING 2>3".into(), EventOrder::Times),
             "{text}"
         );
     }
@@ -492,7 +462,7 @@ fn an_expression_needs_no_clock() {
         &parser,
         None,
     );
-    assert_eq!(messages(&log.executions[0]), ["hi ann:2>bob:1"]);
+    assert_eq!(messages(&log.executions[0]), "hi 2>1");
 }
 
 proptest! {

@@ -17,12 +17,7 @@ pub(super) const RECEIVE_STEMS: Words = Words(
      收到",
 );
 /// Whole words, since they also start others, as in "goto".
-pub(super) const RECEIVE_VERBS: Words =
-    Words("got gets hears heard handle handles handling handled");
-/// Verbs whose object is a message to the process that follows "to".
-pub(super) const ANSWER_STEMS: Words = Words("grant reply replies deni deny");
-/// Verbs that send a request to the process that follows "from".
-pub(super) const ASKING_VERBS: Words = Words("requests requesting requested asks asking asked");
+pub(super) const RECEIVE_VERBS: Words = Words("got gets hears heard");
 /// A line that ends with one of these describes no message that travelled.
 pub(super) const FAILURES: Words =
     Words("failed timeout deferred delayed postponed queued skipped");

@@ -6,7 +6,7 @@ use super::position::{EventRanges, count_filled_lines};
 use crate::clock::ParsedClock;
 use crate::clock::columns::{ListClockEvent, assign_columns};
 use crate::clockless::{is_logger_word, likely_processes};
-use lightcone_execution::text::{is_process_noun, is_role};
+use lightcone_execution::text::{QUANTITIES, is_process_noun, is_role};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A number this large is a time.
@@ -40,7 +40,11 @@ impl LogFormat {
         let rising = count_rising(own_counters(&clocks));
         let has_other_processes =
             || likely_processes(text).is_some_and(|choice| choice.has_several());
-        if hosts.len() == 1 && matches!(self, LogFormat::Embedded(_)) && has_other_processes() {
+        // The keys of `[term: 4, index: 9]` count up too, but are no processes.
+        let is_quantity = |host: &&str| host.len() > 1 && QUANTITIES.contains(host);
+        let has_false_hosts =
+            || hosts.iter().all(is_quantity) || hosts.len() == 1 && has_other_processes();
+        if matches!(self, LogFormat::Embedded(_)) && has_false_hosts() {
             return false;
         }
         // A program with a bug in its clocks still prints them with most events.

@@ -3,8 +3,9 @@
 use super::{Candidate, Reading};
 use crate::clockless::ProcessRule;
 use crate::corrections::{LinePart, ValueRule};
-use crate::read::lines::{LogText, file_of};
+use crate::read::lines::{Line, LogText, file_of};
 use lightcone_base::format::{shorten, with_thousands};
+use lightcone_execution::text::{FILE_NOUNS, is_process_noun, tokenize};
 use std::collections::BTreeSet;
 
 /// Whether the rule for the processes is weak or has a rival, and whether a correction found
@@ -39,6 +40,13 @@ fn about_processes(source: &LogText<'_>, candidate: &Candidate<'_>) -> Option<St
     if candidate.has_vectors() || matches!(*rule, ProcessRule::File | ProcessRule::PREFIX) {
         return None;
     }
+    let mut headings = candidate.lines.iter().filter(|line| is_heading(line));
+    if let (Some(heading), Some(_)) = (headings.next(), headings.next()) {
+        return Some(format!(
+            "headings such as “{}” are ignored, so save each process's lines in a separate file",
+            shorten(heading.text.trim(), 40)
+        ));
+    }
     let (used, others) = source.guesses.split_first()?;
     let names = &used.choice.examples;
     if source.files.len() > 1 {
@@ -54,6 +62,14 @@ fn about_processes(source: &LogText<'_>, candidate: &Candidate<'_>) -> Option<St
         None => (!used.is_trusted())
             .then(|| format!("there is little evidence that the processes are {names}")),
     }
+}
+
+/// Whether a line only names a process or its output, as "// Server" and "Node 2 log:" do.
+fn is_heading(line: &Line<'_>) -> bool {
+    let mut words = tokenize(line.text, 0);
+    words.retain(|word| !word.is_number && word.text.len() > 1);
+    let is_name = |word: &str| is_process_noun(word) || FILE_NOUNS.contains(word);
+    line.time.is_none() && !words.is_empty() && words.iter().all(|word| is_name(word.text))
 }
 
 /// Whether much of the log is left out, or contradicts the reading.

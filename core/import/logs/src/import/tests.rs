@@ -2,6 +2,8 @@
 //! tests.
 
 use super::*;
+use crate::clockless::read_message_end;
+use lightcone_execution::text::HostNames;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
@@ -302,6 +304,13 @@ fn names_are_neither_parts_of_clocks_nor_ids() {
         )),
         "1.1>2.1 2.2>3.1"
     );
+    let terms = import(
+        "08:00:01 pc kv[7]: aa [term: 40] hears from bb [term: 41]\n\
+         08:00:02 pc kv[7]: aa [term: 41] hears from cc [term: 42]\n\
+         08:00:03 pc kv[7]: aa [logterm: 40, index: 9] backs cc [logterm: 40, index: 9]\n",
+    );
+    assert_eq!((lanes(&terms), terms.reading.lines_used), ("pc".into(), 3));
+    assert_eq!(terms.log.executions[0].clocks, ClockKind::Inferred);
     let ring = String::from_iter((0..60).map(|n| {
         format!(
             "P{n} sends Token to P{0}\nP{0} received Token from P{n}\n",
@@ -329,10 +338,9 @@ fn plans_failures_and_hearsay_send_nothing() {
         "sends entries 1 to 2",
         "sends ASK to 2 nodes",
     ] {
-        let imported = import(&format!(
-            "[Node 1] {text}\n[Node 2] rests\n[Node 3] rests\n"
-        ));
-        assert_eq!(imported.log.executions[0].inferred, [], "{text}");
+        let names = HostNames::new(&["Node 1", "Node 2", "Node 3"].map(String::from));
+        let peer = read_message_end(text, 0, &names).and_then(|end| end.peer);
+        assert_eq!(peer, None, "{text}");
     }
 }
 
@@ -347,13 +355,6 @@ fn a_receive_is_joined_only_to_its_own_send() {
         ])),
         "2.3>1.1"
     );
-    assert_eq!(
-        arrows(&import(
-            "Node 1 broadcasts ping\nNode 2 broadcasts ping\nNode 3 got ping\n"
-        )),
-        "",
-        "either could be the sender"
-    );
     let indexed = [
         ("node1", "sent state\n"),
         ("node2", "got state from 0\ngot state from 1\n"),
@@ -362,12 +363,6 @@ fn a_receive_is_joined_only_to_its_own_send() {
         import_files(&indexed).log.executions[0].inferred,
         [],
         "these numbers are not those of the files"
-    );
-    let late = "Node 2 got ping from Node 1\nNode 1 sent ping to Node 2\n";
-    assert_eq!(
-        arrows(&import(&late.repeat(2))),
-        "",
-        "each send is logged after its receive"
     );
 }
 
@@ -457,6 +452,8 @@ fn json_lines_in_several_files_keep_their_numeric_times() {
 fn rivals_and_dropped_lines_are_doubts() {
     let doubts = |text: &str| import(text).reading.doubts;
     assert_eq!(doubts("S1 starts\nS2 starts\n"), [""; 0]);
+    let headed = "// Server\nClient 1 joins\n// Client 1\nClient 2 is here\n";
+    assert!(doubts(headed)[0].starts_with("headings such as “// Server”"));
     assert_eq!(
         doubts("S1 C1 a\nS1 C2 b\nS2 C1 c\nS2 C2 d\n"),
         ["the processes could be S1, S2 or C1, C2"]

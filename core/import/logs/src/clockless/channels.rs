@@ -1,0 +1,90 @@
+//! Joins sends to receives where the log allows only one reading.
+
+use super::message_text::{MessageEnd, read_message_end};
+use lightcone_execution::text::HostNames;
+use lightcone_execution::{Execution, INFERRED_HOSTS_MAX, LogEvent};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The send and receive of each message of one kind and id from one host to another.
+pub(super) type Channel = Vec<(usize, usize)>;
+
+/// What each event says about a message.
+pub(super) fn read_ends(execution: &Execution) -> Vec<Option<MessageEnd>> {
+    let events = &execution.events;
+    if execution.hosts.len() > INFERRED_HOSTS_MAX {
+        return vec![None; events.len()];
+    }
+    let mut names = HostNames::new(&execution.hosts);
+    // A program that counts its peers from 0 does not mean the files node1 and node2 by 1 and 2.
+    let mentions_zero = |event: &LogEvent| {
+        (event.text.contains("to 0") || event.text.contains("from 0"))
+            && read_message_end(&event.text, event.host, &names).is_some()
+    };
+    names.accepts_bare_numbers = names.find("0").is_some() || !events.iter().any(mentions_zero);
+    let read = |event: &LogEvent| read_message_end(&event.text, event.host, &names);
+    let mut ends = Vec::from_iter(events.iter().map(read));
+    // "Sending heartbeats" only announces the lines "Sending heartbeat to S2".
+    let topic = |n: usize, end: &MessageEnd| (events[n].host, end.is_send, end.canonical_kind());
+    let explicit = numbered(&ends).filter(|(_, end)| end.is_explicit);
+    let explicit = BTreeSet::from_iter(explicit.map(|(n, end)| topic(n, end)));
+    for (n, end) in ends.iter_mut().enumerate() {
+        end.take_if(|end| {
+            !end.is_explicit && end.id.is_none() && explicit.contains(&topic(n, end))
+        });
+    }
+    ends
+}
+
+fn numbered(ends: &[Option<MessageEnd>]) -> impl Iterator<Item = (usize, &MessageEnd)> {
+    (0..)
+        .zip(ends)
+        .filter_map(|(n, end)| Some((n, end.as_ref()?)))
+}
+
+/// The channels that have as many receives as sends, each paired in order.
+pub(super) fn pair_up(events: &[LogEvent], ends: &[Option<MessageEnd>]) -> Vec<Channel> {
+    // An id is enough, unless several kinds share it, as a request and its reply may.
+    let mut kinds: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+    for (_, end) in numbered(ends).filter(|(_, end)| !end.kind.is_empty()) {
+        kinds
+            .entry(&end.id)
+            .or_default()
+            .insert(end.canonical_kind());
+    }
+    let key = |end: &MessageEnd| {
+        let needs_kind = end.id.is_none() || kinds.get(&end.id).is_some_and(|all| all.len() > 1);
+        (end.id.clone(), needs_kind.then(|| end.canonical_kind()))
+    };
+    let mut sends: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut inboxes: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (n, end) in numbered(ends).filter(|(_, end)| end.id.is_some() || !end.has_unknown_peer) {
+        let list = match end.is_send {
+            true => sends.entry(key(end)).or_default(),
+            false => inboxes.entry((key(end), events[n].host)).or_default(),
+        };
+        list.push((n, end));
+    }
+    let mut channels = Vec::new();
+    for ((key, to), inbox) in inboxes {
+        let mut by_sender: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
+        let mut is_addressed = true;
+        for &(n, end) in sends.get(&key).into_iter().flatten() {
+            if events[n].host != to && end.peer.is_none_or(|peer| peer == to) {
+                by_sender.entry(events[n].host).or_default().push(n);
+                is_addressed &= end.peer.is_some() || end.is_broadcast || end.id.is_some();
+            }
+        }
+        let has_certain_sender = by_sender.len() == 1 && is_addressed;
+        if !has_certain_sender && inbox.iter().any(|(_, end)| end.peer.is_none()) {
+            continue;
+        }
+        for (from, sent) in by_sender {
+            let is_from_sender = |end: &MessageEnd| end.peer.is_none_or(|peer| peer == from);
+            let received = inbox.iter().filter(|(_, end)| is_from_sender(end));
+            if received.clone().count() == sent.len() {
+                channels.push(sent.into_iter().zip(received.map(|(n, _)| *n)).collect());
+            }
+        }
+    }
+    channels
+}
