@@ -131,7 +131,13 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
                     options.execution
                 ))
             })?;
-        options.figure.write(selected, name, &files.starts, out)?;
+        let doubts = reading
+            .as_ref()
+            .map(Reading::figure_notes)
+            .unwrap_or_default();
+        options
+            .figure
+            .write(selected, name, &files.starts, doubts, out)?;
     }
     let lines = log
         .executions

@@ -87,7 +87,7 @@ fn a_shiviz_export_round_trips() {
         assert!(
             stderr(&output)
                 .lines()
-                .all(|line| line.ends_with("change this reading")),
+                .all(|line| line.contains(") from ") && line.ends_with(" lines")),
             "{scenario}"
         );
     }
@@ -104,8 +104,7 @@ fn the_line_has_exactly_these_keys_in_this_order() {
         stdout(&output),
         "{\"hosts\":2,\"events\":3,\"happens_before_pairs\":2,\"concurrent_pairs\":1}\n"
     );
-    let reading =
-        "2 lanes (a, b) from 6 of 6 lines; --process, --time and --clock change this reading";
+    let reading = "2 lanes (a, b) from 6 of 6 lines";
     assert_eq!(stderr(&output), format!("lightcone: {log}: {reading}\n"));
     assert!(output.status.success());
 }
@@ -310,7 +309,9 @@ fn a_doubt_names_the_option_that_settles_it() {
         "rivals.log",
         "S1 C1 a lc=2\nS1 C2 b lc=5\nS2 C1 c lc=1\nS2 C2 d lc=6\n",
     );
-    let notes = stderr(&lightcone(&["import", &log]));
+    let output = lightcone(&["import", &log, "-o", "-"]);
+    assert!(stdout(&output).contains("Warning: the processes could be"));
+    let notes = stderr(&output);
     assert!(
         notes.contains("WARNING: the processes could be")
             && notes.contains("--process c gives C1, C2"),

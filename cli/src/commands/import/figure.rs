@@ -53,6 +53,7 @@ impl FigureOptions {
         execution: &Execution,
         name: &str,
         files: &[(String, usize)],
+        doubts: Vec<String>,
         out: &Path,
     ) -> Result<(), Failure> {
         let format = self.format.for_path(out)?;
@@ -69,6 +70,7 @@ impl FigureOptions {
         options.folds_gaps = self.axis == Axis::Story;
         options.is_unbounded = format == ExportFormat::Svg;
         options.files = files.to_vec();
+        options.doubts = doubts;
         if self.caption {
             options.title.clone_from(&title);
         }
@@ -102,7 +104,7 @@ impl FigureOptions {
         }
         if scene.clockless > 0 {
             warn(format!(
-                "{} no room; use a larger --width",
+                "{} no room; --labels none hides all clocks",
                 pluralize(scene.clockless, "clock has", "clocks have")
             ));
         }

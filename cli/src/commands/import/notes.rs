@@ -11,7 +11,9 @@ const ALTERNATIVES_MAX: usize = 3;
 /// Where the order of events comes from. Each sentence appears once, since a file of traces has
 /// thousands of executions.
 pub(super) fn about_order(log: &ParsedLog) -> BTreeSet<String> {
-    let note = |execution: &Execution| match execution.clocks {
+    let note =
+        |execution: &Execution| {
+            match execution.clocks {
         _ if execution.has_version_vectors() => Some(
             "a receive does not advance its process's own entry, so the clocks are taken to count \
              only writes or sends"
@@ -23,13 +25,27 @@ pub(super) fn about_order(log: &ParsedLog) -> BTreeSet<String> {
                 .into(),
         ),
         ClockKind::Inferred => Some(format!(
-            "no vector clocks, so the order across processes follows {} and is not causal; arrows \
-             are inferred from the text",
-            execution.order.source()
+            "no vector clocks, so the order across processes follows {} and is not causal{}",
+            execution.order.source(),
+            if execution.inferred.is_empty() { "" } else { "; arrows are inferred from the text" }
         )),
         ClockKind::Vector | ClockKind::Lamport => None,
-    };
-    log.executions.iter().filter_map(note).collect()
+    }
+        };
+    let missing = (1..)
+        .zip(&log.executions)
+        .filter_map(|(number, execution)| {
+            let warning = execution.missing_arrows_warning()?;
+            Some(match log.executions.len() {
+                1 => warning,
+                _ => format!("execution {number}: {warning}"),
+            })
+        });
+    log.executions
+        .iter()
+        .filter_map(note)
+        .chain(missing)
+        .collect()
 }
 
 /// The lanes, the lines used, any doubts, and the options that change them. A user's expression has
@@ -54,7 +70,7 @@ pub(super) fn about_reading(log: &ParsedLog, reading: Option<&Reading>) -> Vec<S
         pluralize(reading.lines_total as u64, "line", "lines"),
     );
     let mut notes = vec![format!(
-        "{count} ({}) from {used} of {total}; --process, --time and --clock change this reading",
+        "{count} ({}) from {used} of {total}",
         lanes.join(", ")
     )];
     notes.extend(

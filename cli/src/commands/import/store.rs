@@ -95,7 +95,11 @@ pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Resul
         judgement.words, judgement.evidence
     ));
     match (&execution, &options.output) {
-        (Some(execution), Some(out)) => options.figure.write(execution, &test.folder, &[], out)?,
+        (Some(execution), Some(out)) => {
+            options
+                .figure
+                .write(execution, &test.folder, &[], Vec::new(), out)?
+        }
         (None, out) if out.is_some() || judgement.verdict.is_none() => {
             bail!("{name}: {}", MaelstromTest::NO_MESSAGES);
         }

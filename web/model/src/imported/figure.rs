@@ -72,7 +72,9 @@ impl ImportedFile {
                 ));
             }
             let mut scene = if self.is_log() {
-                viewer.scene()
+                let mut scene = viewer.scene();
+                scene.note.remarks.extend(viewer.figure_doubts());
+                scene
             } else {
                 checker.scene()
             };
@@ -94,6 +96,7 @@ impl ImportedFile {
             (figure.preset, figure.width, figure.title) = (options.size, width(view.size), title);
             (figure.labels, figure.folds_gaps) = (view.clock_labels, view.folds_gaps);
             figure.files.clone_from(&viewer.files);
+            figure.doubts = viewer.figure_doubts();
             figure.is_unbounded = options.format == ExportFormat::Svg;
             figure.range = self.step_range(options)?;
             figure.lay_out(execution)

@@ -51,8 +51,8 @@ impl LogViewerState {
             ),
             ClockKind::Inferred => Some(
                 "This log has no clocks, so the order across lanes is not causal. Arrows are \
-                 inferred from words such as “sends … to” and “received … from”. One that stops \
-                 short of a lane has only one end in the log.",
+                 inferred from words such as “sends … to” and “received … from”, if sends and \
+                 receives pair up exactly.",
             ),
         };
         let unused = self.log.left_over.map(|(line, count)| {
@@ -67,6 +67,7 @@ impl LogViewerState {
             .then(|| "skipped terminal colour codes".into());
         let notes = [
             ordering_note.map(String::from),
+            execution.missing_arrows_warning(),
             self.log.prefix_warning(),
             self.log.ignored_clocks_warning(),
             colours,

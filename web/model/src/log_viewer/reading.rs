@@ -91,6 +91,14 @@ impl LogViewerState {
             .collect()
     }
 
+    /// The doubts that an exported figure carries.
+    pub(crate) fn figure_doubts(&self) -> Vec<String> {
+        self.reading
+            .iter()
+            .flat_map(|reading| reading.figure_notes())
+            .collect()
+    }
+
     /// The best other rules for the process.
     pub fn other_readings(&self) -> impl Iterator<Item = &ProcessChoice> {
         let is_other = |choice: &&ProcessChoice| {

@@ -216,6 +216,20 @@ fn a_log_is_exported_in_a_preset_size_and_a_range() {
 }
 
 #[test]
+fn an_exported_log_carries_the_doubts_of_its_reading() {
+    for range in [ExportRange::WholeRun, ExportRange::Visible] {
+        let mut tab = opened("S1 C1 a\nS1 C2 b\nS2 C1 c\nS2 C2 d\n");
+        tab.run(Command::ExportDialog(ExportCommand::Open));
+        let (_, svg) = export_svg(&mut tab, |options| ExportOptions {
+            range,
+            size: None,
+            ..options
+        });
+        assert_contains(&svg, "Warning:");
+    }
+}
+
+#[test]
 fn the_history_of_a_run_is_exported_by_the_same_dialog() {
     let mut tab = Tab::at_end("causal-kv", "concurrent");
     tab.run(Command::History(HistoryCommand::CheckOpenRun));

@@ -66,6 +66,8 @@ pub struct LogGeometry {
     /// The events with a wrong clock, each with the index of its warning.
     wrong: BTreeMap<u32, usize>,
     files: Vec<(String, usize)>,
+    /// A sentence about the lines that have no arrow.
+    missing_arrows: Option<String>,
     axis: StepAxis,
 }
 
@@ -122,6 +124,7 @@ impl LogGeometry {
             arrows: arrows.collect(),
             kinds: vec![RecordKind::Local; placed.len()],
             inks: vec![ColourRole::Text; placed.len()],
+            missing_arrows: execution.missing_arrows_warning().map(|text| text + "."),
             wrong: clocks::wrong_clocks(execution),
             axis: StepAxis::even(steps),
             placed,
@@ -299,6 +302,7 @@ impl LogGeometry {
                     .then(|| "Dashed arrows are inferred from the text.".into()),
             );
         }
+        remarks.extend(self.missing_arrows.clone());
         remarks.extend(self.explain_clocks(execution));
         if scene.clockless > 0 {
             remarks.push(format!(

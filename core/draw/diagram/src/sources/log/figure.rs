@@ -41,6 +41,8 @@ pub struct LogFigure {
     pub is_unbounded: bool,
     /// See [`LogGeometry::set_files`].
     pub files: Vec<(String, usize)>,
+    /// Sentences for the note about what may be misread.
+    pub doubts: Vec<String>,
 }
 
 /// A step, or the steps of a fold.
@@ -117,10 +119,12 @@ impl LogFigure {
             } else {
                 sheet.height_max
             };
-            planner.draw(Sheet {
+            let mut figure = planner.draw(Sheet {
                 height_max,
                 ..sheet
-            })
+            });
+            figure.scene.note.remarks.extend_from_slice(&self.doubts);
+            figure
         })
     }
 }
