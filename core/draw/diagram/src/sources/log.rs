@@ -24,7 +24,7 @@ use axis::StepAxis;
 use clocks::ShownClocks;
 use labels::{LABEL_GAP_PX, LabelSlot, TEXT_MAX_PX};
 use lightcone_base::format::pluralize;
-use lightcone_execution::{ClockKind, EventPlacement, Execution};
+use lightcone_execution::{ClockKind, EventPlacement, Execution, LogEvent, UNJOINED_FIELD};
 use lightcone_trace::RecordKind;
 use screen::{HostLanes, LogRow};
 use std::collections::{BTreeMap, BTreeSet};
@@ -122,7 +122,7 @@ impl LogGeometry {
         });
         let mut geometry = LogGeometry {
             arrows: arrows.collect(),
-            kinds: vec![RecordKind::Local; placed.len()],
+            kinds: execution.events.iter().map(kind_without_arrow).collect(),
             inks: vec![ColourRole::Text; placed.len()],
             missing_arrows: execution.missing_arrows_warning().map(|text| text + "."),
             wrong: clocks::wrong_clocks(execution),
@@ -310,6 +310,15 @@ impl LogGeometry {
                 pluralize(scene.clockless, "clock", "clocks")
             ));
         }
+    }
+}
+
+/// A send or receive keeps its mark even if its other end is unknown.
+fn kind_without_arrow(event: &LogEvent) -> RecordKind {
+    match event.fields.iter().find(|(name, _)| name == UNJOINED_FIELD) {
+        Some((_, side)) if side == "send" => RecordKind::Send,
+        Some(_) => RecordKind::Receive,
+        None => RecordKind::Local,
     }
 }
 
