@@ -8,8 +8,8 @@ mod holding;
 mod language;
 mod notations;
 mod properties;
-mod typed;
 mod sequence_diagrams;
+mod typed;
 
 use lightcone_core::script::{CompiledScript, compile};
 use lightcone_engine::Run;

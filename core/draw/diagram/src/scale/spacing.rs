@@ -420,12 +420,8 @@ impl Spacing {
             ]
         });
         let labels = state.gap_edges.iter().copied();
-        let length = needs.chain(labels).fold(
-            (end + MARGIN_PX)
-                .max(state.heading_edges[0])
-                .max(state.heading_edges[1]),
-            f32::max,
-        );
+        let edges = needs.chain(labels).chain(state.heading_edges);
+        let length = edges.fold(end + MARGIN_PX, f32::max);
         Placement {
             px: state.px,
             length,
