@@ -31,6 +31,8 @@ pub mod step;
 #[doc(hidden)]
 pub mod display;
 #[doc(hidden)]
+pub mod lab_names;
+#[doc(hidden)]
 pub mod situations;
 
 pub use compat::{former_names, legacy_moment_names};

@@ -110,7 +110,12 @@ fn update_settings(mut text: String, old: &Scenario, new: &Scenario) -> Result<S
     for (key, value) in changed_settings(old, new) {
         let words = crate::header::words_after(&lines(&text), "set")?;
         let is_key = |typed: &String| crate::header::find_key(typed, &[key]).is_some();
-        text = match words.into_iter().find(|word| word.key.iter().any(is_key)) {
+        let is_choice =
+            |word: &_| crate::header::choice_key(new.lab.spec().setup, word) == Some(key);
+        text = match words
+            .into_iter()
+            .find(|word| word.key.iter().any(is_key) || is_choice(word))
+        {
             Some(word) => replace_span(&text, word.span, &format!("{key}={value}")),
             None => add_header_line(&text, &format!("set {key}={value}")),
         };

@@ -2,7 +2,7 @@
 
 mod spelling;
 
-pub(crate) use spelling::{find_key, labs_called};
+pub(crate) use spelling::{choice_key, find_key, lab_named, labs_called};
 
 use crate::Result;
 use crate::cleanup::{self, without_tag, without_units};
@@ -300,6 +300,15 @@ impl Header {
             }
             header.set(word)?;
         }
+        // `lab MOESI` names a variant as well as a lab.
+        let spec = header.scenario.lab.spec();
+        for word in words_after(lines, "lab")? {
+            if !spec.id.contains(&word.text.to_lowercase())
+                && choice_key(spec.setup, &word).is_some_and(|key| header.setting(key).is_none())
+            {
+                header.set(word)?;
+            }
+        }
         Ok(header)
     }
 
@@ -314,7 +323,7 @@ impl Header {
             .map(|param| param.name)
             .chain(NETWORK_KEYS)
             .collect();
-        let Some(key) = word.key.as_deref() else {
+        let Some(key) = word.key.as_deref().or(choice_key(params, &word)) else {
             return word.error(format!(
                 "expected KEY=VALUE, where KEY is one of {}",
                 keys.join(", ")

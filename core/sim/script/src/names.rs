@@ -4,7 +4,7 @@ use crate::Result;
 use crate::cleanup::{fold, plain};
 use crate::command::{Command, Verb};
 use crate::parse::Statement;
-use crate::words::{Word, cite, is_any};
+use crate::words::{Word, cite, implied, is_any};
 use lightcone_base::json::quote;
 use lightcone_spec::{Param, ParamType};
 use std::collections::{BTreeMap, BTreeSet};
@@ -99,6 +99,53 @@ fn naming_argument(command: &Command) -> Option<(&'static Param, Option<usize>)>
         param,
         (2..command.words.len()).find(|&i| command.param_at(i) == Some(param)),
     ))
+}
+
+/// Reads the `tea` of `p1 produce tea` as the payload, if the other lines only consume from the
+/// default queue. Returns a note for each such word that no other line uses as a queue.
+pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
+    let (mut doubtful, mut queues, mut has_consumer) = (Vec::new(), BTreeSet::new(), false);
+    for Statement { command, time, .. } in statements {
+        let argument = naming_argument(command).filter(|(param, _)| param.name == "queue");
+        let (Verb::Request(Some(operation)), Some((param, index))) = (command.verb, argument)
+        else {
+            continue;
+        };
+        let produces = operation.name == "produce";
+        has_consumer |= ["consume", "drain"].contains(&operation.name);
+        let default = param.default.unwrap_or_default();
+        let Some(word) = index
+            .map(|i| &command.words[i])
+            .filter(|word| !word.is("it") && quote(&word.value()) != default)
+        else {
+            continue;
+        };
+        // A printed run has times. A phrase, whose verb has no bytes, says what the queue is.
+        let is_explicit = word.key.is_some() || time.is_some() || command.words[1].span.is_empty();
+        let lacks_payload = command.words.get(3).is_none_or(|next| next.is("messages"));
+        if produces && !is_explicit && lacks_payload {
+            doubtful.push((word.value(), default, command));
+        } else {
+            queues.insert(word.value());
+        }
+    }
+    doubtful.retain(|(name, ..)| !queues.contains(name));
+    let mut notes = Vec::new();
+    for (name, default, Command { words, .. }) in doubtful {
+        let reading = if has_consumer && queues.is_empty() && words.len() == 3 {
+            words.insert(2, implied(&words[2], default));
+            format!("a payload for the queue {default}")
+        } else {
+            "a queue, from which no line consumes".into()
+        };
+        notes.push(format!(
+            "in line {}, {} is {reading}",
+            words[0].line,
+            cite(&name)
+        ));
+    }
+    notes.truncate(NOTES_MAX);
+    notes
 }
 
 /// Replaces `it` and `lock` by the only name that earlier lines use. Returns notes about names that

@@ -85,6 +85,9 @@ impl Script {
             script.event_names.insert(event, name.name()?);
         }
         script.read_body(&lines)?;
+        script
+            .notes
+            .extend(names::find_payloads(&mut script.statements));
         script.notes.extend(names::resolve(&mut script.statements)?);
         // A scenario with the most actions is printed with its end.
         if let Some(excess) = script.statements.get(ACTIONS_MAX + 1) {
@@ -123,7 +126,16 @@ impl Script {
                     latest = row_ends.get(&line.whole.line).copied();
                 }
                 LineKind::Body => {
-                    for statement in read_statements(line.whole, &self.vocabulary)? {
+                    for mut statement in read_statements(line.whole, &self.vocabulary)? {
+                        if statement.is_simultaneous {
+                            let Some(last) = self.statements.last().filter(|last| !last.is_in_row)
+                            else {
+                                return line.whole.error(
+                                    "there is no command above whose time this one could share",
+                                );
+                            };
+                            statement.time = last.time;
+                        }
                         if is_row_verb(&statement.first_word().text)
                             && line.whole.split_label().is_some()
                         {
@@ -280,11 +292,39 @@ pub(crate) fn split_time<'a>(
     Ok((Some(time), rest.skip(number.len() + 1)))
 }
 
+/// The command of `Meanwhile, …` or `… at the same time`, which shares the previous one's instant.
+fn without_meanwhile(line: Fragment<'_>) -> Option<Fragment<'_>> {
+    let lower = line.text.to_ascii_lowercase();
+    for opening in ["meanwhile", "at the same time"] {
+        if let Some(rest) = lower.strip_prefix(opening)
+            && rest.starts_with([',', ' '])
+        {
+            return Some(line.skip(opening.len() + 1));
+        }
+    }
+    let command = line.text.strip_suffix(" at the same time")?;
+    let has_several = command.contains([',', ';', '&'])
+        || command.contains(" and ")
+        || command.contains(" then ");
+    (!has_several).then(|| line.with_text(command))
+}
+
 /// The commands of a line.
 pub(crate) fn read_statements(
     line: Fragment<'_>,
     vocabulary: &Vocabulary,
 ) -> Result<Vec<Statement>> {
+    let is_process = vocabulary.find_exactly(line.split_first().0).is_some();
+    if let Some(rest) =
+        without_meanwhile(line).filter(|rest| !is_process || rest.offset == line.offset)
+    {
+        let words = cleanup::words(rest, Dialect::Script)?;
+        let mut statements = split_commands(&words, None, vocabulary)?;
+        if let Some(first) = statements.first_mut() {
+            first.is_simultaneous = true;
+            return Ok(statements);
+        }
+    }
     let (time, rest) = split_time(line, vocabulary)?;
     let separated = cleanup::words(rest, Dialect::Script)
         .and_then(|words| split_commands(&words, time, vocabulary));

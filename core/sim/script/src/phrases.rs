@@ -5,6 +5,7 @@
 mod pattern;
 
 use crate::cleanup::{fold, is_number, without_tag, without_units};
+use crate::command::Command;
 use crate::vocabulary::{VERBS, Vocabulary};
 use crate::words::{Word, find_meaning, implied, is_any, merge};
 use pattern::rewrite;
@@ -55,6 +56,19 @@ const COMMANDS: &[(&str, &str)] = &[
         "heal",
     ),
     ("the? network? partition? is? heal|healed", "heal"),
+    ("run", "wait"),
+    ("wait for? a bit|while|moment|little", "wait"),
+    ("wait for a|an|the? new? leader|election", "wait"),
+    ("wait for the? session to expire", "wait"),
+    (
+        "wait until everything|all message? is|are delivered",
+        "wait",
+    ),
+    ("no more loss", "network loss=0"),
+    (
+        "delay from? @a ->|to @b by|is? $time",
+        "link @a @b delay=$time",
+    ),
     ("wait|sleep|run for? $time", "wait $time"),
     ("run|wait until $time", "until $time"),
     ("hold all? message", "hold"),
@@ -156,6 +170,23 @@ fn split_call(words: Vec<Word>) -> Vec<Word> {
     result
 }
 
+/// Makes three words of `P1->P3`.
+fn split_arrow(word: &Word) -> Vec<Word> {
+    let ends = word.text.split_once("->").or(word.text.split_once('→'));
+    let Some((from, to)) = ends.filter(|_| !word.is_quoted()) else {
+        return vec![word.clone()];
+    };
+    let mut pieces = vec![
+        word.with_text(from),
+        implied(word, "->"),
+        word.with_text(to),
+    ];
+    pieces[0].span.end = word.span.start + from.len();
+    pieces[2].span.start = word.span.end.saturating_sub(to.len());
+    pieces.retain(|piece| !piece.text.is_empty());
+    pieces
+}
+
 /// Drops the words and signs that only make a sentence of a command.
 fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     let mut words = without_tag(words.to_vec());
@@ -174,11 +205,17 @@ fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
             word.span.end -= 1;
         }
     }
+    if words[0].is("delay") {
+        words = words.iter().flat_map(split_arrow).collect();
+    }
     let mut words = join_mentions(&split_call(words), vocabulary);
     if words.len() > 2 && is_any(&words[1], "also|then|now") {
         words.remove(1);
     }
-    if words.len() > 3 && is_any(&words[1], "tries|wants|asks|attempts") && words[2].is("to") {
+    if words.len() > 3
+        && is_any(&words[1], "try|tries|want|wants|asks|attempts")
+        && words[2].is("to")
+    {
         words.drain(1..3);
     }
     words
@@ -243,6 +280,18 @@ fn request(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
     Some([vec![subject.clone()], meant, options].concat())
 }
 
+/// A request such as `begin transaction`, if only one process can make it.
+fn request_without_subject(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
+    if words.iter().any(|word| vocabulary.is_process(word)) {
+        return None;
+    }
+    let mut requests = vocabulary.names.iter().filter_map(|name| {
+        let subject = [implied(&words[0], name)];
+        request(&[&subject[..], words].concat(), vocabulary)
+    });
+    requests.next().filter(|_| requests.next().is_none())
+}
+
 /// Puts the process of `write x=5 on C1` or `send m from P1 to P2` first.
 fn front_subject(words: &mut Vec<Word>, vocabulary: &Vocabulary) {
     let names_subject =
@@ -274,7 +323,8 @@ pub(crate) fn rephrase(typed: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     let meant = first_fit(COMMANDS, &converted, vocabulary)
         .filter(|_| !is_request)
         .or_else(|| request(&fronted, vocabulary).filter(|_| !is_keyword))
-        .or_else(|| first_fit(ARRIVALS, &words, vocabulary));
+        .or_else(|| first_fit(ARRIVALS, &words, vocabulary))
+        .or_else(|| request_without_subject(&words, vocabulary).filter(|_| !is_keyword));
     let meant = match meant {
         Some(meant) => meant,
         None if is_any(&words[0], "partition|split") => {
@@ -337,11 +387,52 @@ pub(crate) fn split_sequence(words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec
     }
     commands.push(current);
     commands.retain(|command| !command.is_empty());
-    commands
+    let in_order = |command: Vec<Word>| split_wait(&command, vocabulary).unwrap_or(vec![command]);
+    commands.into_iter().flat_map(in_order).collect()
 }
 
-/// Splits the commands of one instant: at `&`, at `and` if the line says that they are concurrent,
-/// and for each process of `crash S1 and S2`.
+/// Whether the words are one command as they stand, whatever they would mean as a sentence.
+fn is_exact(words: &[Word], vocabulary: &Vocabulary) -> bool {
+    Command::exact(words.to_vec(), vocabulary)
+        .read_without_roles(vocabulary)
+        .is_ok()
+}
+
+/// Makes `wait 3000, heal` of `heal after 3 seconds`.
+fn split_wait(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<Word>>> {
+    let (command, clause) = words.split_at(words.iter().rposition(|word| word.is("after"))?);
+    let mut wait = without_units(clause.to_vec());
+    wait[0].text = "wait".into();
+    // Without a unit, the number could be an event's.
+    let has_unit = wait.len() == 2 && wait[1].text != clause.last()?.text;
+    (has_unit && !command.is_empty() && !is_exact(words, vocabulary))
+        .then(|| vec![wait, command.to_vec()])
+}
+
+/// One command for each process of `P1 and P2 both multicast`.
+fn split_subjects(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<Word>>> {
+    let mut subjects = join_mentions(words, vocabulary);
+    let verb = subjects
+        .iter()
+        .position(|word| !vocabulary.is_process(word) && !is_any(word, "and|,|both|all"))?;
+    let predicate = subjects.split_off(verb);
+    subjects.retain(|word| vocabulary.is_process(word));
+    let last = subjects.pop().filter(|_| !subjects.is_empty())?;
+    let mut commands = Vec::new();
+    for subject in subjects {
+        // The shared words belong to the last command, so that an edit changes them once.
+        let mut copy = predicate.clone();
+        for word in &mut copy {
+            word.span = subject.span.end..subject.span.end;
+        }
+        commands.push([vec![subject], copy].concat());
+    }
+    commands.push([vec![last], predicate].concat());
+    Some(commands)
+}
+
+/// Splits the commands of one instant: at `&` and `while`, at `and` if the line says that they are
+/// concurrent, and for each process of `crash S1 and S2`.
 pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec<Word>> {
     let mut separators = "&";
     for ending in [
@@ -372,6 +463,17 @@ pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<
     {
         let command = |process: &Word| vec![implied(process, &meant[0].text), process.clone()];
         return meant[1..].iter().map(command).collect();
+    }
+    let has = |choices| words.iter().any(|word| is_any(word, choices));
+    if has("and")
+        && (separators != "&" || has("both"))
+        && let Some(commands) = split_subjects(words, vocabulary)
+    {
+        return commands;
+    }
+    // `while P2 is down` describes a state, which has begun earlier.
+    if has("while") && !has("&|is|are|has|wait") && !is_exact(words, vocabulary) {
+        separators = "while";
     }
     words
         .split(|word| is_any(word, separators))

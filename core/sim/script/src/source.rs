@@ -3,6 +3,7 @@
 use crate::cleanup::{
     Quotes, is_blank, is_number, is_soft_break, plain, trim, without_ending, without_marker,
 };
+use crate::header::lab_named;
 use crate::rows::is_row_verb;
 use crate::words::{Dialect, Fragment, find_keyword, leading_key};
 
@@ -82,7 +83,7 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
         .flat_map(|line| line.rest.words(Dialect::Script).unwrap_or_default());
     let names: Vec<String> = name_words
         .map(|word| word.value())
-        .filter(|name| header_keyword(name).is_some())
+        .filter(|name| header_keyword(name).is_some() || name.eq_ignore_ascii_case("use"))
         .collect();
     for line in &mut lines {
         let first = line.whole.split_first().0.trim_end_matches(':');
@@ -90,7 +91,30 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
             (line.kind, line.rest) = (LineKind::Body, line.whole);
         }
     }
+    mark_headings(&mut lines);
     lines
+}
+
+/// Above the commands, a lab's name alone chooses the lab, or else its variant, such as `MOESI`.
+fn mark_headings(lines: &mut [Line<'_>]) {
+    let mut has_lab = with_keyword(lines, "lab").next().is_some();
+    for line in lines.iter_mut().filter(|line| line.kind == LineKind::Body) {
+        let may_be_command = has_lab && line.whole.text.contains(is_blank);
+        if may_be_command || lab_named(line.whole.text).is_none() {
+            return;
+        }
+        line.kind = LineKind::Header(if has_lab { "set" } else { "lab" });
+        has_lab = true;
+    }
+}
+
+/// Skips the number of `Lab 3 – Raft` or `Lab 3: Raft`, but not that of `lab 2-phase commit`.
+fn without_lab_number(value: Fragment<'_>) -> Fragment<'_> {
+    let (first, rest) = value.split_first();
+    let name = without_marker(rest);
+    let is_numbered =
+        is_number(first.trim_end_matches([':', '.'])) && lab_named(name.text).is_some();
+    if is_numbered { name } else { value }
 }
 
 fn header_keyword(word: &str) -> Option<&'static str> {
@@ -136,6 +160,7 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
         (_, "processes" | "participants") if !is_amount && !value.text.starts_with(['[', '{']) => {
             Some(("names", value))
         }
+        (_, "use") if !has_sign && parts.len() == 1 && !is_event(&parts[0]) => Some(("set", value)),
         (_, "protocol" | "algorithm") if parts.len() == 1 => Some(("set", line)),
         _ => {
             let is_setting = (is_noun(key)
@@ -152,6 +177,10 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
 fn classify(typed: Fragment<'_>) -> Line<'_> {
     let whole = without_marker(typed);
     let (kind, rest) = match split_header(whole) {
+        Some(("lab", rest)) => (
+            LineKind::Header("lab"),
+            without_lab_number(without_ending(rest)),
+        ),
         Some((keyword, rest)) => (LineKind::Header(keyword), rest),
         None if whole.text.starts_with('#') => (LineKind::Comment, whole.skip(1)),
         None if whole.text.starts_with("//") => (LineKind::Comment, whole.skip(2)),

@@ -122,6 +122,8 @@ pub(crate) fn literal(text: &str) -> String {
                     "algorithm",
                     "and",
                     "then",
+                    "use",
+                    "while",
                     "it",
                 ]),
         )

@@ -4,6 +4,7 @@ use lightcone_core::script::is_script;
 fn every_notation_is_recognised() {
     for text in [
         "# Week 2\nlab messy\nnonsense",
+        "2PC\nbegin transaction",
         "C1 read x\nlab mesi",
         "```\nA: a, send m\nB: recv m\n```",
         "seed 3\nP1 send P5\nP5 recv P1",

@@ -34,6 +34,15 @@ fn a_typed_script_means_its_plain_form_or_is_refused() {
 }
 
 #[test]
+fn the_title_of_a_lab_is_a_lab_line() {
+    for lab in LABS.iter().filter(|lab| lab.language().is_none()) {
+        let title = lab.spec().title;
+        assert!(lightcone_core::script::is_script(title), "{title}");
+        assert_eq!(compiled(title).scenario.lab.spec().id, lab.spec().id);
+    }
+}
+
+#[test]
 fn titles_sentences_and_quoted_text_stay_as_typed() {
     let text = "P₁ – x = 1 # 2 // 3.";
     let scenario = compiled(&format!(
@@ -54,6 +63,8 @@ fn names_that_are_probably_slips_get_a_note() {
     for (text, note) in [
         ("lab mesi\nC1 W x\nC2 R X", "\"x\" and \"X\""),
         ("Bob: send m\nbob: recv m", "\"Bob\" and \"bob\""),
+        ("lab queue\np1 produce tea", "\"tea\" is a queue"),
+        ("lab queue\np1 produces 3 messages", "\"3\" is a queue"),
         (
             "lab queue\np1 produces tea\nw1 consumes",
             "the queue \"orders\"",

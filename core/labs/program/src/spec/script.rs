@@ -27,7 +27,7 @@ const PHRASES: &[(&str, &str)] = &[
         "start|begin|initiate a|the? commit|transaction|2pc|3pc",
         "commit",
     ),
-    ("commit the? transaction", "commit"),
+    ("commit a|the? transaction", "commit"),
     ("vote no|abort", "abort"),
     ("broadcast|multicast a? message", "broadcast"),
     ("multicast", "broadcast"),

@@ -21,6 +21,7 @@ const PHRASES: &[(&str, &str)] = &[
         "produce it",
     ),
     ("send|publish|put|push|enqueue message? $m", "produce it $m"),
+    ("consume|read|take the rest", "drain it"),
     (
         "consume|read|take|get|poll|pull|fetch|dequeue a|one|the? next? message",
         "consume it",

@@ -2,19 +2,9 @@
 
 use crate::cleanup::{is_number, plain};
 use crate::words::{Word, find_keyword, is_any, merge};
+use lightcone_lab_common::lab_names::OTHER_NAMES;
 use lightcone_scenario::Labs;
-
-/// Names that are in neither a lab's id nor its title. A lab's profile cannot list them, because
-/// the page only has that after it has downloaded the lab.
-const OTHER_NAMES: [(&str, &str); 7] = [
-    ("mesi", "coherence"),
-    ("total-order", "broadcast ordering"),
-    ("causal-multicast", "broadcast"),
-    ("causal-kv", "consistency"),
-    ("program/two-phase-commit", "2pc 2"),
-    ("program/three-phase-commit", "3pc 3"),
-    ("program/clock-sync", "synchronization"),
-];
+use lightcone_spec::{Param, ParamType};
 
 fn terms(name: &str) -> Vec<String> {
     let lower = plain(name).to_lowercase();
@@ -24,6 +14,28 @@ fn terms(name: &str) -> Vec<String> {
         .filter(|term| !["", "the", "lab", "algorithm", "protocol"].contains(term))
         .map(String::from)
         .collect()
+}
+
+/// The id of the lab that has exactly this name. A part of a name could be a log's first line.
+pub(crate) fn lab_named(typed: &str) -> Option<&'static str> {
+    let is_prose = plain(typed)
+        .chars()
+        .all(|c| c.is_alphanumeric() || c.is_whitespace() || c == '-');
+    let wanted = is_prose.then(|| terms(typed).concat())?;
+    let found = OTHER_NAMES.iter().find(|(id, others)| {
+        let mut names = others.split_terminator('|').chain(id.rsplit('/').next());
+        names.any(|name| terms(name).concat() == wanted)
+    });
+    found.map(|(id, _)| *id)
+}
+
+/// The only setting that has this word among its choices, such as `protocol` for `MOESI`.
+pub(crate) fn choice_key(params: &[Param], word: &Word) -> Option<&'static str> {
+    let mut fitting = params.iter().filter(|param| {
+        matches!(param.takes, ParamType::Choice(all) if all.iter().any(|choice| word.is(choice)))
+    });
+    let first = fitting.next()?;
+    fitting.next().is_none().then_some(first.name)
 }
 
 /// The ids of the labs and gallery programs whose names have all the words of `typed`.
@@ -41,11 +53,13 @@ pub(crate) fn labs_called(labs: Labs, typed: &str) -> Vec<String> {
         }
     }
     let (wanted, mut found) = (terms(typed), Vec::new());
+    let named = lab_named(typed);
     for (id, title) in titles {
-        if id
-            .rsplit('/')
-            .next()
-            .is_some_and(|own| terms(own).concat() == wanted.concat())
+        if named == Some(id.as_str())
+            || id
+                .rsplit('/')
+                .next()
+                .is_some_and(|own| terms(own).concat() == wanted.concat())
         {
             return vec![id];
         }

@@ -336,6 +336,9 @@ impl<'a> Diagram<'a> {
             text if let Some(keyword) = Keyword::find(&first_word(text), self.language) => {
                 self.add_keyword_line(keyword, line)?;
             }
+            text if let Some(id) = crate::header::lab_named(text) => {
+                self.header.push((format!("lab {id}"), line))
+            }
             _ if ["++", "--"].contains(&rest.text) => self.ignore(ACTIVATIONS, line),
             _ => {
                 return line.error(
