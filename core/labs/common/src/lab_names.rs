@@ -51,3 +51,7 @@ pub const OTHER_NAMES: &[(&str, &str)] = &[
     ("program/two-generals", ""),
     ("program/two-phase-commit", "2pc|2-phase commit"),
 ];
+
+/// The parameters whose value names something that several lines of a script share.
+pub const NAMING_PARAMS: [&str; 4] = ["key", "resource_id", QUEUE_PARAM, "path"];
+pub const QUEUE_PARAM: &str = "queue";

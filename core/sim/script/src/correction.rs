@@ -23,7 +23,7 @@ const PARSED_MAX: usize = 60;
 const SIMULATED_MAX: usize = 4;
 /// Words that have less in common than this, in percent, are unrelated.
 const SIMILARITY_MIN: usize = 50;
-/// What a word that the user did not type takes from a candidate's score.
+/// What a filler, or a word that the user did not type, adds to a candidate's distance.
 const NEW_WORD_COST: usize = 20;
 const FILLER_WORDS: [&str; 19] = [
     "the", "an", "to", "from", "at", "on", "in", "into", "for", "with", "and", "of", "then", "is",
@@ -130,7 +130,8 @@ fn distance(typed: &str, candidate: &str) -> usize {
     };
     let meaningful = plain_words(typed).filter(|word| !FILLER_WORDS.contains(word));
     let lost: usize = meaningful.map(|word| 100 - best(word, candidate)).sum();
-    let new_words = plain_words(candidate).filter(|word| best(word, typed) == 0);
+    let new_words =
+        plain_words(candidate).filter(|word| best(word, typed) == 0 || FILLER_WORDS.contains(word));
     lost + NEW_WORD_COST * new_words.count()
 }
 

@@ -6,6 +6,7 @@ use crate::command::{Command, Verb};
 use crate::parse::Statement;
 use crate::words::{Word, cite, implied, is_any};
 use lightcone_base::json::quote;
+use lightcone_lab_common::lab_names::{NAMING_PARAMS, QUEUE_PARAM};
 use lightcone_spec::{Param, ParamType};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,8 +15,6 @@ pub(crate) const CONNECTIVES: &str = "to|from|at|via|and|then|but|after|before|w
     which|except|only|as|twice|times|messages|concurrently|simultaneously|later|first|lost|\
     delayed|->|→";
 const FILLERS: &str = "the|an|to|from|on|at|in|into|of|for|and|then|with|via|again|twice|back";
-/// The parameters whose value names something that several lines share.
-const NAMING_PARAMS: [&str; 4] = ["key", "resource_id", "queue", "path"];
 /// These refer to a name of an earlier line.
 const NOUNS: &str = "lock|queue|message";
 const NOTES_MAX: usize = 10;
@@ -106,7 +105,7 @@ fn naming_argument(command: &Command) -> Option<(&'static Param, Option<usize>)>
 pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
     let (mut doubtful, mut queues, mut has_consumer) = (Vec::new(), BTreeSet::new(), false);
     for Statement { command, time, .. } in statements {
-        let argument = naming_argument(command).filter(|(param, _)| param.name == "queue");
+        let argument = naming_argument(command).filter(|(param, _)| param.name == QUEUE_PARAM);
         let (Verb::Request(Some(operation)), Some((param, index))) = (command.verb, argument)
         else {
             continue;
@@ -179,7 +178,7 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
                 notes.push(format!("in line {line}, {}", twin_problem(&first, word)));
             } else if is_any(word, "shared|exclusive")
                 || (index.is_none() && names.len() > 1)
-                || (param.name == "queue" && payloads.contains(&name))
+                || (param.name == QUEUE_PARAM && payloads.contains(&name))
             {
                 notes.push(format!(
                     "line {line} uses the {} {}, which no earlier line does",
