@@ -15,7 +15,7 @@ pub const OTHER_NAMES: &[(&str, &str)] = &[
     ),
     ("zk-lock", "zookeeper|zookeeper locks"),
     ("raft-lock", "raft|raft lock manager"),
-    ("queue", "message queue|message queue on a ring"),
+    ("queue", "mq|message queue|message queue on a ring"),
     ("mesi", "mesi caches|cache coherence|msi|moesi|moesi caches"),
     ("program/abd", "abd quorum register"),
     ("program/bully", "bully election"),

@@ -93,6 +93,12 @@ pub(crate) fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
+/// `3` for `three`.
+pub(crate) fn spelled_number(word: &str) -> Option<usize> {
+    let mut words = "zero one two three four five six seven eight nine ten".split(' ');
+    words.position(|known| known.eq_ignore_ascii_case(word))
+}
+
 /// Skips `*`, `2.`, `(b)` or `Step 3:`.
 pub(crate) fn without_marker(line: Fragment<'_>) -> Fragment<'_> {
     let (first, rest) = line.split_first();
@@ -247,10 +253,15 @@ pub(crate) fn convert_unit(text: &str) -> Option<String> {
     }
 }
 
-/// Converts every amount with a unit. This is only for words that cannot be a payload.
+/// Converts every amount with a unit or a noun. This is only for words that cannot be a payload.
 pub(crate) fn without_units(words: Vec<Word>) -> Vec<Word> {
     let mut result: Vec<Word> = Vec::new();
     for mut word in words {
+        if let Some(last) = result.last_mut().filter(|last| last.key.is_none())
+            && let Some(number) = spelled_number(&last.text)
+        {
+            last.text = number.to_string();
+        }
         if let Some(last) = result.last_mut()
             && let Some(amount) = convert_unit(&format!("{} {}", last.text, word.to_source()))
         {

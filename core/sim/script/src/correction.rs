@@ -4,10 +4,13 @@
 //! So no error needs its own advice, and no advice is wrong about the grammar.
 
 use crate::edit::replace_spans;
+use crate::header::lab_named;
+use crate::names::CONNECTIVES;
+use crate::notation::arrows::is_sequence_diagram;
 use crate::parse::{Script, split_time};
 use crate::source::{HEADER_KEYWORDS, Line, LineKind, lines};
 use crate::vocabulary::{KEYWORDS, Vocabulary, keyword_of, literal, usage};
-use crate::words::{Dialect, Word};
+use crate::words::{Dialect, Word, is_any};
 use crate::{ScriptError, compile, complete};
 use lightcone_scenario::console::COMMANDS;
 use lightcone_scenario::{Labs, Scenario};
@@ -23,6 +26,8 @@ const PARSED_MAX: usize = 60;
 const SIMULATED_MAX: usize = 4;
 /// Words that have less in common than this, in percent, are unrelated.
 const SIMILARITY_MIN: usize = 50;
+/// That of a word and a longer one that contains it.
+const PART_SIMILARITY: usize = 60;
 /// What a filler, or a word that the user did not type, adds to a candidate's distance.
 const NEW_WORD_COST: usize = 20;
 const FILLER_WORDS: [&str; 19] = [
@@ -60,7 +65,9 @@ pub fn correct(
             .all(|statement| statement.has_role(&vocabulary) || statement.is_valid(&vocabulary)),
         Err(other) => other.line > error.line,
     };
-    if faulty.whole.text.len() > LINE_BYTES_MAX || error.command.is_none() && is_well_formed(text) {
+    let is_about_run =
+        error.command.is_none() && !is_sequence_diagram(text) && is_well_formed(text);
+    if faulty.whole.text.len() > LINE_BYTES_MAX || is_about_run {
         return None;
     }
     let span = |line: &Line<'_>| line.whole.offset..line.whole.offset + line.whole.text.len();
@@ -82,11 +89,29 @@ pub fn correct(
     };
 
     let mut candidates = edits(labs, text, previous, faulty, error.column);
+    candidates.extend(
+        beginnings(faulty.whole.text)
+            .filter(|start| start.contains(' '))
+            .map(String::from),
+    );
     if let Ok(script) = Script::without_statements(labs, &all, previous) {
         candidates.extend(rewrites(&script, faulty).unwrap_or_default());
     }
     candidates.retain(|line| !line.is_empty() && line != faulty.whole.text);
-    candidates.sort_by_cached_key(|line| distance(faulty.whole.text, line));
+    // Another verb may mean something else entirely. So it comes last, and needs the same subject.
+    let typed = faulty.whole.text;
+    candidates.retain(|line| {
+        !has_new_verb(typed, line) || plain_words(typed).next() == plain_words(line).next()
+    });
+    candidates.sort_by_cached_key(|line| (has_new_verb(typed, line), distance(typed, line)));
+    let lab = beginnings(typed).find_map(lab_named);
+    let settings = ["", "%"].map(|unit| format!("set {typed}{unit}"));
+    candidates.splice(
+        ..0,
+        lab.map(|id| format!("lab {id}"))
+            .into_iter()
+            .chain(settings),
+    );
     candidates.dedup();
     candidates.truncate(PARSED_MAX);
     let plausible = candidates
@@ -116,9 +141,22 @@ fn similarity(a: &str, b: &str) -> usize {
     let percent = 100 - 100 * strsim::osa_distance(&a, &b) / a.len().max(b.len()).max(1);
     match percent {
         SIMILARITY_MIN.. => percent,
-        _ if a.len().min(b.len()) > 2 && (a.contains(&b) || b.contains(&a)) => SIMILARITY_MIN,
+        _ if a.len().min(b.len()) > 2 && (a.contains(&b) || b.contains(&a)) => PART_SIMILARITY,
         _ => 0,
     }
+}
+
+/// The line without one or more of its last words, longest first.
+fn beginnings(line: &str) -> impl Iterator<Item = &str> {
+    line.rmatch_indices(' ').map(|(end, _)| &line[..end])
+}
+
+/// A verb stands first or after a process.
+fn has_new_verb(typed: &str, candidate: &str) -> bool {
+    let mut verbs = plain_words(candidate)
+        .take(2)
+        .filter(|word| word.chars().all(|c| c.is_lowercase() || c == '-'));
+    verbs.any(|verb| plain_words(typed).all(|word| similarity(word, verb) <= SIMILARITY_MIN))
 }
 
 /// How much of the typed words a candidate loses, and how much it makes up.
@@ -158,7 +196,7 @@ fn edits(
             .into_iter()
             .map(|offer| offer.text)
     };
-    let mut replacements = vec![word.to_source() + ":"];
+    let mut replacements = Vec::from_iter(is_number(&word.text).then(|| word.to_source() + ":"));
     for offer in offers(word.span.start) {
         // Any text would do as a title, and any number for some setting.
         let takes_anything = offer.ends_with('=') || HEADER_KEYWORDS.contains(&offer.as_str());
@@ -184,7 +222,9 @@ fn edits(
     for replacement in replacements {
         candidates.extend([after, ""].map(|end| format!("{before}{replacement}{end}")));
     }
-    candidates.extend([after, ""].map(|end| format!("{}{end}", before.trim_end()).trim().into()));
+    // Without its first word, a clause such as "after receiving m1" would become a payload.
+    let end = if is_any(word, CONNECTIVES) { "" } else { after };
+    candidates.push(format!("{}{end}", before.trim_end()).trim().into());
     candidates
 }
 
@@ -197,6 +237,10 @@ fn rewrites(script: &Script, line: Line<'_>) -> Option<Vec<String>> {
     let command = split_time(line.whole, vocabulary).map_or(line.whole, |(_, rest)| rest);
     let time = &line.whole.text[..command.offset - line.whole.offset];
     let words = TypedWords::sort(command.text, vocabulary);
+    let subjects = vocabulary
+        .names
+        .iter()
+        .map(|name| format!("{} {}", literal(name), command.text));
     let requests = vocabulary
         .operations_of(None)
         .filter_map(|operation| words.request(script, operation));
@@ -215,6 +259,7 @@ fn rewrites(script: &Script, line: Line<'_>) -> Option<Vec<String>> {
     Some(
         others
             .chain(requests)
+            .chain(subjects)
             .map(|command| format!("{time}{command}"))
             .collect(),
     )

@@ -1,7 +1,7 @@
 //! Keeps a script from inventing a process, key, lock or queue that its author did not mean.
 
 use crate::Result;
-use crate::cleanup::{fold, plain};
+use crate::cleanup::{fold, is_number, plain, spelled_number};
 use crate::command::{Command, Verb};
 use crate::parse::Statement;
 use crate::words::{Word, cite, implied, is_any};
@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) const CONNECTIVES: &str = "to|from|at|via|and|then|but|after|before|while|when|with|\
     which|except|only|as|twice|times|messages|concurrently|simultaneously|later|first|lost|\
     delayed|->|→";
-const FILLERS: &str = "the|an|to|from|on|at|in|into|of|for|and|then|with|via|again|twice|back";
+const FILLERS: &str = "the|an|to|from|on|at|in|into|of|for|and|then|with|via|again|twice|back|them";
 /// These refer to a name of an earlier line.
 const NOUNS: &str = "lock|queue|message";
 const NOTES_MAX: usize = 10;
@@ -47,7 +47,12 @@ pub(crate) fn check_arguments(command: &Command) -> Result<()> {
         let is_inner = i + 1 < command.words.len();
         let is_prose = is_inner && (word.is_comma() || is_any(word, FILLERS));
         let is_adverb = param.name == "value" && is_any(word, "again|twice|too");
-        if (is_name && is_doubtful(word)) || is_prose || is_adverb {
+        let is_count = (is_number(&word.text) || spelled_number(&word.text).is_some())
+            && command
+                .words
+                .get(i + 1)
+                .is_some_and(|next| is_any(next, "message|item|time|lock"));
+        if (is_name && (is_doubtful(word) || is_count)) || is_prose || is_adverb {
             return word.error(format!(
                 "{} would be the {}; leave it out, or put it in quotes if you mean that",
                 cite(&word.text),
@@ -121,7 +126,7 @@ pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
         };
         // A printed run has times. A phrase, whose verb has no bytes, says what the queue is.
         let is_explicit = word.key.is_some() || time.is_some() || command.words[1].span.is_empty();
-        let lacks_payload = command.words.get(3).is_none_or(|next| next.is("messages"));
+        let lacks_payload = command.words.len() == 3;
         if produces && !is_explicit && lacks_payload {
             doubtful.push((word.value(), default, command));
         } else {
@@ -131,7 +136,7 @@ pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
     doubtful.retain(|(name, ..)| !queues.contains(name));
     let mut notes = Vec::new();
     for (name, default, Command { words, .. }) in doubtful {
-        let reading = if has_consumer && queues.is_empty() && words.len() == 3 {
+        let reading = if has_consumer && queues.is_empty() {
             words.insert(2, implied(&words[2], default));
             format!("a payload for the queue {default}")
         } else {

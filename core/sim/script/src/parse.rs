@@ -5,7 +5,7 @@ use crate::cleanup::{self, convert_unit};
 use crate::command::{Command, Verb, list_members};
 use crate::header::{Header, read_event_name, read_sentence, textbook_scenario};
 use crate::names;
-use crate::phrases::{split_instant, split_sequence};
+use crate::phrases::{OPENING_WORDS, split_instant, split_sequence};
 use crate::rows::{Rows, is_row_verb};
 use crate::source::{Line, LineKind, body, lines, with_keyword};
 use crate::vocabulary::{Vocabulary, usage};
@@ -278,6 +278,13 @@ pub(crate) fn split_time<'a>(
     {
         return Ok((Some(ActionTime::At(time.time_us()?)), command));
     }
+    // `After 2 s, heal` is a wait and a command.
+    if let Some((amount, _)) = rest.text.split_once(',')
+        && keyword == "after"
+        && cleanup::convert_unit(amount).is_some()
+    {
+        return Ok((None, line));
+    }
     let Some((number, _)) = rest.text.split_once(':') else {
         return rest.error(format!(
             "expected a number, a colon and a command, as in: {}",
@@ -370,6 +377,8 @@ fn split_commands(
     };
     for part in words.split(Word::is_comma).filter(|part| !part.is_empty()) {
         match instants.last_mut() {
+            // `Finally, …`
+            None if matches!(part, [word] if is_any(word, OPENING_WORDS) && !is_listed(word)) => {}
             // `partition S1, S2 | S3` and `put(x, 1)`
             Some(last)
                 if part.iter().all(is_listed)

@@ -8,10 +8,13 @@ use crate::cleanup::{fold, is_number, without_tag, without_units};
 use crate::command::Command;
 use crate::vocabulary::{VERBS, Vocabulary};
 use crate::words::{Word, find_meaning, implied, is_any, merge};
+use lightcone_spec::ParamType;
 use pattern::rewrite;
 
 /// Longer commands are not sentences, and matching them would be slow.
 const WORDS_MAX: usize = 40;
+
+pub(crate) const OPENING_WORDS: &str = "then|now|next|first|finally|later|let";
 
 /// Commands that every lab has.
 const COMMANDS: &[(&str, &str)] = &[
@@ -42,6 +45,7 @@ const COMMANDS: &[(&str, &str)] = &[
     ),
     ("isolate|disconnect @p", "partition @p"),
     ("cut off @p", "partition @p"),
+    ("cut @p off", "partition @p"),
     (
         "@p is|get? isolated|partitioned|disconnected|cut off|away?",
         "partition @p",
@@ -69,7 +73,7 @@ const COMMANDS: &[(&str, &str)] = &[
         "delay from? @a ->|to @b by|is? $time",
         "link @a @b delay=$time",
     ),
-    ("wait|sleep|run for? $time", "wait $time"),
+    ("wait|sleep|run|after for? $time", "wait $time"),
     ("run|wait until $time", "until $time"),
     ("hold all? message", "hold"),
     (
@@ -190,10 +194,7 @@ fn split_arrow(word: &Word) -> Vec<Word> {
 /// Drops the words and signs that only make a sentence of a command.
 fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     let mut words = without_tag(words.to_vec());
-    while words.len() > 1
-        && is_any(&words[0], "then|now|next|first|finally|later|let")
-        && !vocabulary.is_process(&words[0])
-    {
+    while words.len() > 1 && is_any(&words[0], OPENING_WORDS) && !vocabulary.is_process(&words[0]) {
         words.remove(0);
     }
     if words.len() > 2 {
@@ -204,6 +205,15 @@ fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
             word.text.pop();
             word.span.end -= 1;
         }
+    }
+    // `@node1` is `at node1`.
+    if let [_, .., last] = &words[..]
+        && let Some(mut process) = last.text.strip_prefix('@').map(|name| last.with_text(name))
+        && vocabulary.is_process(&process)
+    {
+        process.span.start += 1;
+        words.pop();
+        words.extend([implied(&process, "at"), process]);
     }
     if words[0].is("delay") {
         words = words.iter().flat_map(split_arrow).collect();
@@ -292,13 +302,31 @@ fn request_without_subject(words: &[Word], vocabulary: &Vocabulary) -> Option<Ve
     requests.next().filter(|_| requests.next().is_none())
 }
 
-/// Puts the process of `write x=5 on C1` or `send m from P1 to P2` first.
+/// In `transfer S2` and `send P2 m from P1`, the process after the verb is its object instead.
+fn has_subject_after_verb(words: &[Word], vocabulary: &Vocabulary) -> bool {
+    let [verb, second, rest @ ..] = words else {
+        return false;
+    };
+    let operation = vocabulary.operation(None, &verb.text);
+    let first_param = operation.and_then(|operation| operation.args.first());
+    let takes_process = first_param
+        .is_some_and(|param| matches!(param.takes, ParamType::Node(_) | ParamType::NodeOr { .. }));
+    let has_object = rest.iter().any(|word| vocabulary.is_process(word));
+    vocabulary.is_process(second)
+        && (has_object || !takes_process)
+        && !rest.iter().any(|word| is_any(word, "from|by"))
+}
+
+/// Puts the process of `read C1 x`, `write x=5 on C1` or `send m from P1 to P2` first.
 fn front_subject(words: &mut Vec<Word>, vocabulary: &Vocabulary) {
     let names_subject =
         |pair: &[Word]| is_any(&pair[0], "on|at|by|from") && vocabulary.is_process(&pair[1]);
-    if !vocabulary.is_process(&words[0])
-        && let Some(at) = words.windows(2).position(names_subject)
-    {
+    if vocabulary.is_process(&words[0]) {
+        return;
+    }
+    if has_subject_after_verb(words, vocabulary) {
+        words.swap(0, 1);
+    } else if let Some(at) = words.windows(2).position(names_subject) {
         words.remove(at);
         words[..=at].rotate_right(1);
     }

@@ -1,7 +1,8 @@
 //! Splits a script into lines, and tells their kinds apart without knowing the lab.
 
 use crate::cleanup::{
-    Quotes, is_blank, is_number, is_soft_break, plain, trim, without_ending, without_marker,
+    Quotes, is_blank, is_number, is_soft_break, plain, spelled_number, trim, without_ending,
+    without_marker,
 };
 use crate::header::lab_named;
 use crate::rows::is_row_verb;
@@ -160,14 +161,16 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
         (_, "processes" | "participants") if !is_amount && !value.text.starts_with(['[', '{']) => {
             Some(("names", value))
         }
-        (_, "use") if !has_sign && parts.len() == 1 && !is_event(&parts[0]) => Some(("set", value)),
+        (_, "use") if !has_sign && parts.len() <= 2 && !is_event(&parts[0]) => Some(("set", value)),
         (_, "protocol" | "algorithm") if parts.len() == 1 => Some(("set", line)),
         _ => {
             let is_setting = (is_noun(key)
                 && key.ends_with('s')
                 && is_amount
                 && !key.eq_ignore_ascii_case("process"))
-                || (is_number(key) && !has_sign && is_noun(parts[0]))
+                || ((is_number(key) || spelled_number(key).is_some())
+                    && !has_sign
+                    && is_noun(parts[0]))
                 || (after_key.text.starts_with('=') && leading_key(&format!("{key}=")).is_some());
             is_setting.then_some(("set", line))
         }

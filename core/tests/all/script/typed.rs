@@ -64,7 +64,7 @@ fn names_that_are_probably_slips_get_a_note() {
         ("lab mesi\nC1 W x\nC2 R X", "\"x\" and \"X\""),
         ("Bob: send m\nbob: recv m", "\"Bob\" and \"bob\""),
         ("lab queue\np1 produce tea", "\"tea\" is a queue"),
-        ("lab queue\np1 produces 3 messages", "\"3\" is a queue"),
+        ("lab queue\np1 produces tea", "\"tea\" is a queue"),
         (
             "lab queue\np1 produces tea\nw1 consumes",
             "the queue \"orders\"",
