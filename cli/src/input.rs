@@ -261,7 +261,10 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
     };
     if is_script_file(name, &source) || (may_be_script(&source) && !is_other_kind(name, &source)) {
         let with_advice = |error| match script::correct(&source, None, &error) {
-            Some(correction) => format!("{error}; this line would work: {}", correction.line),
+            Some(correction) => format!(
+                "{error}; the nearest line that works is: {}",
+                correction.line
+            ),
             None => error.to_string(),
         };
         let compiled = script::compile(&source, None)

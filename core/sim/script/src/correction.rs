@@ -65,15 +65,16 @@ pub fn correct(
             .all(|statement| statement.has_role(&vocabulary) || statement.is_valid(&vocabulary)),
         Err(other) => other.line > error.line,
     };
-    let is_about_run =
-        error.command.is_none() && !is_sequence_diagram(text) && is_well_formed(text);
+    let is_diagram = is_sequence_diagram(text);
+    let is_about_run = error.command.is_none() && !is_diagram && is_well_formed(text);
     if faulty.whole.text.len() > LINE_BYTES_MAX || is_about_run {
         return None;
     }
     let span = |line: &Line<'_>| line.whole.offset..line.whole.offset + line.whole.text.len();
     // Later commands cannot make this one work, but their errors would hide its own.
     let later = all.iter().filter(|line| {
-        line.whole.line > error.line
+        !is_diagram
+            && line.whole.line > error.line
             && line.kind == LineKind::Body
             && line.whole.split_label().is_none()
     });
@@ -155,7 +156,7 @@ fn beginnings(line: &str) -> impl Iterator<Item = &str> {
 fn has_new_verb(typed: &str, candidate: &str) -> bool {
     let mut verbs = plain_words(candidate)
         .take(2)
-        .filter(|word| word.chars().all(|c| c.is_lowercase() || c == '-'));
+        .filter(|word| word.chars().all(|c| c.is_lowercase() || "-_".contains(c)));
     verbs.any(|verb| plain_words(typed).all(|word| similarity(word, verb) <= SIMILARITY_MIN))
 }
 

@@ -4,6 +4,7 @@ use crate::Result;
 use crate::cleanup::{fold, is_number, plain, spelled_number};
 use crate::command::{Command, Verb};
 use crate::parse::Statement;
+use crate::vocabulary::Vocabulary;
 use crate::words::{Word, cite, implied, is_any};
 use lightcone_base::json::quote;
 use lightcone_lab_common::lab_names::{NAMING_PARAMS, QUEUE_PARAM};
@@ -203,4 +204,35 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
     }
     notes.truncate(NOTES_MAX);
     Ok(notes)
+}
+
+/// Notes about commands that are valid, but often typed with another meaning.
+pub(crate) fn find_ambiguities(statements: &[Statement], vocabulary: &Vocabulary) -> Vec<String> {
+    let describe = |Statement { command, .. }: &Statement| {
+        let reading = match (naming_argument(command), &command.words[..]) {
+            (Some((param, Some(i))), words)
+                if vocabulary
+                    .find_exactly(words[i].value().trim_start_matches('/'))
+                    .is_some() =>
+            {
+                format!(
+                    "{} is the {}, not the process",
+                    cite(&words[i].value()),
+                    param.name
+                )
+            }
+            (_, [_, digit])
+                if command.verb == Verb::Wait && digit.span.len() == 1 && digit.text != "0" =>
+            {
+                format!("the wait is {0} ms; write {0}s for seconds", digit.text)
+            }
+            _ => return None,
+        };
+        Some(format!("in line {}, {reading}", command.words[0].line))
+    };
+    statements
+        .iter()
+        .filter_map(describe)
+        .take(NOTES_MAX)
+        .collect()
 }

@@ -89,6 +89,10 @@ impl Script {
             .notes
             .extend(names::find_payloads(&mut script.statements));
         script.notes.extend(names::resolve(&mut script.statements)?);
+        script.notes.extend(names::find_ambiguities(
+            &script.statements,
+            &script.vocabulary,
+        ));
         // A scenario with the most actions is printed with its end.
         if let Some(excess) = script.statements.get(ACTIONS_MAX + 1) {
             return excess.first_word().error(too_many_actions());

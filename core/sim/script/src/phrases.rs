@@ -297,7 +297,14 @@ fn request_without_subject(words: &[Word], vocabulary: &Vocabulary) -> Option<Ve
     }
     let mut requests = vocabulary.names.iter().filter_map(|name| {
         let subject = [implied(&words[0], name)];
-        request(&[&subject[..], words].concat(), vocabulary)
+        let command = [&subject[..], words].concat();
+        let is_operation = vocabulary
+            .machine
+            .spec()
+            .operation(&words[0].text)
+            .is_some();
+        request(&command, vocabulary)
+            .or_else(|| (is_operation && is_exact(&command, vocabulary)).then_some(command))
     });
     requests.next().filter(|_| requests.next().is_none())
 }
@@ -493,8 +500,9 @@ pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<
         return meant[1..].iter().map(command).collect();
     }
     let has = |choices| words.iter().any(|word| is_any(word, choices));
+    // `S1 and S2 are cut off` is one partition.
     if has("and")
-        && (separators != "&" || has("both"))
+        && (separators != "&" || has("both") || !has("are|get|&") && !is_exact(words, vocabulary))
         && let Some(commands) = split_subjects(words, vocabulary)
     {
         return commands;

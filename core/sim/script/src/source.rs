@@ -101,9 +101,17 @@ fn mark_headings(lines: &mut [Line<'_>]) {
     let mut has_lab = with_keyword(lines, "lab").next().is_some();
     for line in lines.iter_mut().filter(|line| line.kind == LineKind::Body) {
         let may_be_command = has_lab && line.whole.text.contains(is_blank);
-        if may_be_command || lab_named(line.whole.text).is_none() {
+        // One word before a colon starts a row.
+        let heading = line
+            .whole
+            .text
+            .strip_suffix(':')
+            .filter(|name| name.contains(' '));
+        let name = heading.unwrap_or(line.whole.text);
+        if may_be_command || lab_named(name).is_none() {
             return;
         }
+        line.rest = line.whole.with_text(name);
         line.kind = LineKind::Header(if has_lab { "set" } else { "lab" });
         has_lab = true;
     }
@@ -162,6 +170,9 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
             Some(("names", value))
         }
         (_, "use") if !has_sign && parts.len() <= 2 && !is_event(&parts[0]) => Some(("set", value)),
+        (_, "there") if matches!(parts[..], ["are", _, noun] if is_noun(noun)) => {
+            Some(("set", value.split_first().1))
+        }
         (_, "protocol" | "algorithm") if parts.len() == 1 => Some(("set", line)),
         _ => {
             let is_setting = (is_noun(key)

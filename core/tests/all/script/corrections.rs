@@ -16,7 +16,7 @@ fn an_error_gets_a_line_of_the_users_words_that_works() {
         ("loss 10", "set loss 10%"),
         ("lab rafft-lock\ncrash S1", "lab raft-lock"),
         (
-            "lab raft-lock\nclient_B snatches the lock printer",
+            "lab raft-lock\nclient_B snatches printer",
             "client_B acquire printer",
         ),
         (

@@ -64,7 +64,8 @@ fn names_that_are_probably_slips_get_a_note() {
         ("lab mesi\nC1 W x\nC2 R X", "\"x\" and \"X\""),
         ("Bob: send m\nbob: recv m", "\"Bob\" and \"bob\""),
         ("lab queue\np1 produce tea", "\"tea\" is a queue"),
-        ("lab queue\np1 produces tea", "\"tea\" is a queue"),
+        ("lab zk-lock\nc1 lock zk1", "not the process"),
+        ("P1 local\nwait 2", "the wait is 2 ms"),
         (
             "lab queue\np1 produces tea\nw1 consumes",
             "the queue \"orders\"",

@@ -15,7 +15,7 @@ const PHRASES: &[(&str, &str)] = &[
         "write $key $value",
     ),
     (
-        "w|wr|write|store|set|put|prwr value? #value to|into|in $key",
+        "w|wr|write|store|set|put|prwr value? #value to|into|in address|variable|block|line? $key",
         "write $key #value",
     ),
     (
@@ -26,6 +26,11 @@ const PHRASES: &[(&str, &str)] = &[
         "w|wr|write|store|set|put|prwr to? address|variable|block|line? $key",
         "write $key",
     ),
+    (
+        "write|store value? #value to the same address|variable|block|line",
+        "write it #value",
+    ),
+    ("read|load the same address|variable|block|line", "read it"),
     ("$key=$value", "write $key $value"),
 ];
 

@@ -41,6 +41,7 @@ const PHRASES: &[(&str, &str)] = &[
     ("read|take|get|poll|pull|fetch|dequeue", "consume it"),
     ("ack|acknowledge the? message|it?", "ack"),
     ("nack|reject the? message|it?", "nack"),
+    ("add", "join"),
     ("join the? ring|cluster", "join"),
     ("leave the? ring|cluster", "leave"),
 ];

@@ -39,6 +39,7 @@ const PHRASES: &[(&str, &str)] = &[
         "release|unlock|free the|its? lock|resource? on? $name",
         "release $name",
     ),
+    ("hold|wait for? the lock", "acquire it"),
     ("lock", "acquire it"),
     ("unlock", "release it"),
     ("start|call|begin a|an? new? election", "timeout election"),
