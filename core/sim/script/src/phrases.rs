@@ -469,6 +469,10 @@ fn split_subjects(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<Wor
 /// Splits the commands of one instant: at `&` and `while`, at `and` if the line says that they are
 /// concurrent, and for each process of `crash S1 and S2`.
 pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec<Word>> {
+    // Trying the phrases takes far longer than reading a command.
+    if !words.iter().any(|word| is_any(word, "&|and")) && is_exact(words, vocabulary) {
+        return vec![words.to_vec()];
+    }
     let mut separators = "&";
     for ending in [
         "at the same time",
