@@ -52,7 +52,7 @@ pub(crate) fn check_arguments(command: &Command) -> Result<()> {
             && command
                 .words
                 .get(i + 1)
-                .is_some_and(|next| is_any(next, "message|item|time|lock"));
+                .is_some_and(|next| is_any(next, "message|messages|item|items|times|locks"));
         if (is_name && (is_doubtful(word) || is_count)) || is_prose || is_adverb {
             return word.error(format!(
                 "{} would be the {}; leave it out, or put it in quotes if you mean that",

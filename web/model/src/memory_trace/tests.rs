@@ -105,7 +105,7 @@ fn accesses_before_an_error_are_kept_and_the_error_names_its_line() {
 
 #[test]
 fn an_oversized_trace_is_truncated_with_a_warning() {
-    let text = "0 r 10\n".repeat(ACCESSES_MAX + 1);
+    let text = "0 r c0\n".repeat(ACCESSES_MAX + 1);
     let mut viewer = MemoryTraceState::default();
     load_and_simulate(&mut viewer, text.as_bytes(), 1 << 18);
     assert_eq!(

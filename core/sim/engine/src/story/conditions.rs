@@ -28,6 +28,7 @@ pub(super) fn describe(run: &Run) -> (String, Vec<String>) {
 fn describe_variant(run: &Run) -> (String, Vec<String>) {
     let (spec, fields) = (run.scenario().lab.spec(), &run.scenario().setup.fields);
     let (mut title, mut settings) = (spec.title.to_string(), Vec::new());
+    let textbook_settings = run.scenario().lab.script_profile().textbook_settings;
     for param in spec.setup {
         if !matches!(param.takes, ParamType::Choice(_) | ParamType::Bool) {
             continue;
@@ -37,6 +38,8 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
             .map(|_| Fields::default().value(spec.setup, param.name));
         match (fields.value(spec.setup, param.name), default) {
             (value, Some(default)) if value == default => {}
+            // Every script turns these on, and readers of the textbook expect them.
+            (Value::Bool(true), _) if textbook_settings.contains(&(param.name, "true")) => {}
             // A lab that is named after its default, such as MESI, takes the variant's name.
             (Value::Text(choice), Some(Value::Text(default)))
                 if title.starts_with(&default.to_uppercase()) =>
