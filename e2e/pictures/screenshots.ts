@@ -45,7 +45,7 @@ test('the tutorial', async ({ page }) => {
   await page.keyboard.press('Escape');
   await toEnd(page);
   await choose(page, 'Crash', 'Crash leader');
-  await expect(region(page, 'What happens')).toContainText('S2 and S4 become candidates, and S2 wins');
+  await expect(region(page, 'What happens')).toContainText('S2 and S4 start an election for term 2. S2 wins');
   await expect(button(page, 'Replay')).toBeVisible({ timeout: 60_000 });
   await capture(page, 'tutorial-crash');
 
