@@ -56,6 +56,11 @@ pub(super) fn divide(run: &Run, log: &EpisodeLog, passages: &[Passage]) -> Vec<S
         }
         steps.push(divider.write_step(first, &entries));
     }
+    // A fault may come between the first request and the record that its clause cites.
+    let requests = log.episodes().iter().filter_map(|episode| episode.request);
+    if let Some(step) = steps.first_mut() {
+        step.first = requests.fold(step.first, RecordId::min);
+    }
     steps
 }
 
