@@ -32,6 +32,8 @@ for (const [name, take] of Object.entries(STORAGES)) {
     await page.addInitScript(() => Object.defineProperty(Navigator.prototype, 'clipboard', { get: () => undefined }));
     await page.addInitScript(take);
     await start(page, '#lab=vector-clocks&scenario=crash');
+    // Only an action in the past has a result to compare.
+    await toEnd(page);
     await halt(page);
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
     // The crash plays on to its result, whose notice would replace that of the link.
