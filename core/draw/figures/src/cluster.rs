@@ -195,8 +195,19 @@ impl Process {
         middle: Point,
         placer: &mut LabelPlacer,
     ) -> Drawing {
-        let mut drawing = self.draw_badges(node, middle, placer);
         let (rect, ink) = (node.rect(), ColourRole::ink(self.hue));
+        let font = Font::NAME
+            .sized(sizes.label_font_px)
+            .centred()
+            .with_halo()
+            .in_ink(ink);
+        // The label chooses first, since badges have more places.
+        let label = self.wordings.iter().find_map(|words| {
+            let size = (font.width(words), font.size);
+            let at = placer.place_box(size, label_candidates(node, size, middle))?;
+            Some((at, words))
+        });
+        let mut drawing = self.draw_badges(node, middle, placer);
         let is_solid = self.hue == Hue::Green;
         drawing.fill(
             rect,
@@ -218,17 +229,8 @@ impl Process {
                 .centred()
                 .in_ink(if is_solid { ColourRole::Paper } else { ink }),
         );
-        let font = Font::NAME
-            .sized(sizes.label_font_px)
-            .centred()
-            .with_halo()
-            .in_ink(ink);
-        for words in &self.wordings {
-            let size = (font.width(words), font.size);
-            if let Some(at) = placer.place_box(size, label_candidates(node, size, middle)) {
-                drawing.text(at, words, font);
-                break;
-            }
+        if let Some((at, words)) = label {
+            drawing.text(at, words, font);
         }
         if self.frame.waiting > 0 {
             let at = (rect.x + rect.w - 2.0, rect.y + 1.0);

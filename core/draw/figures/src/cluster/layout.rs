@@ -83,8 +83,8 @@ pub fn height_in_pane(width: f32, roles: &[String], pane_height: f32) -> f32 {
     })
 }
 
-/// Places the first role on a ring, and the others in a column beside it or, if there are many, in
-/// rows below it. `user_positions` has the user's positions, as fractions of `size`.
+/// Places the first role on a ring, and the others in a column beside it or in rows below it.
+/// `user_positions` has the user's positions, as fractions of `size`.
 pub fn lay_out_nodes(
     names: &[String],
     roles: &[String],
@@ -103,7 +103,9 @@ pub fn lay_out_nodes(
         (0..names.len()).partition(|&i| roles[i] == roles[0]);
     let widest = |nodes: &[usize]| nodes.iter().map(|&i| half_sizes[i].0).fold(0.0, f32::max);
     let is_small = ring.len() <= RING_IN_PANE_MAX && others.len() <= COLUMN_MAX;
-    let (column, below) = if is_small {
+    // The others go where they leave the ring more room.
+    let is_wide = size.0 - 2.0 * widest(&others) - SIDE_LABEL_PX > size.1 - sizes.row_height();
+    let (column, below) = if is_small && is_wide {
         (&others[..], &[][..])
     } else {
         (&[][..], &others[..])
