@@ -34,9 +34,8 @@ pub(crate) struct Props {
 pub(crate) fn TitleBar(props: &Props) -> Html {
     let (s, on_command) = (props.model.get(), &props.on_command);
     let has_menus = match &props.mode {
-        PageMode::Presentation => return html! {},
         PageMode::Embed(parts) => parts.contains(&"toolbar"),
-        PageMode::Normal => true,
+        _ => true,
     };
     let is_embedded = props.mode.is_embedded();
     let is_searching = has_menus && (props.is_search_open || s.search.is_some());

@@ -1,5 +1,6 @@
 //! Arrows, and one label for each kind of message in a round.
 
+use super::bands::BAND_COST;
 use super::geometry::{centre, distance};
 use super::{FAINT_ALPHA, Font, LABEL_FONT, Painter, SMALL_FONT, Size};
 use crate::marks::{arrowhead, cross, point_before_end};
@@ -252,9 +253,15 @@ impl Painter {
             .fold(1.0, f32::max);
         for (shortening, text) in first.wordings.iter().enumerate() {
             let size = self.text_size(text, style);
+            // Where no label fits between two bands, that of a strong arrow may lie on them.
+            let is_cramped = self.lane_spacing - 2.0 * self.band_half() < size.h;
+            let discount = match is_cramped && !is_faint && !self.is_vertical() {
+                true => BAND_COST - CLEAR_COST,
+                false => 0.0,
+            };
             for line in round.arrows.iter().take(ARROWS_TRIED).map(|&i| &lines[i]) {
                 let short_arrow_penalty = 0.25 * (1.0 - duration(line) / longest);
-                let penalty = short_arrow_penalty
+                let penalty = short_arrow_penalty - discount
                     + shortening as f32 * 0.45
                     + if line.is_minor() && !first.is_minor() {
                         0.3
@@ -271,7 +278,7 @@ impl Painter {
                 let places = self
                     .places_beside(line, size)
                     .into_iter()
-                    .filter(|(rect, _)| self.placer.cover(rect) < CROWDED_COST);
+                    .filter(|(rect, _)| self.placer.cover(rect) - discount < CROWDED_COST);
                 let mut places =
                     places.map(|(rect, cost)| (rect, cost + penalty + ambiguity_penalty(&rect)));
                 if let Some((rect, cost)) = self

@@ -15,7 +15,7 @@ pub(super) const SOLID_OVERHANG: f32 = 8.0;
 /// The font size of a band whose word is one letter.
 const LETTER_FONT: f32 = 15.0;
 /// The cost for a label of covering a band, and a bare lane.
-const BAND_COST: f32 = 4.0;
+pub(super) const BAND_COST: f32 = 4.0;
 const LANE_COST: f32 = 3.0;
 /// An idle band gets a word beside it only if it is this wide.
 const WIDE_PX: f32 = 110.0;
