@@ -193,6 +193,12 @@ function overlap(a: Line, b: Line): boolean {
   });
 }
 
+/** The texts that a canvas shows in full. */
+export async function canvasTexts(page: Page, id: string): Promise<string[]> {
+  const lines = await page.evaluate(canvasLines);
+  return lines.filter((line) => line.part === `canvas #${id}` && visibility(line) === 'whole').map((line) => line.text);
+}
+
 /** Describes each fault of the current screen. */
 export async function clippingFaults(screen: Page | Frame): Promise<string[]> {
   const lines = [...(await screen.evaluate(documentLines)), ...(await screen.evaluate(canvasLines))];

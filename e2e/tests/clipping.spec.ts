@@ -2,7 +2,7 @@
 import type { Frame, Page } from '@playwright/test';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { clippingFaults, recordCanvasText } from '../clipping.ts';
+import { canvasTexts, clippingFaults, recordCanvasText } from '../clipping.ts';
 import { expect, test } from '../fixtures.ts';
 import { frames, position, scriptText, start, toEnd } from '../helpers.ts';
 import { button, choose } from '../screen.ts';
@@ -13,7 +13,7 @@ const ALGORITHMS = readdirSync(join(import.meta.dirname, '..', '..', 'programs')
   .filter((name) => name.endsWith('.py') && name !== 'new.py')
   .map((name) => `program/${name.slice(0, -3)}`);
 /** The tests that run by default. */
-const SAMPLE = ['mesi, plain', 'mesi, with Script', 'queue, with Script', 'raft-lock, with Script', 'raft-lock, in a column', 'queue, presented', 'guide mesi.8'];
+const SAMPLE = ['mesi, plain', 'mesi, with Script', 'queue, with Script', 'raft-lock, with Script', 'raft-lock, in a column', 'queue, presented', 'guide mesi.8', 'raft-lock, compared'];
 const HEIGHT_WITHOUT_CAPTION_PX = 384;
 const STEPS_MAX = 30;
 
@@ -120,7 +120,17 @@ for (const step of ['mesi.8', 'raft-lock.4', 'raft-lock.6']) {
   });
 }
 
-for (const lab of ['raft-lock', 'mesi']) {
+// Text that is left out is as bad as text that is cut off.
+sweep('mesi, on a phone', async (page) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await start(page, '#lab=mesi&scenario=intro');
+  await toEnd(page);
+  const words = async (pattern: RegExp) => (await canvasTexts(page, 'diagram')).flatMap((text) => pattern.exec(text)?.[0] ?? []);
+  await expect.poll(() => words(/RdX|Rd|Upgr/)).toEqual(['Rd', 'Rd', 'Upgr', 'RdX', 'Rd']);
+  expect((await words(/^[MESI]$/)).slice(0, 3)).toEqual(['I', 'E', 'M']);
+});
+
+for (const [lab, label, end] of [['raft-lock', 'RequestVote', '900 ms'], ['mesi', 'BusUpgr', '210 ms']] as const) {
   sweep(`${lab}, compared`, async (page) => {
     await start(page, `#lab=${lab}`);
     await toEnd(page);
@@ -128,6 +138,8 @@ for (const lab of ['raft-lock', 'mesi']) {
     await button(page.getByRole('dialog'), 'Compare').click();
     await expect(page.locator('#other')).toBeVisible();
     await checkSizes(page, 'the difference');
+    expect((await canvasTexts(page, 'other')).join()).toContain(label);
+    await expect(page.locator('.now')).toHaveText(end);
   });
 }
 

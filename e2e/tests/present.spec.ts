@@ -26,6 +26,17 @@ test('the speaker view shows notes, the next step and the time, and controls the
   await expect(speaker.getByRole('status')).toContainText('No presentation is running');
 });
 
+test('a file that is dropped on a presentation is presented', async ({ page }) => {
+  await start(page, '?present#lab=mesi');
+  const scenario = JSON.stringify({ format: 'lightcone/1', lab: 'vector-clocks', title: 'Dropped' });
+  await page.locator('.present').evaluate((screen, text) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([text], 'run.json'));
+    screen.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+  }, scenario);
+  await expect(page.locator('.present h1')).toHaveText('Dropped');
+});
+
 /** Pixels of text that are scrolled out of sight. */
 const overflow = (page: Page) => page.locator('.guide').evaluate((e) => e.scrollHeight - e.clientHeight);
 
