@@ -42,7 +42,7 @@ for (const [name, take] of Object.entries(STORAGES)) {
     // The crash's result and the storage warning may each replace the link's notice.
     await expect(async () => {
       await headerCommand(page, 'Copy link');
-      await expect(page.locator('.notice')).toContainText('Copy the link from the address bar.', { timeout: 1000 });
+      await expect(page.getByLabel('Text to copy')).toHaveValue(/#v=2/, { timeout: 1000 });
     }).toPass();
     await page.reload();
     await ready(page);

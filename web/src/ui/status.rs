@@ -4,6 +4,7 @@ use crate::ui::controls::send;
 use lightcone_model::command::Command;
 use lightcone_model::page::{Page, Progress};
 use lightcone_model::parts::Part;
+use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 /// The notice, and the sign that a command is waiting for its code.
@@ -39,6 +40,15 @@ fn render_notice(page: &Page, on_command: &Callback<Command>) -> Html {
             role={if is_error { "alert" } else { "status" }}
         >
             <span>{ text }</span>
+            if let Some(text) = page.notices.field() {
+                <textarea
+                    readonly=true
+                    rows="1"
+                    aria-label="Text to copy"
+                    value={text.to_owned()}
+                    onfocus={|e: FocusEvent| e.target_unchecked_into::<HtmlTextAreaElement>().select()}
+                />
+            }
             if let Some((label, command)) = page.notices.button() {
                 <button onclick={send(on_command, command)}>{ label }</button>
             }

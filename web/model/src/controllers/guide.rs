@@ -138,10 +138,7 @@ pub(crate) fn handle(page: &mut Page, command: GuideCommand) {
             restored,
         } => open_guide_text(page, source, &text, step, restored),
         GuideCommand::LoadFailed(error) => {
-            page.guide.is_loading = false;
-            return page
-                .notices
-                .error(format!("The guide could not be loaded: {error}."));
+            return report_load_failure(page, format!("The guide could not be loaded: {error}."));
         }
         GuideCommand::Retry(step) => {
             change_player(page, |player| player.reset_step(step));
@@ -199,6 +196,14 @@ pub(crate) fn open_linked_guide(page: &mut Page) {
         // As a command, it waits for the code of guides while the lab is already shown.
         page.platform
             .send(Message::Command(Command::Guide(GuideCommand::LoadLinked)));
+    }
+}
+
+fn report_load_failure(page: &mut Page, message: String) {
+    if std::mem::take(&mut page.guide.is_loading) {
+        page.report_failed_link(message);
+    } else {
+        page.notices.error(message);
     }
 }
 

@@ -71,7 +71,9 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
         }
         MemoryTraceCommand::RunSlice => {}
         MemoryTraceCommand::Simulate => return open_as_scenario(page),
-        MemoryTraceCommand::CopyCounters => return copy_counters(page),
+        MemoryTraceCommand::CopyCounters => {
+            return page.copy_text("counters", &page.memory_trace.state.read().counters_json());
+        }
         MemoryTraceCommand::Save => {
             let text = page.memory_trace.state.read().accesses.text();
             return page
@@ -134,22 +136,6 @@ fn open_as_scenario(page: &mut Page) {
             .notices
             .error(format!("This trace cannot be simulated: {error}.")),
     }
-}
-
-fn copy_counters(page: &Page) {
-    let on_done = page.callback(move |succeeded| {
-        let text = if succeeded {
-            "Copied the counters to the clipboard."
-        } else {
-            "The browser blocked access to the clipboard."
-        };
-        Message::Notice {
-            text: text.into(),
-            is_error: !succeeded,
-        }
-    });
-    page.platform
-        .copy_to_clipboard(&page.memory_trace.state.read().counters_json(), on_done);
 }
 
 /// Shows the panel, switching to a lab that has it if necessary.

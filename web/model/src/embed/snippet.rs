@@ -22,7 +22,7 @@ pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
             ));
             format!(
                 "<iframe src=\"{address}\" title=\"{title}\" width=\"100%\" \
-                 height=\"{HEIGHT_PX}\" loading=\"lazy\"></iframe>\n"
+                 height=\"{HEIGHT_PX}\" loading=\"lazy\" allow=\"clipboard-write\"></iframe>\n"
             )
         }
         EmbedKind::CustomElement => {

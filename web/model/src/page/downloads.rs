@@ -133,6 +133,7 @@ impl Page {
         self.downloads
             .awaited()
             .for_each(|part| self.download(part));
+        self.retry_failed_link();
         self.download_remaining_parts();
     }
 }

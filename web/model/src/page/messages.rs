@@ -36,6 +36,8 @@ pub enum Message {
         is_error: bool,
     },
     NoticeExpired,
+    /// The browser did not allow this text to be copied.
+    CopyRefused(String),
     /// A message from a worker.
     WorkerReport(WorkerRole, WorkerMessage),
     /// The URL is due to be written.
@@ -130,6 +132,7 @@ impl Page {
             }
             Message::Downloaded { part, succeeded } => return self.on_downloaded(part, succeeded),
             Message::Notice { text, is_error } => self.notices.show(text, is_error),
+            Message::CopyRefused(text) => self.notices.offer_to_copy(text),
             Message::NoticeExpired => self.notices.dismiss(),
             Message::GlossaryLoaded(glossary) => self.glossary = Some(Rc::new(glossary)),
             Message::WorkerReport(from, report) => return self.route_worker_report(from, report),
@@ -143,6 +146,7 @@ impl Page {
             .context_menu
             .take_if(|menu| !menu.target.exists_in(self.store.read().run()));
         script::after_change(self);
+        self.leave_failed_link_if_changed();
         guide::check_progress(self);
         // The list of steps is rendered before the diagram is painted.
         if self.store.read().needs_framing() {

@@ -20,6 +20,8 @@ pub struct Notices {
     is_error: bool,
     /// Label and command of the notice's button.
     button: Option<(&'static str, Command)>,
+    /// A text for the user to copy by hand.
+    field: Option<String>,
     timer: Option<Guard>,
 }
 
@@ -30,6 +32,7 @@ impl Notices {
             text: None,
             is_error: false,
             button: None,
+            field: None,
             timer: None,
         }
     }
@@ -46,8 +49,19 @@ impl Notices {
         self.button.clone()
     }
 
+    pub fn field(&self) -> Option<&str> {
+        self.field.as_deref()
+    }
+
+    pub(crate) fn offer_to_copy(&mut self, text: String) {
+        self.info("The clipboard is blocked. Copy this:".into());
+        self.field = Some(text);
+        self.keep_until_dismissed();
+    }
+
     pub(crate) fn show(&mut self, text: String, is_error: bool) {
-        (self.text, self.is_error, self.button) = (Some(text), is_error, None);
+        self.dismiss();
+        (self.text, self.is_error) = (Some(text), is_error);
         self.expire_in(if is_error {
             2 * NOTICE_DURATION_MS
         } else {
@@ -70,6 +84,7 @@ impl Notices {
 
     pub(crate) fn dismiss(&mut self) {
         (self.text, self.is_error, self.button) = (None, false, None);
+        self.field = None;
     }
 
     pub(crate) fn keep_until_dismissed(&mut self) {

@@ -4,7 +4,7 @@ use super::frame_throttle::FrameThrottle;
 use super::screen::{TOOL_STORAGE_KEY, load_saved_layout};
 use super::url_sync::{UrlState, initial_session, is_start_url};
 use super::{
-    Canvases, Dialogs, Downloads, Message, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode,
+    Canvases, Dialogs, Downloads, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode,
     THEME_STORAGE_KEY,
 };
 use crate::Store;
@@ -30,7 +30,8 @@ impl Page {
         let mut page = Page::new(platform, session);
         let is_explained = page.finish_startup();
         if let Some(text) = error.filter(|_| !is_explained) {
-            page.platform.send(Message::error(text));
+            page.report_failed_link(text);
+            page.schedule_url_write();
         }
         page
     }

@@ -10,7 +10,7 @@ use crate::controllers::{documents, experiment, export, guide, program};
 use crate::log_viewer::to_sentence;
 use crate::parts::Part;
 use crate::platform::{Guard, HistoryEntryId, Platform};
-use crate::session::{Session, UndoHistory, default_scenario, landing_session};
+use crate::session::{ScenarioCacheKey, Session, UndoHistory, default_scenario, landing_session};
 use crate::share_link::{self, Link, LinkTarget, join_sentences};
 use crate::storage::StorageArea;
 use lightcone_scenario::{Labs, Scenario};
@@ -57,6 +57,9 @@ pub(crate) struct UrlState {
     /// The address asks for a program that has not loaded yet. It and the stored run are kept for
     /// another attempt.
     pub awaits_program: bool,
+    /// The run that is shown because the link had a problem. The address stays as it is, since the
+    /// link may work later, or in a newer version.
+    stand_in: Option<ScenarioCacheKey>,
     /// The checksum of the recent run that the next change replaces.
     pub(super) recent_run: Cell<Option<u64>>,
     /// Whether storage refused the last update of the recent runs.
@@ -82,6 +85,7 @@ impl UrlState {
             write_timer: None,
             storage_warning: None,
             awaits_program: false,
+            stand_in: None,
             recent_run: Cell::default(),
             is_storage_full: Cell::default(),
         }
@@ -138,9 +142,8 @@ impl Page {
                 .as_deref(),
         );
         let entry = std::mem::replace(&mut self.url.entry, self.platform.ensure_history_entry_id());
-        // While a link waits for its program, the open run is only a stand-in. Back must open the
-        // link again.
-        if !self.url.awaits_program {
+        // If the open run is only a stand-in, Back must try the link again.
+        if self.url.stand_in.take().is_none() && !self.url.awaits_program {
             self.url
                 .previous_entries
                 .push(self.store.change(|s| PreviousEntry {
@@ -153,6 +156,27 @@ impl Page {
             self.url.previous_entries.remove(0);
         }
         self.url.reread_hash(&*self.platform);
+    }
+
+    /// Reports a link's problem, and keeps the link in the address.
+    pub(crate) fn report_failed_link(&mut self, message: String) {
+        self.url.stand_in = Some(self.store.read().scenario_cache_key());
+        self.notices.error(message);
+    }
+
+    /// Once the user changes the stand-in, it needs an address of its own.
+    pub(super) fn leave_failed_link_if_changed(&mut self) {
+        let current = self.store.read().scenario_cache_key();
+        if self.url.stand_in.is_some_and(|key| key != current) {
+            self.add_history_entry();
+        }
+    }
+
+    pub(super) fn retry_failed_link(&self) {
+        if self.url.stand_in.is_some() {
+            self.url.hash.borrow_mut().clear();
+            self.platform.send(Message::Navigated);
+        }
     }
 
     /// Opens the current address again.
@@ -203,7 +227,7 @@ impl Page {
         self.leave_history_entry();
         let (session, warning) = match target {
             Some(Ok(opened)) => opened,
-            Some(Err(message)) => return self.notices.error(message),
+            Some(Err(message)) => return self.report_failed_link(message),
             None => return,
         };
         let orientation = session.lane_settings.orientation();
@@ -218,7 +242,7 @@ impl Page {
         self.notices.dismiss();
         let is_explained = program::show_interrupted_link_program(self);
         if let Some(warning) = warning.filter(|_| !is_explained) {
-            self.notices.error(warning);
+            self.report_failed_link(warning);
         }
         guide::leave(self);
         guide::open_linked_guide(self);
@@ -267,6 +291,7 @@ impl Page {
     pub(crate) fn write_url_and_save(&self) -> RunStorage {
         if self.url.is_outdated(&*self.platform)
             || self.url.awaits_program
+            || self.url.stand_in.is_some()
             || self.guide.is_loading
             || self.on_start_screen
         {
@@ -336,11 +361,19 @@ impl Page {
     }
 
     pub(crate) fn copy_text(&self, subject: &'static str, text: &str) {
-        let on_done = self.callback(move |succeeded| export::clipboard_notice(subject, succeeded));
+        self.copy_with_notice(text, export::clipboard_notice(subject, true));
+    }
+
+    pub(crate) fn copy_with_notice(&self, text: &str, notice: Message) {
+        let refusal = Message::CopyRefused(text.into());
+        let on_done = self.callback(move |succeeded| if succeeded { notice } else { refusal });
         self.platform.copy_to_clipboard(text, on_done);
     }
 
     pub(crate) fn copy_link(&mut self) {
+        if self.url.stand_in.is_some() {
+            self.add_history_entry();
+        }
         if self.write_url_and_save() != RunStorage::InLink {
             self.notices.info(
                 "This run is too long for a link. Save it and share the file instead.".into(),
@@ -348,16 +381,7 @@ impl Page {
             self.notices.add_button(SAVE_FILE_BUTTON);
             return;
         }
-        let on_done = self.callback(move |succeeded| {
-            let text = if succeeded {
-                "Copied the link to the clipboard."
-            } else {
-                "Copy the link from the address bar."
-            };
-            Message::info(text)
-        });
-        self.platform
-            .copy_to_clipboard(&self.platform.current_url(), on_done);
+        self.copy_text("link", &self.platform.current_url());
     }
 }
 

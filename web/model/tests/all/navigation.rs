@@ -138,3 +138,33 @@ fn each_history_entry_has_its_own_undo_history() {
     tab.forward();
     undo(&mut tab, "mesi", "crash C1");
 }
+
+#[test]
+fn a_link_that_failed_is_never_overwritten() {
+    use lightcone_model::platform::Platform;
+    for link in [
+        "#lab=newer",
+        "#lab=vector-clocks&scenario=newer",
+        "#script=crash%20(",
+        "#guide=../missing.md",
+    ] {
+        let mut followed = Tab::open("#lab=vector-clocks");
+        followed.follow_link(link);
+        for mut tab in [Tab::open(link), followed] {
+            let error = tab.notice().to_owned();
+            tab.go_to_end();
+            tab.wait_ms(1_000.0);
+            assert_eq!(tab.browser.url_fragment(), link[1..]);
+            // The user's own work gets the next entry.
+            tab.perform("crash P1");
+            tab.wait_ms(1_000.0);
+            assert_contains(&tab.browser.url_fragment(), "v=2");
+            tab.back();
+            tab.wait_ms(1_000.0);
+            assert_eq!(
+                (&*tab.browser.url_fragment(), tab.notice()),
+                (&link[1..], &*error)
+            );
+        }
+    }
+}

@@ -185,15 +185,15 @@ pub(super) fn open_guide_text(
     step: usize,
     restored: bool,
 ) -> Result<(), String> {
-    page.guide.is_loading = false;
     let (guide, answer) = match parse_guide_or_answer(page.labs(), source.as_ref(), text) {
         Ok(parsed) => parsed,
         Err(errors) => {
-            page.notices.error(errors);
+            super::report_load_failure(page, errors);
             page.notices.expire_in(ERROR_NOTICE_MS);
             return Ok(());
         }
     };
+    page.guide.is_loading = false;
     let public_text = if answer.is_some() {
         text
     } else {
@@ -265,11 +265,11 @@ pub(super) fn copy_guide_link(page: &mut Page) {
         }
         _ => link_packing::link_with_content(&page.platform.base_url(), &player.guide.handout),
     });
-    copy_or_save_link(page, link);
+    copy_link(page, link);
 }
 
 pub(super) fn copy_answer_link(page: &mut Page) {
-    copy_or_save_link(
+    copy_link(
         page,
         name_and_answer(page)
             .map(|(_, json)| link_packing::link_with_content(&page.platform.base_url(), &json)),
@@ -294,26 +294,15 @@ fn name_and_answer(page: &Page) -> Option<(String, String)> {
     })?
 }
 
-/// Copies a link, or saves it as a file if the browser denies access to the clipboard.
-fn copy_or_save_link(page: &mut Page, link: Option<Result<String, String>>) {
-    let link = match link {
-        Some(Ok(link)) => link,
-        Some(Err(error)) => return page.notices.error(format!("Nothing was copied: {error}.")),
-        None => return,
-    };
-    let platform = Rc::clone(&page.platform);
-    let clipboard_text = link.clone();
-    let on_done = move |succeeded: bool| {
-        let text = if !succeeded {
-            platform.download_text(&link, "link.txt", "text/plain");
-            "The clipboard is not available, so the link was saved as link.txt."
-        } else if link.len() > WRITTEN_CHARS_MAX {
-            "Copied the link. It is so long that some programs may cut it off, so a file is safer."
-        } else {
-            "Copied the link to the clipboard."
-        };
-        platform.send(Message::info(text));
-    };
-    page.platform
-        .copy_to_clipboard(&clipboard_text, Box::new(on_done));
+fn copy_link(page: &mut Page, link: Option<Result<String, String>>) {
+    let warning =
+        "Copied the link. It is so long that some programs may cut it off, so a file is safer.";
+    match link {
+        Some(Ok(link)) if link.len() > WRITTEN_CHARS_MAX => {
+            page.copy_with_notice(&link, Message::info(warning))
+        }
+        Some(Ok(link)) => page.copy_text("link", &link),
+        Some(Err(error)) => page.notices.error(format!("Nothing was copied: {error}.")),
+        None => {}
+    }
 }
