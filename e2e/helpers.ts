@@ -49,6 +49,7 @@ export interface Api {
   frame(): Frame;
   trace(): TraceRecord[];
   hash(): string;
+  loadPython(): Promise<void>;
   ready: Promise<Api>;
   scenario(): Record<string, unknown>;
   locate(event: number): { x: number; y: number } | null;

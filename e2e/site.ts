@@ -48,6 +48,10 @@ export interface Host {
   /** Redirects `index.html` to its folder, as Cloudflare Pages does. */
   redirectsIndex?: boolean;
   cacheControl?: string;
+  /** The content security policy. */
+  policy?: string | undefined;
+  /** Gives each file in Latin-1, instead of the folder. */
+  contents?: (name: string) => string | undefined;
   /** Compresses each file once, as GitHub Pages does. */
   gzip?: boolean;
   /** Gets the path of each file that is sent, to the page or to its service worker. */
@@ -61,6 +65,11 @@ export async function serve(folder: string, host: Host = {}): Promise<Site> {
     throw new Error(`${root} holds no built page: run \`cargo xtask test browser\``);
   });
   const compressed = new Map<string, Buffer>();
+  const read = async (file: string) => {
+    if (!host.contents) return readFile(file).catch(() => undefined);
+    const text = host.contents(file.slice(root.length + 1).replaceAll(sep, '/'));
+    return text === undefined ? undefined : Buffer.from(text, 'latin1');
+  };
   const server: Server = createServer(async (request, response) => {
     try {
       const path = decodeURIComponent(new URL(request.url ?? '/', 'http://localhost').pathname);
@@ -74,13 +83,14 @@ export async function serve(folder: string, host: Host = {}): Promise<Site> {
         return;
       }
       const file = await fileFor(root, path);
-      const body = file === undefined ? undefined : await readFile(file).catch(() => undefined);
+      const body = file === undefined ? undefined : await read(file);
       if (file === undefined || body === undefined) {
         response.writeHead(404, { 'content-type': 'text/plain' }).end('not found');
         return;
       }
       const type = TYPES[extname(file).toLowerCase()] ?? 'application/octet-stream';
       host.onSend?.(path);
+      if (host.policy) response.setHeader('content-security-policy', host.policy);
       if (host.gzip) {
         response.setHeader('content-encoding', 'gzip');
         if (!compressed.has(file)) compressed.set(file, gzipSync(body));

@@ -43,14 +43,20 @@ async function answer({ request, clientId }) {
   return fetch(request);
 }
 
+// Rejects a file of another version, which a cache on the way or an unfinished upload may deliver.
+async function download(file, cache) {
+  // Pages have the version in their text instead of a hash, because hosts add to them.
+  const response = await fetch(file, { cache, integrity: self.HASHES[file] });
+  if (self.HASHES[file] || (response.ok && (await response.clone().text()).includes(self.VERSION))) return response;
+  throw new Error(`${file} is stale`);
+}
+
 async function store(files) {
   // The licence texts are long and rarely read, so they are only downloaded on request.
   const needed = files.filter((file) => file !== './licences.txt');
-  // A file with a hash in its name never changes. Any other could be outdated in the HTTP cache, and be kept for ever.
-  const request = (file) => new Request(file, { cache: /-[0-9a-f]{12,}[._]/.test(file) ? 'force-cache' : 'reload' });
+  const responses = await Promise.all(needed.map((file) => download(file, 'force-cache').catch(() => download(file, 'reload'))));
   const cache = await caches.open(CACHE);
-  // The HTTP cache may also hold an error from while the site was being uploaded.
-  await cache.addAll(needed.map(request)).catch(() => cache.addAll(needed.map((file) => new Request(file, { cache: 'reload' }))));
+  await Promise.all(needed.map((file, i) => cache.put(file, responses[i])));
 }
 
 // These folders are only stored for users who have opened a program or the manual. One file shows whether a folder is.
@@ -62,16 +68,38 @@ async function storeFolder(folder) {
   await store(self.FILES.filter((file) => folderOf(file) === folder));
 }
 
+// The tabs of version 0.1.0 that need a file which is gone. Unlike later ones, they cannot recover by themselves.
+async function findStuckTabs() {
+  const cacheName = (await readState()).active;
+  const page = await (await caches.match('./index.html', { cacheName }))?.text();
+  if (!page || page.includes('itemprop="version"')) return [];
+  const isGone = async (file) => !self.FILES.includes(file) && !(await caches.match(file));
+  const lacksApp = await isGone(`./${/lightcone-web-\w+\.wasm/.exec(page)}`);
+  const lacksPython = await isGone(`./python/${/python-\w+\.wasm/.exec(page)}`);
+  const tabs = (await openTabs()).filter(({ url }) => [scope, `${scope}index.html`].includes(url.split(/[?#]/)[0]));
+  return tabs.filter(({ url }) => lacksApp || (lacksPython && url.includes('lab=program')));
+}
+
+function reopen(tab) {
+  // With the same path, the browser would only scroll to the fragment.
+  const page = `${scope}index.html`;
+  tab.navigate(tab.url.startsWith(page) ? tab.url.replace(page, scope) : tab.url.replace(scope, page));
+}
+
+let stuckTabs = [];
+
 async function install() {
+  stuckTabs = await findStuckTabs();
   const unused = [];
   for (const [folder, file] of Object.entries(ON_DEMAND)) if (!(await caches.match(file))) unused.push(folder);
   await store(self.FILES.filter((file) => !unused.includes(folderOf(file))));
+  if (stuckTabs.length > 0) self.skipWaiting();
 }
 
 self.addEventListener('install', (event) => event.waitUntil(install()));
 
 self.addEventListener('activate', (event) => {
-  event.waitUntil(rememberTabs().then(deleteUnusedVersions).then(() => self.clients.claim()));
+  event.waitUntil(rememberTabs().then(deleteUnusedVersions).then(() => self.clients.claim()).then(() => stuckTabs.forEach(reopen)));
 });
 
 self.addEventListener('message', (event) => {
@@ -81,7 +109,7 @@ self.addEventListener('message', (event) => {
 
 self.addEventListener('fetch', (event) => {
   const { request } = event;
-  if (request.method !== 'GET' || !request.url.startsWith(scope)) return;
+  if (request.method !== 'GET' || !request.url.startsWith(scope) || request.headers.has('Lightcone-Check')) return;
   event.respondWith(answer(event));
   if (request.mode === 'navigate') event.waitUntil(deleteUnusedVersions());
   if (request.mode === 'navigate' && request.url.startsWith(`${scope}manual/`)) event.waitUntil(storeFolder('manual'));

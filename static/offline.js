@@ -4,7 +4,7 @@
   // Skip embedded pages, and the development server, whose pages must never be stale.
   if (!('serviceWorker' in navigator) || window.lightconeServed || window.top !== window) return;
 
-  function tell(registration) {
+  function tell(registration, isInstalled = true) {
     if (document.getElementById('newer')) return;
     var note = document.createElement('p');
     note.id = 'newer';
@@ -13,6 +13,7 @@
     var now = document.createElement('button');
     now.textContent = 'Update';
     now.onclick = function () {
+      if (!isInstalled) return dispatchEvent(new Event('lightcone-download-failed'));
       // Another tab may have activated the new version already.
       if (!registration.waiting) return location.reload();
       // The page restores its run after the reload.
@@ -34,8 +35,9 @@
       var fresh = registration.installing;
       if (!fresh) return;
       fresh.addEventListener('statechange', function () {
-        if (fresh.state === 'installed' && navigator.serviceWorker.controller) tell(registration);
-      });
+        // A host that rewrites files fails every installation. Its visitors must not keep the old version for ever.
+        if (navigator.serviceWorker.controller) tell(registration, fresh.state === 'installed');
+      }, { once: true });
     };
     // The browser may have found the new version before this script ran.
     follow();

@@ -44,7 +44,10 @@ export function createPartLoader(files) {
   function download(name) {
     const pending = downloads.get(name) ?? fetchPart(name);
     downloads.set(name, pending);
-    pending.catch(() => downloads.delete(name));
+    pending.catch(() => {
+      downloads.delete(name);
+      dispatchEvent(new Event('lightcone-download-failed'));
+    });
     return pending;
   }
 

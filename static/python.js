@@ -44,6 +44,9 @@
     self.document?.body.append(note);
     try {
       return await work((bytes) => { if (announced?.dataset.bytes) bar.value = bytes / announced.dataset.bytes; });
+    } catch (error) {
+      dispatchEvent(new Event('lightcone-download-failed'));
+      throw error;
     } finally {
       note?.remove();
     }
@@ -126,7 +129,9 @@
   self.lightconePython = {
     setFile(name) { file = new URL(`python/${name}`, location.href); },
     isLoaded: () => Boolean(compiled),
-    load: () => (loading ??= withProgress(download).finally(() => { loading = undefined; })),
+    async load() {
+      if (!compiled) await (loading ??= withProgress(download).finally(() => { loading = undefined; }));
+    },
     loadNow() {
       try { if (!compiled) downloadNow(); } catch {}
       return Boolean(compiled);

@@ -1,7 +1,5 @@
-// Offline use and updates.
+// Offline use.
 import type { Page } from '@playwright/test';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, SITE_FOLDER, test } from '../fixtures.ts';
 import { atEnd, hash, ready } from '../helpers.ts';
 import { serve } from '../site.ts';
@@ -44,36 +42,16 @@ test('a host that redirects index.html can be visited again', { tag: ['@full', '
   await site.close();
 });
 
-test('a newer version is offered, and other tabs keep their files until they load it', { tag: ['@full', '@site'] }, async ({ browser }, info) => {
-  const folder = info.outputPath('site');
-  cpSync(SITE_FOLDER, folder, { recursive: true });
-  const site = await serve(folder, { cacheControl: 'max-age=86400' });
-  const context = await browser.newContext({ serviceWorkers: 'allow' });
-  const tabs = [await context.newPage(), await context.newPage()] as const;
-  for (const tab of tabs) {
-    await tab.goto(`${site.url}#lab=vector-clocks&moment=1`);
-    await ready(tab);
-    await kept(tab);
-  }
-  const edit = (file: string, from: RegExp, to: string) => writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(from, to));
-  edit('files.js', /VERSION = '[^']+'/, "VERSION = 'newer'");
-  edit('index.html', /<html /, '<html data-newer ');
-  edit('worker.js', /^/, '// newer\n');
-  const getsNewFiles = (tab: Page) => tab.evaluate(async () => (await (await fetch('worker.js')).text()).startsWith('// newer'));
-  await tabs[0].evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
-  for (const tab of tabs) await expect(tab.locator('#newer')).toBeVisible();
-  for (const tab of tabs) {
-    await expect(tab.locator('html[data-newer]')).toHaveCount(0);
-    expect(await getsNewFiles(tab)).toBe(false);
-    await tab.getByRole('button', { name: 'Update', exact: true }).click();
-    await expect(tab.locator('html[data-newer]')).toHaveCount(1);
-    await ready(tab);
-    expect(await getsNewFiles(tab)).toBe(true);
-  }
-  await tabs[0].reload();
-  const versions = () => tabs[0].evaluate(async () => (await caches.keys()).filter((name) => name.startsWith('lightcone ')));
-  await expect.poll(versions).toEqual([`lightcone ${site.url} newer`]);
-  await context.close();
-  await site.close();
-  rmSync(folder, { recursive: true });
+test('offline, a script can wait for the stored interpreter', { tag: '@site' }, async ({ page, context }) => {
+  await atEnd(page);
+  await kept(page);
+  await page.evaluate(() => window.lightcone.loadPython());
+  const interpreter = await page.locator('meta[name=lightcone-python]').getAttribute('content');
+  await expect.poll(() => page.evaluate(async (name) => !!(await caches.match(`./python/${name}`)), interpreter)).toBe(true);
+  await context.setOffline(true);
+  await page.reload();
+  await ready(page);
+  await page.evaluate(() => window.lightcone.loadPython());
+  await page.evaluate(() => window.lightcone.load('lab program/paxos'));
+  await expect(page.getByRole('button', { name: 'Lab: Paxos' })).toBeVisible();
 });

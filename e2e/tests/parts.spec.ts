@@ -22,7 +22,9 @@ async function hold(page: Page, files: RegExp): Promise<() => void> {
 
 test('a card opens its lab without the other parts, and a failed download can be tried again', { tag: '@site' }, async ({ page }) => {
   const sendShell = await hold(page, /_bg\.wasm$/);
-  await page.route(/\/parts\/(?!raft-lock)/, (route) => route.abort());
+  // Without the list of files, the page does not try again by itself.
+  const otherParts = /\/parts\/(?!raft-lock)/;
+  for (const files of [otherParts, /files\.js/]) await page.route(files, (route) => route.abort());
   await page.goto('./', { waitUntil: 'commit' });
   await expect(page.locator('lab-thumbnail[drawn]')).toHaveCount(8);
   await page.getByRole('heading', { name: /Raft/ }).click();
@@ -34,8 +36,10 @@ test('a card opens its lab without the other parts, and a failed download can be
   await expect(page.getByRole('alert')).toHaveCount(0);
   await button(page, 'Export…').click();
   await expect(page.getByRole('alert')).toContainText('A part of Lightcone could not be downloaded.');
+  await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
+  await expect(page.locator('#paper')).toContainText('print again');
 
-  await page.unrouteAll();
+  await page.unroute(otherParts);
   await button(page, 'Try again').click();
   await expect(page.getByRole('dialog', { name: 'Export' })).toBeVisible();
   expect(JSON.stringify(await page.evaluate(() => window.lightcone.scenario()))).toContain('"crash"');

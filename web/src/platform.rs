@@ -40,7 +40,9 @@ pub(crate) use focus::{
 };
 pub(crate) use folders::{dropped_with_folders, file_of, list_files};
 pub(crate) use paint::{paint, paint_area};
-pub(crate) use parts::{has_part, install_part_loader, load_part, report_failed_start};
+pub(crate) use parts::{
+    has_part, install_part_loader, load_all_parts_now, load_part, report_failed_start,
+};
 pub(crate) use python::{
     NonBlockingGuard, allow_unfinished_program, install_python, load_recording, on_python_resume,
     take_stopped_load,

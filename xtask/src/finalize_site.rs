@@ -5,7 +5,9 @@ use crate::bundle::RECORDINGS_FOLDER;
 use crate::files::{self, fingerprint};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use serde_json::json;
 use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The service worker's list of files to cache, with a hash of their contents.
@@ -31,7 +33,7 @@ pub(crate) fn finalize(site: &Path) -> Result<(), String> {
     );
     let at = page.find(BEFORE).ok_or("index.html has no viewport tag")?;
     files::write(&file, format!("{}{policy}{}", &page[..at], &page[at..]))?;
-    files::write(&site.join(LIST), list(site)?)
+    write_list(site)
 }
 
 /// Allows no other hosts, and only the site's own scripts. Inline styles are allowed because
@@ -40,12 +42,7 @@ fn policy(page: &str) -> String {
     // Browsers hash a script after the HTML parser has normalised its line ends.
     let page = page.replace("\r\n", "\n").replace('\r', "\n");
     let own: Vec<String> = scripts(&page)
-        .map(|text| {
-            format!(
-                "'sha256-{}'",
-                STANDARD.encode(Sha256::digest(text.as_bytes()))
-            )
-        })
+        .map(|text| format!("'{}'", integrity(text.as_bytes())))
         .collect();
     format!(
         "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' {}; style-src 'self' \
@@ -64,23 +61,41 @@ fn scripts(page: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-fn list(site: &Path) -> Result<String, String> {
-    let (mut names, mut prints) = (Vec::new(), Vec::new());
+/// Lists the files with their hashes. Pages get the version in their text instead, because hosts
+/// add to them.
+fn write_list(site: &Path) -> Result<(), String> {
+    let mut hashes = BTreeMap::new();
     for name in files::names(site)? {
         // Recordings only bridge the download of the interpreter.
         if name != LIST && name != WORKER && !name.starts_with(RECORDINGS_FOLDER) {
-            prints.push(fingerprint(&[
-                name.as_bytes(),
-                &files::read(&site.join(&name))?,
-            ]));
-            names.push(format!("  './{name}',\n"));
+            hashes.insert(
+                format!("./{name}"),
+                integrity(&files::read(&site.join(&name))?),
+            );
         }
     }
-    let version = fingerprint(&[prints.concat().as_bytes()]);
-    Ok(format!(
-        "self.VERSION = '{version}';\nself.FILES = [\n{}];\n",
-        names.concat()
-    ))
+    let version = fingerprint(&[json!(hashes).to_string().as_bytes()]);
+    for (name, hash) in hashes
+        .iter_mut()
+        .filter(|(name, _)| name.ends_with(".html"))
+    {
+        let page = files::read_text(&site.join(name))?;
+        files::write(
+            &site.join(name),
+            format!("{page}<meta itemprop=\"version\" content=\"{version}\">\n"),
+        )?;
+        hash.clear();
+    }
+    let list = format!(
+        "self.VERSION = '{version}';\nself.HASHES = {:#};\nself.FILES = Object.keys(self.HASHES);\n",
+        json!(hashes)
+    );
+    files::write(&site.join(LIST), list)
+}
+
+/// A hash in the form of subresource integrity.
+fn integrity(bytes: &[u8]) -> String {
+    format!("sha256-{}", STANDARD.encode(Sha256::digest(bytes)))
 }
 
 #[cfg(test)]

@@ -190,6 +190,7 @@ pub(crate) fn install_api(
         session.playback.pause();
         Ok(())
     });
+    api.add_method("loadPython", |_| Ok(super::python::load().into()));
     api.add_mutator("act", |session, action| {
         session
             .apply_action_json(&to_json_text(&action)?)

@@ -33,7 +33,7 @@ pub(crate) fn install_part_loader() {
     }
 }
 
-/// Blocks until a part is there. Commands wait for their parts beforehand, but printing cannot.
+/// Blocks until a part is there. This is a last resort: commands wait for their parts beforehand.
 fn require(name: &'static str) {
     assert!(
         load_now(Some(name)),
@@ -45,7 +45,7 @@ fn require(name: &'static str) {
 }
 
 /// Blocks until every part is there, and returns whether that worked.
-pub(super) fn load_all_parts_now() -> bool {
+pub(crate) fn load_all_parts_now() -> bool {
     !IS_SPLIT || load_now(None)
 }
 

@@ -15,6 +15,8 @@ use yew::html::Scope;
 
 /// A hidden tab gets no frames, so a timer drives its playback.
 const HIDDEN_TAB_INTERVAL_MS: u32 = 250;
+const CANNOT_PRINT_HTML: &str =
+    "<p>A part of Lightcone could not be downloaded. Check your connection, and print again.</p>";
 
 pub(super) fn install(app: &App, link: &Scope<App>) {
     let sender = |message: fn() -> Message| {
@@ -25,6 +27,8 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     platform::add_window_listener("resize", move |_: Event| on_resize());
     let on_navigation = sender(|| Message::Navigated);
     platform::add_window_listener("popstate", move |_: Event| on_navigation());
+    let retry = sender(|| Message::Command(Command::RetryDownload));
+    platform::add_window_listener("lightcone-site-complete", move |_: Event| retry());
     platform::when_fonts_are_ready(sender(|| Message::Resized));
     platform::on_python_resume(sender(|| {
         Message::Command(Command::Program(ProgramCommand::Resume))
@@ -88,6 +92,7 @@ fn install_print_listeners(page: &Page, link: Scope<App>) {
             .get_component()
             .and_then(|app| app.page.imported_file())
         {
+            _ if !platform::load_all_parts_now() => CANNOT_PRINT_HTML.into(),
             Some(file) => file.printable_html(),
             None => printable_figure_html(&store.read(), &platform::base_url()),
         };

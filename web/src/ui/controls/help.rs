@@ -212,6 +212,7 @@ pub(crate) fn HelpDialog(props: &Props) -> Html {
                 <p
                     class="licences"
                 >
+                    { concat!("Lightcone ", env!("CARGO_PKG_VERSION"), " · ") }
                     <a href="licences.txt" target="_blank" rel="noopener">
                         { "Licences and source code" }
                     </a>
