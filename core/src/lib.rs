@@ -155,3 +155,8 @@ pub use {
     lightcone_export as export, lightcone_grading as grading, lightcone_log_import as log_import,
     lightcone_spec as spec,
 };
+
+/// Runs the manual's example as a doctest.
+#[cfg(doctest)]
+#[doc = include_str!("../../docs/library.md")]
+struct ManualExample;

@@ -1,6 +1,6 @@
-// Runs the example pages and scripts in docs/embedding.md.
+// Runs the example pages and scripts in docs/embedding.md and examples/embedding.
 import type { Page } from '@playwright/test';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -14,6 +14,7 @@ interface Violation {
   events: number[];
 }
 
+const EXAMPLES = join(import.meta.dirname, '..', '..', 'examples', 'embedding');
 const DOCUMENT = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'embedding.md'), 'utf8').replaceAll('\r\n', '\n');
 
 /** The code blocks of one language in a section. */
@@ -36,7 +37,7 @@ const test = base.extend<object, { site: Site }>({
   site: [
     async ({}, use) => {
       const folder = mkdtempSync(join(tmpdir(), 'lightcone-embedding-'));
-      writeFileSync(join(folder, 'index.html'), only('html', 'A complete page'));
+      cpSync(join(EXAMPLES, 'index.html'), join(folder, 'index.html'));
       cpSync(SITE_FOLDER, join(folder, 'lightcone'), { recursive: true });
       const site = await serve(folder);
       await use(site);
@@ -145,9 +146,8 @@ test('the API has the documented calls, output and errors', async ({ page }) => 
   expect(await page.evaluate(() => window.lightcone.hash()), 'what was open stays open').toBe(before);
 });
 
-test('a grader reads the violations of an assignment', { tag: '@full' }, async ({ page }, info) => {
-  const file = info.outputPath('grade.mjs');
-  writeFileSync(file, only('js', 'For graders'));
+test('a grader reads the violations of an assignment', { tag: '@full' }, async ({ page }) => {
+  const file = join(EXAMPLES, 'grade.mjs');
   const { grade } = (await import(pathToFileURL(file).href)) as {
     grade(page: Page, scenario: unknown): Promise<Violation[]>;
   };

@@ -1,4 +1,4 @@
-// An assignment with a programming task, using the example in the manual.
+// An assignment with a programming task, using examples/fifo.md.
 import type { Page } from '@playwright/test';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,9 +6,8 @@ import { run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 import { openFile, start } from '../helpers.ts';
 
-const MANUAL = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'assignments.md'), 'utf8');
+const ASSIGNMENT = readFileSync(join(import.meta.dirname, '..', '..', 'examples', 'fifo.md'), 'utf8');
 const between = (text: string, first: string, last: string) => text.split(first)[1]?.split(last)[0] ?? '';
-const ASSIGNMENT = between(MANUAL, '````markdown file=fifo.md\n', '````');
 const SOLUTION = between(ASSIGNMENT, '```solution\n', '```');
 const SLOW = { timeout: 60_000 };
 

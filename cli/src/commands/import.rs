@@ -42,8 +42,8 @@ pub(crate) struct Options {
     /// Further files of the same run
     #[arg(value_name = "LOG", value_hint = clap::ValueHint::FilePath)]
     more: Vec<String>,
-    /// The word before each line's process, its position among the words, or file [default:
-    /// guessed]
+    /// The word before each line's process, its position among the words after the time and level
+    /// (0 is the line's first word), numbered (as in Server 1), or file [default: guessed]
     #[arg(long, value_name = "WORD", conflicts_with_all = ["parser", "delimiter"])]
     process: Option<String>,
     /// The word before each line's time, its position among the numbers, or none [default: guessed]

@@ -1,4 +1,4 @@
-//! Assignments with a programming task, using the example in the manual.
+//! Assignments with a programming task, using `examples/fifo.md`.
 #![cfg(feature = "python")]
 
 use crate::common::{lightcone, stderr, stdout, temp_file, temp_path};
@@ -7,12 +7,7 @@ use serde_json::json;
 use std::fs;
 
 fn assignment() -> &'static str {
-    let example = include_str!("../../../docs/assignments.md")
-        .split("````markdown file=fifo.md\n")
-        .nth(1);
-    example
-        .and_then(|rest| rest.split("````").next())
-        .expect("the manual has the example")
+    include_str!("../../../examples/fifo.md")
 }
 
 /// The contents of one of the assignment's blocks.

@@ -1,4 +1,4 @@
-//! Runs each example in `docs/logs.md`, and imports its output.
+//! Runs each example in `docs/logs.md` and `docs/examples`, and imports its output.
 //!
 //! Tests that need another language are ignored. `cargo xtask test` runs them if it is installed.
 
@@ -8,19 +8,13 @@ use std::process::Command;
 
 const DOCUMENT: &str = include_str!("../../../docs/logs.md");
 
-/// The concatenated code blocks of a language.
-fn example_source(language: &str) -> String {
-    let begin = format!("```{language}\n");
-    let blocks = DOCUMENT.split(&begin).skip(1);
-    let program: Vec<&str> = blocks
-        .map(|block| block.split("```").next().expect("its end"))
-        .collect();
-    assert_eq!(
-        program.len(),
-        2,
-        "{language}: what prints, and how it is used"
-    );
-    program.concat()
+/// The page shows the logger in Python, and links to the others.
+fn example_source(language: &str, file: &str) -> String {
+    if let Some((_, rest)) = DOCUMENT.split_once(&format!("```{language}\n")) {
+        return rest.split("```").next().expect("its end").to_string();
+    }
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/examples");
+    std::fs::read_to_string(folder.join(file)).expect("the example exists")
 }
 
 fn run_command(program: &str, args: &[&str], folder: &Path) -> String {
@@ -41,7 +35,7 @@ fn run_command(program: &str, args: &[&str], folder: &Path) -> String {
 fn assert_prints_a_log(language: &str, file: &str, steps: &[(&str, &[&str])]) {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("logs-{language}"));
     std::fs::create_dir_all(&folder).expect("a folder");
-    std::fs::write(folder.join(file), example_source(language)).expect("a file");
+    std::fs::write(folder.join(file), example_source(language, file)).expect("a file");
     let mut log = String::new();
     for (program, args) in steps {
         log = run_command(program, args, &folder);

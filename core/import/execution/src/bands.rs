@@ -1,4 +1,7 @@
 //! Reads each process's role, term or another word from its lines, for the bands along its lane.
+//!
+//! A role ends at a line that hints at a change, such as `steps down`. A prefix such as `[LEADER]`
+//! counts only if nine lines in ten have a role there.
 
 use super::roles::{RoleReader, may_end_role};
 use crate::text::{FILLERS, TERM_KEYS, Token, is_process_noun, tokenize};

@@ -1,4 +1,4 @@
-//! Converts the glossary from Markdown to JSON. `docs/guides.md` describes the format.
+//! Converts the glossary from Markdown to JSON. `CONTRIBUTING.md` describes the format.
 
 use super::{Glossary, GlossaryEntry};
 use crate::guide::find_lab;

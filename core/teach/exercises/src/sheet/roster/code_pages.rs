@@ -1,6 +1,6 @@
 //! The encodings in which Excel saves CSV files outside Western Europe. Such a file does not name
 //! its encoding, but the language of its header does. A short list of names is too little text for
-//! a statistical guess.
+//! a statistical guess. The Vietnamese code page is not recognised.
 
 use encoding_rs::Encoding;
 
