@@ -79,14 +79,13 @@ fn in_parallel<A, B: Send>(
 }
 
 /// Some hosts convert .md files to HTML or refuse to serve them, so the guides become .txt files.
+/// A blank first line keeps Jekyll from removing their front matter.
 pub(crate) fn copy_guides(root: &Path, site: &Path) -> Result<(), String> {
     let names = files::names(&root.join("guides"))?;
     let ids = names.iter().filter_map(|name| name.strip_suffix(".md"));
     for id in ids.filter(|id| *id != "glossary") {
-        files::copy(
-            &root.join(format!("guides/{id}.md")),
-            &site.join(format!("guides/{id}.txt")),
-        )?;
+        let text = files::read_text(&root.join(format!("guides/{id}.md")))?;
+        files::write(&site.join(format!("guides/{id}.txt")), format!("\n{text}"))?;
     }
     Ok(())
 }

@@ -40,6 +40,7 @@ pub(crate) fn build_for_hosting(root: &Path, site: &Path) -> Result<(), String> 
     bundle::build(root, BuildKind::Release, site)?;
     compress::compress(root, site)?;
     check_paths(site)?;
+    check_survives_jekyll(site)?;
     smoke_test(root, site)?;
     check_download_size(root, site).map(drop)
 }
@@ -195,6 +196,19 @@ fn check_paths(site: &Path) -> Result<(), String> {
     }
 }
 
+/// GitHub Pages runs Jekyll by default, and `.nojekyll` has no effect in a subfolder.
+fn check_survives_jekyll(site: &Path) -> Result<(), String> {
+    let is_dropped =
+        |part: &str| part.starts_with(['.', '_', '#', '~']) || part.ends_with(['.', '~']);
+    for name in files::names(site)? {
+        let has_front_matter = files::read(&site.join(&name))?.starts_with(b"---");
+        if has_front_matter || name.ends_with(".md") || name.split('/').any(is_dropped) {
+            return Err(format!("Jekyll would drop or convert {name}"));
+        }
+    }
+    Ok(())
+}
+
 /// The first quoted string that starts with a slash.
 fn absolute_path(page: &str) -> Option<&str> {
     ['"', '\''].into_iter().find_map(|quote| {
@@ -221,6 +235,26 @@ mod tests {
             absolute_path(r#"<script src="//host/a.js">"#),
             Some("//host/a.js")
         );
+    }
+
+    #[test]
+    fn the_guides_survive_jekyll_and_files_that_would_not_are_seen() -> Result<(), String> {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let site = files::temporary_beside(&std::env::temp_dir().join("jekyll-site"));
+        for (name, text) in [
+            ("guides/a.txt", "---\ntitle: A\n---\n"),
+            ("parts/_a/b.js", ""),
+            (".hidden", ""),
+            ("a.js~", ""),
+            ("a.md", ""),
+        ] {
+            bundle::copy_guides(&root, &site)?;
+            check_survives_jekyll(&site)?;
+            files::write(&site.join(name), text)?;
+            assert!(check_survives_jekyll(&site).is_err(), "{name}");
+            files::remove_folder(&site)?;
+        }
+        Ok(())
     }
 
     #[test]

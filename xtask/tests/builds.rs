@@ -135,7 +135,7 @@ fn trunk_build_waits_for_the_interpreter_which_sees_no_secrets() {
     project.succeed(&["trunk-hook"]);
     assert_eq!(
         project.read("dist/.stage/guides/tour.txt"),
-        "guides/tour.md"
+        "\nguides/tour.md"
     );
     assert_eq!(project.file_names("dist/.stage/manual"), ["index.html"]);
     project.assert_clean_environment();

@@ -241,7 +241,7 @@ impl Grader {
             total += u64::from(points);
             row.push(points.to_string());
         }
-        if answer.handout != self.assignment.handout {
+        if answer.handout.trim() != self.assignment.handout.trim() {
             remarks.push("The student's copy of the assignment differs from yours.".into());
         }
         row.push(total.to_string());

@@ -34,7 +34,13 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         bail!("{}:{}: {}", options.file.display(), leak.line, leak.message);
     }
     if let Some(path) = &options.output {
-        write_file(path, guide.handout.as_bytes())?;
+        // Jekyll converts a file whose first line starts front matter.
+        let padding = if guide.handout.starts_with("---") {
+            "\n"
+        } else {
+            ""
+        };
+        write_file(path, format!("{padding}{}", guide.handout).as_bytes())?;
     }
     let Some(site) = &options.page_url else {
         return stream.print(&format_outline(&guide, &answers));

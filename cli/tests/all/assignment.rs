@@ -70,6 +70,23 @@ fn grade_with(options: &[&str], folder: &str, files: &[(&str, &[u8])]) -> Vec<St
 }
 
 #[test]
+fn a_handout_hides_its_front_matter_from_jekyll_and_counts_as_unchanged() {
+    let handout = stdout(&lightcone(&[
+        "guide",
+        &temp_file("hosted.md", ASSIGNMENT),
+        "-o",
+        "-",
+    ]));
+    assert!(handout.starts_with("\n---\n"), "{handout}");
+    let answer = answer_file("A", &SOLUTION).replace(r#""---"#, r#""\n---"#);
+    assert_eq!(
+        AnswerFile::parse(&answer).expect("an answer").handout,
+        handout
+    );
+    assert_eq!(grade("hosted", &[("a", answer.as_bytes())]), ["A,5,5,a,"]);
+}
+
+#[test]
 fn only_a_run_from_the_given_start_within_the_limits_earns_points() {
     let good = answer_file("A", &SOLUTION);
     assert_eq!(grade("changed", &[("a", good.as_bytes())]), ["A,5,5,a,"]);

@@ -50,7 +50,8 @@ fn open_command_for_text(labs: Labs, name: String, text: String) -> Result<Comma
         .unwrap_or(text);
     // A Markdown file may also be a scenario in a fenced block.
     let is_guide = looks_like_guide(&text)
-        || (has_extension(&name, "md") && (text.starts_with("---") || !text.contains(FORMAT)));
+        || (has_extension(&name, "md")
+            && (text.trim_start().starts_with("---") || !text.contains(FORMAT)));
     if has_extension(&name, PYTHON.extension) {
         return Ok(Command::Program(ProgramCommand::OpenFiles(vec![text])));
     }

@@ -224,10 +224,12 @@ impl Browser {
     }
 }
 
-/// The site serves a built-in guide's Markdown under another extension.
+/// The site serves a built-in guide's Markdown under another extension, after a blank line.
 fn builtin_guide(path: &str) -> Option<String> {
     let name = path.strip_prefix("guides/")?.strip_suffix(".txt")?;
-    std::fs::read_to_string(lightcone_guides::guides_folder().join(format!("{name}.md"))).ok()
+    std::fs::read_to_string(lightcone_guides::guides_folder().join(format!("{name}.md")))
+        .ok()
+        .map(|text| format!("\n{text}"))
 }
 
 impl Storage for Browser {

@@ -290,6 +290,20 @@ fn a_guide_opens_by_its_path_but_not_by_a_full_address() {
 }
 
 #[test]
+fn a_guide_that_jekyll_has_converted_gets_a_remedy_that_works() {
+    let open =
+        |path, text: &str| Tab::open_in(site_with("../one.txt", text), &format!("#guide={path}"));
+    let whole = format!("\n{}", lesson());
+    let (_, body) = whole.rsplit_once("---\n").expect("front matter");
+    for path in ["../one.md", "../one.txt"] {
+        assert!(open(path, body).notice().contains("Jekyll"), "{path}");
+    }
+    assert_eq!(heading(&open("../one.txt.2", &whole)), "Your turn");
+    let faulty = open("../one.txt", &whole.replace("receive P2", "receive P7"));
+    assert!(faulty.notice().contains("Line 14") && !faulty.notice().contains("Jekyll"));
+}
+
+#[test]
 fn actions_count_and_are_kept_when_the_student_moves_on_without_playing() {
     let scenario = json!({"format": "lightcone/1", "lab": "vector-clocks"});
     let task = |node| {

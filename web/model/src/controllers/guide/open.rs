@@ -103,11 +103,18 @@ pub(super) fn load_guide(page: &Page, source: GuideSource, step: usize, restored
     }
 }
 
+/// Jekyll removes front matter, and also renames such a .md file to .html.
+const JEKYLL_HINT: &str =
+    "If the site uses Jekyll, as GitHub Pages does, add a blank line at the top of the file";
+
 fn fetch_text(page: &Page, path: &str, on_loaded: impl FnOnce(Result<String, String>) + 'static) {
-    let missing = format!(
+    let mut missing = format!(
         "the file “{}” is missing, or you are offline",
         truncate_for_error(path)
     );
+    if path.ends_with(".md") {
+        missing += &format!(". {JEKYLL_HINT}");
+    }
     let on_done = move |bytes: Option<Vec<u8>>| {
         on_loaded(
             bytes
@@ -143,7 +150,12 @@ fn parse_guide_or_answer(
             Ok(guide)
         }
     });
-    Ok((guide.map_err(|errors| format_errors(&errors))?, answer))
+    let may_be_converted =
+        matches!(source, Some(GuideSource::File(_))) && !markdown.trim_start().starts_with("---");
+    match guide.map_err(|errors| format_errors(&errors)) {
+        Err(errors) if may_be_converted => Err(format!("{errors}\n{JEKYLL_HINT}.")),
+        guide => Ok((guide?, answer)),
+    }
 }
 
 fn students_copy(labs: Labs, checked: &Guide) -> Result<Guide, Vec<GuideError>> {
