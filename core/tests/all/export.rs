@@ -348,3 +348,21 @@ fn special_characters_survive_every_export_format() {
         "{tex}"
     );
 }
+
+#[test]
+fn plantuml_warns_only_if_a_png_would_be_cropped() {
+    // The heights are from PlantUML 1.2026.5.
+    for (lab, id, height_px) in [
+        ("vector-clocks", "textbook", 672),
+        ("mesi", "start-contents", 3417),
+        ("queue", "min-replicas", 4620),
+    ] {
+        let (run, index) = run_builtin_with_index(lab, id);
+        let text = plantuml::write(&run, &selected_records(&run, &index, 0, u64::MAX));
+        assert_eq!(
+            text.contains("PLANTUML_LIMIT_SIZE"),
+            height_px > 4096,
+            "{id}"
+        );
+    }
+}

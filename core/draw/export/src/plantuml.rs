@@ -15,6 +15,11 @@ const SLANT_PX: usize = 10;
 const SLANT_ROW_PX: usize = 4;
 const SLANT_PX_MAX: usize = 60;
 
+/// PlantUML's default `PLANTUML_LIMIT_SIZE`.
+const PNG_PX_MAX: usize = 4096;
+/// The average height of a note or a slanted arrow, measured with PlantUML 1.2026.5.
+const ROW_PX: usize = 48;
+
 /// Slants arrows in versions that support it. A non-numeric version is assumed to be a recent
 /// build.
 const SLANT_FUNCTION: &str = "\
@@ -44,6 +49,7 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
             ' reordered messages do not cross. If the receiver did something else first, a note marks the arrival.\n\
             ' Lost messages end in a cross and cannot be slanted. ";
     out += &format!("{} are omitted.\n", sequence.omitted());
+    let header_end = out.len();
     out += SLANT_FUNCTION;
     out += "hide footbox\n";
     if !scenario.title.is_empty() {
@@ -96,6 +102,13 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                 }
             }
         }
+    }
+    if out.lines().filter(|line| line.contains(" : ")).count() * ROW_PX > PNG_PX_MAX {
+        let warning = format!(
+            "' PlantUML may crop a PNG of this at {PNG_PX_MAX} pixels: use -tsvg, raise \
+             PLANTUML_LIMIT_SIZE or export less.\n"
+        );
+        out.insert_str(header_end, &warning);
     }
     out + "@enduml\n"
 }
