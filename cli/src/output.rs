@@ -1,8 +1,8 @@
 //! Writes results to files and to standard output.
 
-use crate::terminal::{Context, Failure, file_error, input_error, write_stderr};
+use crate::terminal::{Context, Failure, bail, file_error, input_error, write_stderr};
 use std::fs::{self, File};
-use std::io::{self, BufWriter, ErrorKind, Write};
+use std::io::{self, BufWriter, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 /// The file name that means standard output.
@@ -64,6 +64,9 @@ impl Sink {
 
 /// Writes a file, or standard output for `-`.
 pub(crate) fn write_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
+    if is_stdout(path) && io::stdout().is_terminal() && str::from_utf8(bytes).is_err() {
+        bail!("a terminal cannot show binary data; redirect it to a file or a pipe");
+    }
     let mut sink = Sink::create(path)?;
     sink.write(bytes)?;
     sink.finish()

@@ -17,7 +17,6 @@ use lightcone_core::export::picture::{missing_characters_warning, tex, text_warn
 use resvg::tiny_skia;
 use resvg::usvg::{self, fontdb};
 use std::collections::BTreeSet;
-use std::io::IsTerminal;
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock};
 
@@ -271,11 +270,6 @@ pub(crate) fn output_format(
     allowed: &[ExportFormat],
 ) -> Result<ExportFormat, Failure> {
     if is_stdout(out) {
-        if matches!(requested, Some(ExportFormat::Png | ExportFormat::Pdf))
-            && std::io::stdout().is_terminal()
-        {
-            bail!("--format: a terminal cannot show binary data; redirect it to a file or a pipe");
-        }
         return Ok(requested.unwrap_or(ExportFormat::Svg));
     }
     let by_extension = out

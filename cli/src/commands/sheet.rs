@@ -1,7 +1,7 @@
 //! `lightcone sheet`.
 
 use crate::input::{read_bytes, read_text, warn_about};
-use crate::output::{check_outputs, write_file};
+use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::PDF_FONTS;
 use crate::terminal::{Context, Failure, bail, file_error, input_error};
 use lightcone_core::base::json::repair;
@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 type Exporter = fn(&ClassSheets) -> Vec<u8>;
 
-/// The formats of the sheets and of the key, by file extension.
+/// The formats of the sheets and of the key, by file extension. Standard output gets the first.
 const SHEET_FORMATS: &[(&str, Exporter)] = &[
     ("pdf", |sheets| {
         write_pages(&sheets.pages(), Theme::Print, sheets.title(), PDF_FONTS)
@@ -24,10 +24,10 @@ const SHEET_FORMATS: &[(&str, Exporter)] = &[
     ("zip", ClassSheets::qti),
 ];
 const ANSWER_KEY_FORMATS: &[(&str, Exporter)] = &[
+    ("csv", |sheets| sheets.key().csv().into_bytes()),
     ("pdf", |sheets| {
         write_pages(&sheets.key_pages(), Theme::Print, sheets.title(), PDF_FONTS)
     }),
-    ("csv", |sheets| sheets.key().csv().into_bytes()),
 ];
 
 #[derive(clap::Args)]
@@ -50,10 +50,10 @@ pub(crate) struct Options {
     /// Take the seeds from this column
     #[arg(long, value_name = "HEADER")]
     seed_column: Option<String>,
-    /// Write the sheets as .pdf, .xml (Moodle) or .zip (QTI 2.1); can be repeated
+    /// Write the sheets as .pdf (also for -), .xml (Moodle) or .zip (QTI 2.1); can be repeated
     #[arg(short, long, value_name = "FILE")]
     output: Vec<PathBuf>,
-    /// Write the answer key as .pdf or .csv; can be repeated
+    /// Write the answer key as .pdf or .csv (also for -); can be repeated
     #[arg(long, value_name = "FILE")]
     answers: Vec<PathBuf>,
 }
@@ -131,8 +131,10 @@ fn read_class_list(path: &Path) -> Result<String, Failure> {
 
 fn exporter_for(path: &Path, formats: &[(&str, Exporter)]) -> Result<Exporter, Failure> {
     let found = formats.iter().find(|(extension, _)| {
-        path.extension()
-            .is_some_and(|actual| actual.eq_ignore_ascii_case(extension))
+        is_stdout(path)
+            || path
+                .extension()
+                .is_some_and(|actual| actual.eq_ignore_ascii_case(extension))
     });
     let extensions: Vec<&str> = formats.iter().map(|(extension, _)| *extension).collect();
     let to_failure = || {

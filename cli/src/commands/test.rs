@@ -4,9 +4,9 @@ mod formats;
 
 use crate::child::Limits;
 use crate::input::{file_name, open, read_text};
-use crate::output::{check_outputs, write_file};
+use crate::output::{check_outputs, is_stdout, write_file};
 use crate::terminal::{
-    BOLD, Context, ERROR_STYLE, FAINT, Failure, SUCCESS_STYLE, escape_controls, file_error,
+    BOLD, Context, ERROR_STYLE, FAINT, Failure, SUCCESS_STYLE, bail, escape_controls, file_error,
     input_error, shell_quote, show_progress, show_progress_bar, width,
 };
 use crate::testing::worker::{self, Extras, Outcome, Tester};
@@ -59,6 +59,9 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if options.worker {
         return worker::serve();
+    }
+    if options.output.as_deref().is_some_and(is_stdout) {
+        bail!("-o needs a folder, not - (standard output)");
     }
     let inputs = [&options.program].into_iter().chain(&options.tests);
     let stream = check_outputs(

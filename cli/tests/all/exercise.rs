@@ -278,3 +278,17 @@ fn a_gradebook_gives_its_names_and_says_which_columns_were_used() {
         "{notes}"
     );
 }
+
+#[test]
+fn sheets_and_their_key_go_to_standard_output() {
+    let sheet = temp_file(
+        "piped.json",
+        r#"{"format":"lightcone-sheet/1","tasks":[{"lab":"mesi","kind":"states"}]}"#,
+    );
+    for (option, name) in [("-o", "piped.pdf"), ("--answers", "piped.csv")] {
+        let file = temp_file(name, "");
+        let output = lightcone(&["sheet", &sheet, option, "-", option, &file]);
+        assert!(output.status.success(), "{}", stderr(&output));
+        assert_eq!(output.stdout, std::fs::read(file).expect("a file"));
+    }
+}
