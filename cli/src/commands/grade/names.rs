@@ -3,19 +3,32 @@
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, WINDOWS_1252};
-use yore::code_pages::CP850;
+use yore::CodePage;
+use yore::code_pages::{CP737, CP850, CP852, CP857};
 
 /// Two East Asian characters. No Western name has this many accented letters in a row.
 const FOREIGN_RUN_BYTES: usize = 4;
 /// The start of Unicode's Greek block.
 const FIRST_NON_LATIN: char = '\u{370}';
 
+/// Includes the ordinal signs, as in nº 2.
+const WESTERN_LETTERS: &str = "àáâãäåæçèéêëìíîïðñòóôõöøùúûüýþßœšžªº";
+/// Each with the letters of its languages. The first wins a tie: it has all Latin letters of code
+/// page 437, which the ZIP format prescribes, in the same places.
+const LATIN_ENCODINGS: [(NameEncoding, &str); 4] = [
+    (NameEncoding::Dos(850, &CP850), WESTERN_LETTERS),
+    (NameEncoding::Other(WINDOWS_1252), WESTERN_LETTERS),
+    (NameEncoding::Dos(857, &CP857), "âçğıİöşü"),
+    (
+        NameEncoding::Dos(852, &CP852),
+        "áâäăąćčďđéěęíîľłńňóôöőřśšşťţúüůűýźżž",
+    ),
+];
+
 #[derive(Clone, Copy)]
 pub(super) enum NameEncoding {
     Utf8,
-    /// It has all Latin letters of code page 437, which the ZIP format prescribes, in the same
-    /// places.
-    Cp850,
+    Dos(u16, &'static dyn CodePage),
     Other(&'static Encoding),
 }
 
@@ -29,9 +42,12 @@ impl NameEncoding {
         if sample.is_empty() {
             return NameEncoding::Utf8;
         }
+        if is_greek(&CP737.decode(&sample)) {
+            return NameEncoding::Dos(737, &CP737);
+        }
         let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
         detector.feed(&sample, true);
-        // The detector knows no Western DOS code page, so it is only trusted with words in other
+        // The detector knows no Latin DOS code page, so it is only trusted with words in other
         // scripts. A few Japanese names look Western to it without a hint.
         let guesses =
             [None, Some(&b"jp"[..])].map(|domain| detector.guess(domain, Utf8Detection::Deny));
@@ -41,18 +57,15 @@ impl NameEncoding {
         {
             return NameEncoding::Other(guess);
         }
-        let windows = NameEncoding::Other(WINDOWS_1252);
-        let oddities = |encoding: NameEncoding| count_oddities(&encoding.decode(&sample));
-        if oddities(windows) < oddities(NameEncoding::Cp850) {
-            windows
-        } else {
-            NameEncoding::Cp850
-        }
+        LATIN_ENCODINGS
+            .into_iter()
+            .min_by_key(|(encoding, letters)| count_oddities(&encoding.decode(&sample), letters))
+            .map_or(NameEncoding::Utf8, |(encoding, _)| encoding)
     }
 
     pub(super) fn decode(self, name: &[u8]) -> String {
         match (self, str::from_utf8(name)) {
-            (NameEncoding::Cp850, Err(_)) => CP850.decode(name).into(),
+            (NameEncoding::Dos(_, page), Err(_)) => page.decode_lossy(name).into(),
             (NameEncoding::Other(encoding), Err(_)) => {
                 encoding.decode_without_bom_handling(name).0.into()
             }
@@ -64,7 +77,7 @@ impl NameEncoding {
     pub(super) fn warning(self) -> Option<String> {
         let name = match self {
             NameEncoding::Utf8 => return None,
-            NameEncoding::Cp850 => "code page 850",
+            NameEncoding::Dos(number, _) => &format!("code page {number}"),
             NameEncoding::Other(encoding) => encoding.name(),
         };
         Some(format!(
@@ -73,57 +86,109 @@ impl NameEncoding {
     }
 }
 
-/// Whether at least a third of the words that depend on the encoding have no Latin letter.
+/// The words that depend on the encoding.
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| c.is_ascii() && !c.is_ascii_alphabetic())
+        .filter(|word| !word.is_ascii())
+}
+
+/// Whether most words have a Greek ending and, unless they are in capitals, one accent. The letters
+/// alone would not do, since Russian uses the same bytes.
+fn is_greek(text: &str) -> bool {
+    let fits = |word: &&str| {
+        let accents = word.matches(|c| "άέήίόύώΆΈΉΊΌΎΏ".contains(c)).count();
+        word.chars().count() > 2
+            && word.chars().all(|c| ('Ά'..='ώ').contains(&c))
+            && word.ends_with(|c| "αάηήοόυύωώςΗΥΣ".contains(c))
+            && (accents == 1 || word.chars().all(char::is_uppercase))
+    };
+    2 * words(text).filter(fits).count() > words(text).count()
+}
+
+/// Whether at least a third of the words have no Latin letter.
 fn gives_other_script(encoding: &'static Encoding, names: &[u8]) -> bool {
     let (text, _) = encoding.decode_without_bom_handling(names);
-    let words = || {
-        text.split(|c: char| c.is_ascii() && !c.is_ascii_alphabetic())
-            .filter(|word| !word.is_ascii())
-    };
     let is_foreign = |word: &&str| {
         word.chars().all(|c| c >= FIRST_NON_LATIN)
             && encoding.encode(word).0.len() >= FOREIGN_RUN_BYTES
     };
-    3 * words().filter(is_foreign).count() >= words().count()
+    3 * words(&text).filter(is_foreign).count() >= words(&text).count()
 }
 
-/// Counts what a wrong code page makes of accented letters: symbols, and capitals within a word.
-fn count_oddities(text: &str) -> usize {
-    let pairs = [' '].into_iter().chain(text.chars()).zip(text.chars());
-    pairs
-        .filter(|(previous, c)| {
-            !c.is_ascii() && (!c.is_alphabetic() || c.is_uppercase() && previous.is_lowercase())
-        })
-        .count()
+/// Counts what a wrong code page makes of accented letters: characters other than `letters`,
+/// capitals within a word, and vowels in unusual places.
+fn count_oddities(text: &str, letters: &str) -> usize {
+    let letters = letters.to_uppercase() + letters;
+    let is_odd = |&&[previous, c, next]: &&[char; 3]| match c {
+        _ if c.is_ascii() => false,
+        _ if !letters.contains(c) || c.is_uppercase() && previous.is_lowercase() => true,
+        _ if c.is_uppercase() && previous.is_uppercase() && next.is_lowercase() => true,
+        // The Western code pages have these in the places of ł, ć, Ł, ń, ı, ğ and Ğ.
+        'ê' | 'å' | 'õ' | 'ä' if "aeioy".contains(previous) => true,
+        'ê' => "oóy".contains(next),
+        'Ø' => "aou".contains(next),
+        'õ' => next == 's',
+        'ì' | 'º' | 'ª' => next.is_alphabetic(),
+        _ => false,
+    };
+    let padded: Vec<char> = format!(" {text} ").chars().collect();
+    padded.array_windows().filter(is_odd).count()
 }
 
-#[test]
-fn names_in_code_pages_are_decoded() {
-    let western = [
-        "Müller/Möller.py",
-        "Søren/João.py",
-        "Weiß/a.py",
-        "Weiß/Jääskeläinen.py",
-        "Çelik",
-        "Émile",
-        "Óscar",
-        "Ødegaard",
-    ];
-    let western = western.map(|name| (CP850.encode_lossy(name, b'?'), name));
-    let others = [
-        (WINDOWS_1252, "Müller/José.py"),
-        (encoding_rs::IBM866, "Иванова Мария/lock.py"),
-        (encoding_rs::SHIFT_JIS, "田中太郎/課題.py"),
-        (encoding_rs::GBK, "王小明/作业.py"),
-        (encoding_rs::EUC_KR, "김민준/과제.py"),
-    ];
-    for (bytes, name) in western
-        .into_iter()
-        .chain(others.map(|(encoding, name)| (encoding.encode(name).0, name)))
-    {
-        assert_eq!(
-            NameEncoding::detect([&*bytes].into_iter()).decode(&bytes),
-            name
-        );
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Checks each name alone, and all of them as one class.
+    fn assert_decoded(names: &str, encode: impl Fn(&str) -> Vec<u8>) {
+        for name in names.split(", ").chain([names]) {
+            let bytes = encode(name);
+            let encoding = NameEncoding::detect([&*bytes].into_iter());
+            assert_eq!(encoding.decode(&bytes), name);
+        }
+    }
+
+    #[test]
+    fn names_in_dos_code_pages_are_decoded() {
+        let classes: [(&dyn CodePage, &str); 4] = [
+            (
+                &CP850,
+                "Müller/Möller.py, Søren/João.py, Weiß/a.py, Weiß/Jääskeläinen.py, Çelik, Émile, \
+                 Óscar, Ødegaard, Øystein Håland, Inês Simões, Corrêa, Niccolò Calì, MUÑOZ, Loïc, \
+                 Þórður, Tõnu, geändert, Mª José, 1º trabalho, Exercício nº 2, Lê",
+            ),
+            (
+                &CP852,
+                "Michał Wójcik/zadanie.py, Łukasz Nowak, Kamińska, Dąbrowski, Wiśniewska, Paweł, \
+                 Małgorzata Woźniak, Jędrzej Żak, Grażyna, Kozłowski/ćwiczenie.py, DĄBROWSKA GRAŻYNA, \
+                 Tomáš Černý, Petrović, Szűcs Gábor",
+            ),
+            (
+                &CP857,
+                "Ayşe Yılmaz/ödev.py, İbrahim Öztürk, Çağla Doğan, Barış Şahin, Yıldırım, Aydın, \
+                 Oğuz Kılıç, Gülşen, ALİ ERDOĞAN",
+            ),
+            (
+                &CP737,
+                "Γιώργος Παπαδόπουλος/εργασία.py, Μαρία Οικονόμου, Ελένη Βλάχου, Άννα Παππά, \
+                 Νίκος/lock.py, ΔΗΜΗΤΡΗΣ ΓΕΩΡΓΙΟΥ",
+            ),
+        ];
+        for (page, names) in classes {
+            assert_decoded(names, |name| page.encode_lossy(name, b'?').into());
+        }
+    }
+
+    #[test]
+    fn names_in_other_encodings_are_decoded() {
+        for (encoding, names) in [
+            (WINDOWS_1252, "Müller/José.py, Møller, Anaïs"),
+            (encoding_rs::IBM866, "Иванова Мария/lock.py, Денис Кравчук"),
+            (encoding_rs::SHIFT_JIS, "田中太郎/課題.py"),
+            (encoding_rs::GBK, "王小明/作业.py"),
+            (encoding_rs::EUC_KR, "김민준/과제.py"),
+        ] {
+            assert_decoded(names, |name| encoding.encode(name).0.into());
+        }
     }
 }
