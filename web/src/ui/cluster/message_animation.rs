@@ -153,35 +153,38 @@ impl MessageAnimation {
     }
 
     fn update_positions(&self, now_us: f64) {
-        let mut element = self
-            .0
-            .messages_element
-            .cast::<Element>()
-            .and_then(|l| l.first_element_child());
-        for (marker, (a, b)) in &*self.0.markers.borrow() {
-            let Some(e) = element else { break };
+        let state = &self.0;
+        for (element, (marker, (a, b))) in
+            children(&state.messages_element).zip(&*state.markers.borrow())
+        {
             let (x, y) = lerp(*a, *b, marker.progress(now_us));
-            let _ = e.set_attribute(
-                "transform",
-                &format!("translate({} {})", format_number(x), format_number(y)),
-            );
-            element = e.next_element_sibling();
+            let transform = format!("translate({} {})", format_number(x), format_number(y));
+            update_attribute(&element, "transform", &transform);
         }
-        let mut element = self
-            .0
-            .timers_element
-            .cast::<Element>()
-            .and_then(|l| l.first_element_child());
-        for arc in &*self.0.timer_arcs.borrow() {
-            let Some(e) = element else { return };
-            let _ = e.set_attribute(
+        for (element, arc) in children(&state.timers_element).zip(&*state.timer_arcs.borrow()) {
+            // Most frames shorten a timer by less than a pixel.
+            let length = arc
+                .remaining_px(&state.boxes.borrow()[arc.process], now_us)
+                .round();
+            update_attribute(
+                &element,
                 "stroke-dasharray",
-                &format!(
-                    "{} 9999",
-                    format_number(arc.remaining_px(&self.0.boxes.borrow()[arc.process], now_us))
-                ),
+                &format!("{} 9999", format_number(length)),
             );
-            element = e.next_element_sibling();
         }
+    }
+}
+
+fn children(parent: &NodeRef) -> impl Iterator<Item = Element> {
+    let first = parent
+        .cast::<Element>()
+        .and_then(|parent| parent.first_element_child());
+    std::iter::successors(first, Element::next_element_sibling)
+}
+
+/// Even the same value would make the browser compute styles and paint again.
+fn update_attribute(element: &Element, name: &str, value: &str) {
+    if element.get_attribute(name).as_deref() != Some(value) {
+        let _ = element.set_attribute(name, value);
     }
 }

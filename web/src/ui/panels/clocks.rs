@@ -122,28 +122,16 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
 
 /// A clock, with the entries that differ from `before` in bold.
 fn render_clock(clock: &[u32], before: &[u32]) -> Html {
-    let entry = |(i, value): (usize, &u32)| {
-        html! {
-            <>
-                if i > 0 {
-                    { ", " }
-                }
-                if before.get(i) == Some(value) {
-                    { value }
-                } else {
-                    <b>{ value }</b>
-                }
-            </>
-        }
+    // A table has hundreds of clocks, and one text is much faster to compare than a tree.
+    let entry = |(i, value): (usize, &u32)| match before.get(i) == Some(value) {
+        true => value.to_string(),
+        false => format!("<b>{value}</b>"),
     };
-    let entries: Html = clock.iter().enumerate().map(entry).collect();
-    if clock.len() == 1 {
-        entries
-    } else {
-        html! {
-            <span class="clock">{ "(" }{ entries }{ ")" }</span>
-        }
+    let mut html = Vec::from_iter(clock.iter().enumerate().map(entry)).join(", ");
+    if clock.len() > 1 {
+        html = format!("<span class=\"clock\">({html})</span>");
     }
+    Html::from_html_unchecked(html.into())
 }
 
 #[component]

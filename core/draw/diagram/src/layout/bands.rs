@@ -287,16 +287,23 @@ impl Painter {
             } else {
                 3.5
             };
-            let places = xs.chain([preferred_x.max(first)]).map(|x| {
-                (
-                    at(x).padded(margin, 0.0),
-                    (x - preferred_x).abs() * 0.000_3 - LANE_COST,
+            let cheapest = |xs: &mut dyn Iterator<Item = f32>| {
+                let places = xs.map(|x| {
+                    (
+                        at(x).padded(margin, 0.0),
+                        (x - preferred_x).abs() * 0.000_3 - LANE_COST,
+                    )
+                });
+                self.placer.cheapest(
+                    &mut places.filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST),
+                    cost_max,
                 )
-            });
-            self.placer.cheapest(
-                &mut places.filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST),
-                cost_max,
-            )
+            };
+            // This runs in every frame, and the preferred place is usually free.
+            let preferred = || std::iter::once(preferred_x.max(first));
+            cheapest(&mut preferred())
+                .filter(|(rect, _)| self.placer.crossings(rect, None) == 0.0)
+                .or_else(|| cheapest(&mut xs.chain(preferred())))
         };
         let Some((rect, cost)) = place else {
             return false;

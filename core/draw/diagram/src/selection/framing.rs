@@ -3,6 +3,7 @@
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
+use crate::lanes::Lanes;
 use crate::overview::Compression;
 use crate::scale::{LabelRoom, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, axis_length};
@@ -11,6 +12,7 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{NodeId, RecordId};
+use std::cell::LazyCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -73,17 +75,21 @@ impl Framing {
         (view.lit, view.scale) = (run.cited_records(), None);
         let expanded = chooser.groups_to_expand(&view);
         view.expanded = view.expanded_after_toggling(&expanded);
-        let content = Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX);
+        let content = LazyCell::new(|| {
+            Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX)
+        });
         let level = chooser.level(&view);
-        let mark_count = content.marks.len();
-        let is_crowded = content.lanes.count() > UNCROWDED_LANES_MAX;
-        if is_crowded && view.folded && !run.scenario().lab.capabilities().drawing {
-            view.left_out = idle_lanes(&content);
-        }
+        let may_be_summary =
+            level == DetailLevel::Automatic && content.marks.len() <= SUMMARY_MARKS_MAX;
+        let is_crowded = Lanes::of(run, index, &view).count() > UNCROWDED_LANES_MAX;
+        let hides_idle = is_crowded && view.folded && !run.scenario().lab.capabilities().drawing;
+        let idle = hides_idle.then(|| idle_lanes(&content));
+        drop(content);
+        view.left_out = idle.unwrap_or(view.left_out);
         let has_own_order = !view.order.is_empty();
         let summary = match level {
             DetailLevel::Summary => Some(Candidate::new(&chooser, view.clone())),
-            DetailLevel::Automatic if mark_count <= SUMMARY_MARKS_MAX => {
+            _ if may_be_summary => {
                 Some(Candidate::new(&chooser, view.clone())).filter(Candidate::is_clear_summary)
             }
             _ => None,
