@@ -5,6 +5,7 @@
  * @typedef {object} Card
  * @property {string} lab
  * @property {string} title
+ * @property {string} introduction The title of the run in the picture.
  * @property {string} text
  * @property {string} link
  * @property {{ width: number, svg: string }[]} pictures From narrow to wide.
@@ -48,5 +49,15 @@ customElements.define('lab-thumbnail', class extends HTMLElement {
   }
 });
 
-const list = document.querySelector('#loading:not(.linked) .labs');
-if (list) void cards().then((all) => list.append(...all.map(renderCard)));
+/** A link to a lab's introduction shows only that lab's card, under the title of the run. */
+async function showCards() {
+  const list = document.querySelector('#loading .labs');
+  if (!list?.matches('.linked *')) {
+    list?.append(...(await cards()).map(renderCard));
+  } else if (/^#lab=[\w-]+&scenario=intro$/.test(location.hash)) {
+    const card = (await cards()).find(({ link }) => link === location.hash);
+    if (card) list.append(renderCard({ ...card, title: card.introduction }));
+  }
+}
+
+void showCards();

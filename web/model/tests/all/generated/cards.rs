@@ -17,6 +17,9 @@ pub(super) fn to_json() -> Result<String, String> {
 }
 
 fn card(spec: &LabSpec) -> Result<Value, String> {
+    let introduction = BUILT_IN
+        .parse(&spec.introduction().unwrap().json())
+        .unwrap();
     let mut pictures = Vec::new();
     for width in WIDTHS_PX {
         let (scene, _) = lay_out_first_scenario(BUILT_IN, spec.id, width, HEIGHT_PX)
@@ -24,7 +27,7 @@ fn card(spec: &LabSpec) -> Result<Value, String> {
         pictures.push(json!({ "width": width, "svg": write_svg(&scene, width) }));
     }
     Ok(
-        json!({ "lab": spec.id, "title": spec.title, "text": card_text(spec), "link": card_link(spec), "pictures": pictures }),
+        json!({ "lab": spec.id, "title": spec.title, "introduction": introduction.title, "text": card_text(spec), "link": card_link(spec), "pictures": pictures }),
     )
 }
 
