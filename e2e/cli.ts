@@ -5,11 +5,10 @@ import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '..');
 
-/** Returns the path of a debug or release build. LIGHTCONE_CLI overrides the debug build. */
-export function buildCli(release = false): string {
-  if (process.env.LIGHTCONE_CLI && !release) return process.env.LIGHTCONE_CLI;
+/** Returns the path of a debug build, or LIGHTCONE_CLI. */
+export function buildCli(): string {
+  if (process.env.LIGHTCONE_CLI) return process.env.LIGHTCONE_CLI;
   const args = ['build', '-p', 'lightcone', '--message-format=json-render-diagnostics'];
-  if (release) args.push('--release');
   const out = execFileSync(process.env.CARGO || 'cargo', args, {
     cwd: ROOT,
     maxBuffer: 1 << 28,

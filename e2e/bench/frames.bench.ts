@@ -35,7 +35,7 @@ test('time per frame', async ({ page, browser }) => {
     const [site, other] = [await serve(folder), await browser.newPage()];
     await other.goto(site.url);
     reference = (await measure(other))[0]!;
-    console.log(`RaftScope: ${reference.toFixed(1)} ms per frame (aim for raft-lock: half of that)`);
+    console.log(`RaftScope: ${reference.toFixed(1)} ms per frame (aim for raft-lock: 0.3 times that)`);
     await other.close();
     await site.close();
   }

@@ -59,7 +59,7 @@ for (const [events, target] of [
   [100_000, 600],
 ] as const) {
   test(`${events} events`, async ({ page }) => {
-    const program = buildCli(true);
+    const program = buildCli();
     const scenario = long(events);
     await start(page);
     // From loading to the first frame of the complete run.

@@ -2,7 +2,7 @@
 //! grading.
 
 use crate::bundle::{self, BuildKind};
-use crate::process::{Failure, cargo, command, on_path, output, run as run_command};
+use crate::process::{Failure, cargo, command, on_path, output, run as run_command, target_folder};
 use crate::tools::node;
 use std::path::Path;
 use std::process::{Command, ExitCode};
@@ -73,7 +73,10 @@ fn programs(root: &Path) -> Result<(), String> {
 fn page(root: &Path) -> Result<(), String> {
     let mut bench = node::playwright(root, &["test", "--config", "playwright.bench.config.ts"])?;
     let site = bundle::build_for_tests(root, BuildKind::Release)?;
-    // One benchmark compares the page with it, and would run out of time if it had to build it.
     run_command(&mut cargo(root, &["build", "--release", "-p", "lightcone"]))?;
+    bench.env(
+        "LIGHTCONE_CLI",
+        target_folder(root).join("release/lightcone"),
+    );
     run_command(bench.env("LIGHTCONE_SITE", site))
 }
