@@ -84,10 +84,11 @@ export function createPartLoader(files) {
     downloads.delete(name);
   }
 
-  // The link's lab is downloaded together with the shell. The app asks for it again, and reports a failure.
+  // The link's parts are downloaded together with the shell. The app asks for them again, and reports a failure.
   if (self.document) {
     const linked = /[#&](?:lab|guide)=([\w-]+)/.exec(location.hash)?.[1];
     if (linked && names.includes(linked)) void download(linked);
+    if (/[#&](guide|x)=|[?&]present/.test(location.href)) void download('teaching');
   }
 
   // Without a name, these mean all parts.

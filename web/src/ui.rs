@@ -4,6 +4,9 @@
 //! [`Command`](lightcone_model::command::Command). [`app::start`] passes it to the
 //! [`Page`](lightcone_model::page::Page).
 
+#[macro_use]
+mod deferred;
+
 mod app;
 mod branches;
 mod challenge;

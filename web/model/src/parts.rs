@@ -1,12 +1,13 @@
 //! Says which parts of a split build a link or a command needs.
 //!
-//! The shell can play a run and act on it. Each lab is a part, and so are programs, scripts and all
-//! other tools.
+//! The shell can play a run and act on it. Each lab is a part, and so are the constants of
+//! [`Part`] and all other tools.
 
 use crate::branches::BranchCommand;
 use crate::command::{Command, SessionCommand};
 use crate::controllers::experiment::{self, ExperimentCommand};
 use crate::controllers::guide::{guide_from_hash, initial_lab};
+use crate::documents::ExerciseCommand;
 use crate::guide::GuideCommand;
 use crate::page::has_stored_session;
 use crate::platform::Platform;
@@ -15,7 +16,6 @@ use crate::report;
 use crate::screen::{ScreenCommand, Sheet};
 use crate::session::Session;
 use crate::share_link::{Link, LinkTarget, lab_id_in_json};
-use crate::storage::Storage;
 use lightcone_scenario::Labs;
 use lightcone_script as script;
 
@@ -31,6 +31,10 @@ pub enum Part {
 
 impl Part {
     const SCRIPT: Part = Part::Named("script");
+    /// What a click on the lab screen opens, such as a section's long form.
+    pub const DETAILS: Part = Part::Named("details");
+    /// Guides, exercises and presentations.
+    const TEACHING: Part = Part::Named("teaching");
     /// Runs and shows a program, but does not edit it.
     pub const PROGRAM: Part = Part::Named("program");
 }
@@ -47,35 +51,33 @@ pub fn for_startup(platform: &dyn Platform) -> Vec<Part> {
 /// Whether the page will start with nothing but the run of its link.
 pub fn starts_with_plain_run(platform: &dyn Platform) -> bool {
     let link = Link::parse(platform.labs(), &platform.url_fragment());
-    !opens_tools_at_startup(platform)
-        && !opens_tools(platform, &link)
-        && link.value("guide").is_none()
+    !opens_tools_at_startup(platform) && !opens_tools(platform, &link) && !teaches(platform, &link)
+}
+
+fn teaches(platform: &dyn Platform, link: &Link) -> bool {
+    let request = link.value("guide").or(link.value("x"));
+    request.or(platform.query_param("present")).is_some()
 }
 
 /// A reload may restore any tool, but finds the parts in the cache.
 fn opens_tools_at_startup(platform: &dyn Platform) -> bool {
     platform.is_reload_or_history_navigation()
-        || platform.query_param("present").is_some()
         || platform
             .query_param("embed")
             .is_some_and(|parts| parts.contains("code"))
 }
 
-/// Whether a link opens an exercise, an experiment, or a stored session with whatever its branches contain.
+/// Whether a link opens an experiment, or a stored session with whatever its branches contain.
 fn opens_tools(platform: &dyn Platform, link: &Link) -> bool {
-    link.value("x").is_some()
-        || experiment::linked_text(link).is_some()
-        || has_stored_session(platform)
+    experiment::linked_text(link).is_some() || has_stored_session(platform)
 }
 
 /// The parts that open the current address.
 pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
     let fragment = platform.url_fragment();
-    if fragment.is_empty() {
-        return vec![Part::Named(platform.labs().native[0].spec().id)];
-    }
     let link = Link::parse(platform.labs(), &fragment);
-    match &link.target {
+    let mut parts = match &link.target {
+        _ if fragment.is_empty() => vec![Part::Named(platform.labs().native[0].spec().id)],
         _ if link.has_program(platform.labs()) => vec![Part::All, Part::Interpreter],
         _ if opens_tools(platform, &link) => vec![Part::All],
         LinkTarget::Builtin(lab, _) => vec![lab_part(platform.labs(), Some(lab))],
@@ -99,7 +101,9 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
                 .map(|(source, _)| initial_lab(platform.labs(), source).id),
         )],
         LinkTarget::Invalid(..) => vec![Part::All],
-    }
+    };
+    parts.extend(teaches(platform, &link).then_some(Part::TEACHING));
+    parts
 }
 
 fn lab_part(labs: Labs, id: Option<&str>) -> Part {
@@ -119,6 +123,9 @@ pub(crate) fn of_handler(command: &Command) -> Option<Part> {
     use BranchCommand::{Compare, CompareWithNew, ToggleCompareWithOriginal};
     match command {
         Command::OpenBuiltin(spec, _) if spec.program.is_none() => Some(Part::Named(spec.id)),
+        Command::Situation(_) => Some(Part::DETAILS),
+        Command::Exercise(ExerciseCommand::Select(_) | ExerciseCommand::Close)
+        | Command::Guide(_) => Some(Part::TEACHING),
         Command::Screen(
             ScreenCommand::OpenTool(Some(_))
             | ScreenCommand::ShowSheet(Sheet::Code | Sheet::Script),
@@ -131,7 +138,6 @@ pub(crate) fn of_handler(command: &Command) -> Option<Part> {
         | Command::Experiment(_)
         | Command::Explore(_)
         | Command::ExportDialog(_)
-        | Command::Guide(_)
         | Command::Help { .. }
         | Command::History(_)
         | Command::Imported(_)
@@ -169,7 +175,6 @@ pub(crate) fn of_handler(command: &Command) -> Option<Part> {
         | Command::Session(_)
         | Command::SetNetwork(..)
         | Command::SetSetupField(..)
-        | Command::Situation(_)
         | Command::StartScreen
         | Command::ToggleCut
         | Command::ToggleSwitch(_)
@@ -182,18 +187,18 @@ pub(crate) fn of_handler(command: &Command) -> Option<Part> {
 pub(crate) fn for_command(
     command: &Command,
     session: &Session,
-    storage: &dyn Storage,
+    platform: &dyn Platform,
 ) -> Vec<Part> {
     let runs_python = match command {
         Command::Program(ProgramCommand::Gallery { .. }) | Command::StartScreen => false,
         Command::Program(_) => true,
-        Command::Report { open } => *open && report::has_program(storage),
+        Command::Report { open } => *open && report::has_program(platform.storage()),
         Command::Guide(GuideCommand::Loaded { text, .. }) if text.contains("```program") => true,
         Command::Experiment(
             ExperimentCommand::Open(Some(text)) | ExperimentCommand::Type(text),
         ) if script::lab_id(text).is_some_and(|id| id.contains('/')) => true,
         Command::WithWarnings(command, _) => {
-            for_command(command, session, storage).contains(&Part::Interpreter)
+            for_command(command, session, platform).contains(&Part::Interpreter)
         }
         // So far, the program may only have played its recording.
         _ => session.program().is_some(),
@@ -203,7 +208,24 @@ pub(crate) fn for_command(
         session.is_holding().then_some(Part::SCRIPT),
         of_handler(command),
     ];
-    parts.into_iter().flatten().collect()
+    let mut parts = Vec::from_iter(parts.into_iter().flatten());
+    if let Command::Guide(GuideCommand::Loaded { text, .. }) = command {
+        parts.push(for_guide(platform.labs(), text));
+    }
+    parts
+}
+
+/// Parsing a guide already runs its labs, so this goes by the text. Most guides name one lab, and
+/// only load its scenarios.
+fn for_guide(labs: Labs, text: &str) -> Part {
+    let reaches_further = |line: &str| {
+        ["```scenario", "```program"]
+            .iter()
+            .any(|block| line.contains(block))
+            || (line.contains("load ") && line.contains('/'))
+    };
+    let lab = text.lines().find_map(|line| line.strip_prefix("lab: "));
+    lab_part(labs, lab.filter(|_| !text.lines().any(reaches_further)))
 }
 
 /// Whether a command only looks at the open run, so that it never has to wait.

@@ -13,7 +13,9 @@ use lightcone_core::diagram::svg::write_plain;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::export::picture;
 use lightcone_model::command::Command;
+use lightcone_model::documents::ExerciseId;
 use lightcone_model::page::Page;
+use lightcone_split::split_point;
 use yew::prelude::*;
 
 /// Typing must pause this long before the preview is updated.
@@ -165,15 +167,19 @@ pub(crate) fn view(page: &Page, on_command: &Callback<Command>) -> Html {
             <ReportDialog {editor} model={page.store.model()} {on_command} />
         };
     }
-    if page.documents.sheets_open {
-        return html! {
+    html! {
+        if page.documents.sheets_open {
             <SheetDialog model={page.store.model()} {on_command} />
-        };
+        }
     }
-    let Some(exercise_id) = page.documents.exercise_id else {
-        return html! {};
-    };
+}
 
+#[split_point("teaching")]
+pub(crate) fn exercise_view(
+    page: &Page,
+    exercise_id: ExerciseId,
+    on_command: &Callback<Command>,
+) -> Html {
     html! {
         <ExerciseDialog
             model={page.store.model()}

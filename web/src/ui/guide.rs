@@ -25,7 +25,7 @@ fn html_paragraph(html: &str) -> yew::Html {
     }
 }
 
-#[split_point("tools")]
+#[split_point("teaching")]
 pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -> Html {
     let is_presentation = page.mode == PageMode::Presentation;
     html! {
@@ -36,7 +36,7 @@ pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -
 }
 
 /// The button for the panes and sections that a step does not need.
-#[split_point("tools")]
+#[split_point("teaching")]
 pub(crate) fn controls_button(player: &GuidePlayer, on_command: &Callback<Command>) -> Html {
     let onclick = send(on_command, Command::Guide(GuideCommand::ToggleAllControls));
     html! {

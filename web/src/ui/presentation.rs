@@ -15,7 +15,7 @@ use lightcone_split::split_point;
 use yew::prelude::*;
 
 /// The slide, a guide's text and the speaker's buttons. `static/speaker.js` mirrors the cue.
-#[split_point("tools")]
+#[split_point("teaching")]
 pub(crate) fn view(page: &Page, canvas: &NodeRef, on_command: &Callback<Command>) -> Html {
     let SpeakerCue { says, notes, next } = SpeakerCue::current(page);
     let onclick = on_command.filter_reform(|e: MouseEvent| {

@@ -24,6 +24,7 @@ use lightcone_protocol::{
 use lightcone_python_rpc::{Clock, Environment, Failure, Role};
 use lightcone_scenario::{ONE_PER_CLASS, Scenario};
 use lightcone_spec::{DisabledScenario, LabSpec, ProgramError, Setup, Value};
+use lightcone_split::split_point;
 use resize::resized;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -66,6 +67,7 @@ pub(crate) fn loaded_program(lab: &dyn Lab) -> Option<&'static LoadedProgram> {
         .rfind(|entry| std::ptr::eq(entry.lab.spec, lab.spec()))
 }
 
+#[split_point("program")]
 fn load(
     text: &str,
     processes: Option<&str>,
@@ -109,6 +111,7 @@ pub(crate) fn run_module(source: &ProgramSource) -> Result<String, Failure> {
 }
 
 /// Runs a file's module.
+#[split_point("program")]
 pub(crate) fn describe(
     text: &str,
     role: Role,

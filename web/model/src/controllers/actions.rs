@@ -144,6 +144,7 @@ pub(crate) fn request_from_arrow(
 }
 
 /// Triggers the lab's situation with index `index`.
+#[split_point("details")]
 pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
     let situations = page.store.read().run().situations();
     let Some(situation) = situations.into_iter().nth(index) else {

@@ -42,7 +42,7 @@ impl DocumentDialogs {
     }
 }
 
-#[split_point("tools")]
+#[split_point("teaching")]
 pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
     match command {
         ExerciseCommand::Open => {

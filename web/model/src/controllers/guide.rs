@@ -114,7 +114,7 @@ pub(crate) fn check_progress(page: &mut Page) {
     }
 }
 
-#[split_point("tools")]
+#[split_point("teaching")]
 pub(crate) fn handle(page: &mut Page, command: GuideCommand) {
     let result = match command {
         GuideCommand::Open => return start_builtin_guide(page, page.store.read().lab().spec().id),
@@ -193,7 +193,6 @@ pub(crate) fn handle(page: &mut Page, command: GuideCommand) {
 pub(crate) fn open_linked_guide(page: &mut Page) {
     if guide_from_hash(page.labs(), &page.platform.url_fragment()).is_some() {
         page.guide.is_loading = true;
-        // As a command, it waits for the code of guides while the lab is already shown.
         page.platform
             .send(Message::Command(Command::Guide(GuideCommand::LoadLinked)));
     }

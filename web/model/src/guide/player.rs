@@ -588,7 +588,7 @@ impl GuidePlayer {
     }
 
     /// Checks whether the user has completed the task, and otherwise remembers their attempt.
-    #[split_point("tools", GuidePlayer)]
+    #[split_point("teaching", GuidePlayer)]
     pub(crate) fn check_progress(&mut self, s: &Session) {
         if self.step().programming_task().is_some() {
             return self.check_program_progress(s);

@@ -35,8 +35,9 @@ impl Page {
     /// Downloads the next thing that is missing, in the background. Call it after the first render.
     pub fn download_remaining_parts(&self) {
         let interpreter = self.store.read().program().map(|_| Part::Interpreter);
-        match interpreter
+        match [Part::DETAILS]
             .into_iter()
+            .chain(interpreter)
             .chain([Part::All])
             .find(|part| !self.platform.has_part(*part))
         {
@@ -56,7 +57,7 @@ impl Page {
     pub(super) fn hold_back_until_downloaded(&mut self, message: Message) -> Option<Message> {
         let needed = match &message {
             Message::Command(command) if !parts::is_viewing(command) => {
-                parts::for_command(command, &self.store.read(), self.platform.storage())
+                parts::for_command(command, &self.store.read(), &*self.platform)
             }
             Message::Navigated => parts::for_address(&*self.platform),
             Message::Pasted(_) => vec![Part::All],
@@ -83,11 +84,10 @@ impl Page {
         None
     }
 
-    /// Returns whether the panels must render again.
-    pub(super) fn on_downloaded(&mut self, part: Part, succeeded: bool) -> bool {
+    pub(super) fn on_downloaded(&mut self, part: Part, succeeded: bool) {
         let was_awaited = self.downloads.awaited().any(|awaited| awaited == part);
         if succeeded {
-            if was_awaited && self.notices.button() == Some(RETRY_BUTTON) {
+            if was_awaited && matches!(self.notices.button(), Some((_, Command::RetryDownload))) {
                 self.notices.dismiss();
             }
             // One at a time, since each may supersede the next.
@@ -100,11 +100,12 @@ impl Page {
                 let (_, message) = self.downloads.waiting.remove(index);
                 self.update(message);
             }
-            // The interpreter comes first in the background.
-            if !matches!(part, Part::Named(_)) {
+            if matches!(part, Part::DETAILS | Part::Interpreter | Part::All) {
                 self.download_remaining_parts();
             }
-            return was_awaited;
+            // Deferred components can appear now.
+            self.store.change(|_| ());
+            return;
         }
         let waiting = self
             .downloads
@@ -122,7 +123,6 @@ impl Page {
         self.notices.add_button(RETRY_BUTTON);
         self.notices.keep_until_dismissed();
         self.platform.on_downloads_finished();
-        true
     }
 
     pub(super) fn retry_download(&mut self) {

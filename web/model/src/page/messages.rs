@@ -130,7 +130,10 @@ impl Page {
                 return message_for_paste(self.labs(), text)
                     .is_some_and(|message| self.update(message));
             }
-            Message::Downloaded { part, succeeded } => return self.on_downloaded(part, succeeded),
+            Message::Downloaded { part, succeeded } => {
+                self.on_downloaded(part, succeeded);
+                return true;
+            }
             Message::Notice { text, is_error } => self.notices.show(text, is_error),
             Message::CopyRefused(text) => self.notices.offer_to_copy(text),
             Message::NoticeExpired => self.notices.dismiss(),

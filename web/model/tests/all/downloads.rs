@@ -1,9 +1,12 @@
 //! The page while its parts are still on their way.
 
+use crate::guides::player;
 use crate::tab::Tab;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::trace::RecordKind;
 use lightcone_model::command::Command;
+use lightcone_model::documents::ExerciseCommand;
+use lightcone_model::guide::GuideCommand;
 use lightcone_model::parts::Part;
 use serde_json::json;
 
@@ -110,4 +113,25 @@ fn a_failed_download_keeps_the_run_and_the_pasted_text_for_another_try() {
     }
     finish_downloads(&mut tab, true);
     assert_eq!((tab.session().lab().spec().id, tab.notice()), ("queue", ""));
+}
+
+#[test]
+fn a_guide_an_exercise_and_a_presentation_need_one_more_part() {
+    for id in LABS.iter().map(|lab| lab.spec().id) {
+        let mut guided = Tab::open(&format!("#guide={id}"));
+        let step_count = player(&guided).guide.steps.len();
+        for step in 0..step_count {
+            guided.run(Command::Guide(GuideCommand::GoToStep(step)));
+        }
+        let mut presented = Tab::open(&format!("?present#lab={id}"));
+        presented.press("End");
+        let mut author = Tab::open(&format!("#lab={id}"));
+        author.run(Command::Exercise(ExerciseCommand::Open));
+        for tab in [guided, presented, Tab::open(&author.share())] {
+            assert_eq!(
+                *tab.browser.network.downloaded.borrow(),
+                [id, "teaching"].map(Part::Named)
+            );
+        }
+    }
 }

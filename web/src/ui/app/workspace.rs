@@ -26,6 +26,7 @@ use lightcone_model::controllers::script;
 use lightcone_model::imported::ImportedKind;
 use lightcone_model::page::{PageMode, SECTIONS};
 use lightcone_model::panel_layout::{MainArea, SplitterEdge};
+use lightcone_model::parts::Part;
 use lightcone_model::screen::{ScreenCommand, Section, Sheet, Tool};
 use lightcone_split::split_point;
 use yew::prelude::*;
@@ -103,8 +104,8 @@ impl App {
                     {on_command}
                 />
                 <section class="card diagram" aria-label="Space-time diagram">
-                    <DrawingBar model={model.clone()} {on_command} />
-                    <CutBar model={model.clone()} {on_command} />
+                    { deferred!(<DrawingBar model={model.clone()} {on_command} />) }
+                    { deferred!(<CutBar model={model.clone()} {on_command} />) }
                     <Diagram
                         model={model.clone()}
                         canvas={self.browser.diagram.clone()}
@@ -112,12 +113,12 @@ impl App {
                         {on_command}
                     />
                     <Legend footer={canvases.footer()} theme={page.theme} {on_command} />
-                    <EventTooltip
+                    { deferred!(<EventTooltip
                         model={model.clone()}
                         canvas={self.browser.diagram.clone()}
                         scene={canvases.scene.clone()}
                         for_compared_run=false
-                    />
+                    />) }
                     if model.get().comparison().is_some() {
                         { self.comparison_view(model, on_command) }
                     }
@@ -131,7 +132,7 @@ impl App {
                     on_command,
                 ) }
                 if let Some(menu) = page.dialogs.context_menu {
-                    <ContextMenu model={model.clone()} {menu} {on_command} />
+                    { deferred!(<ContextMenu model={model.clone()} {menu} {on_command} />) }
                 }
             </main>
         }
@@ -166,6 +167,8 @@ impl App {
 
     fn panes_view(&self, model: &Model, on_command: &Callback<Command>) -> Html {
         let page = &self.page;
+        // A guide may open a tool before its code has arrived.
+        let tool = page.shown_tool().filter(|_| platform::has_part(Part::All));
         html! {
             <>
                 <Panes
@@ -175,7 +178,7 @@ impl App {
                     animation={self.browser.cluster_animation.clone()}
                     {on_command}
                 />
-                if let Some(tool) = page.shown_tool() {
+                if let Some(tool) = tool {
                     <ToolPane
                         model={model.clone()}
                         {tool}
@@ -243,9 +246,7 @@ impl App {
                 frame,
             };
             match section {
-                Section::Settings => html! {
-                    <SettingsSection ..props />
-                },
+                Section::Settings => deferred!(<SettingsSection ..props />),
                 Section::Steps => html! {
                     <StepsSection ..props />
                 },
@@ -354,10 +355,15 @@ impl App {
 
     /// Whichever dialog is open.
     pub(super) fn dialogs_view(&self, on_command: &Callback<Command>) -> Html {
-        if self.page.has_dialog() {
-            self.open_dialogs_view(on_command)
-        } else {
-            Html::default()
+        html! {
+            <>
+                if self.page.has_dialog() && platform::has_part(Part::All) {
+                    { self.open_dialogs_view(on_command) }
+                }
+                if let Some(exercise_id) = self.page.documents.exercise_id {
+                    { documents::exercise_view(&self.page, exercise_id, on_command) }
+                }
+            </>
         }
     }
 

@@ -205,14 +205,14 @@ impl Component for Diagram {
                 />
                 { self.render_overlay(ctx, &session) }
                 if session.lists_held_messages() {
-                    <HeldMessages
+                    { deferred!(<HeldMessages
                         model={ctx.props().model.clone()}
                         scene={ctx.props().scene.clone()}
                         on_command={&ctx.props().on_command}
-                    />
+                    />) }
                 }
                 if session.is_drawing() {
-                    <DrawingSurface ..ctx.props().clone() />
+                    { deferred!(<DrawingSurface ..ctx.props().clone() />) }
                 }
             </div>
         }

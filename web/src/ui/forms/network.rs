@@ -230,7 +230,7 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
             <p class="note">{ note }</p>
             if props.frame.is_expanded {
                 { more_settings(&s, on_command) }
-                <MoreFaults model={props.model.clone()} {on_command} />
+                { deferred!(<MoreFaults model={props.model.clone()} {on_command} />) }
                 if let Some(advice) = s.run().timing_advice() {
                     { render_timing_advice(&advice) }
                 }

@@ -35,7 +35,7 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
                     { "No operations yet. Add a method to the class, and it appears here." }
                 </p>
             } else if props.frame.is_expanded {
-                <RequestForm {model} {on_command} />
+                { deferred!(<RequestForm {model} {on_command} />) }
                 if spec.loads.named.len() > 1 {
                     <Dropdown class="request-picker" text="Generate load">
                         for (index, load) in spec.loads.named.iter().enumerate() {

@@ -22,12 +22,8 @@ pub(crate) fn RulesSection(props: &SectionProps) -> Html {
     let (s, model, on_command) = (props.model.get(), &props.model, &props.frame.on_command);
     let (sign, summary) = rules_summary(s.run());
     let can_break = !s.run().is_violated() && !s.lab().spec().switches.is_empty();
-    let rules = html! {
-        <RuleList model={model.clone()} {on_command} />
-    };
-    let switches = html! {
-        <SwitchesPanel model={model.clone()} {on_command} />
-    };
+    let rules = deferred!(<RuleList model={model.clone()} {on_command} />);
+    let switches = deferred!(<SwitchesPanel model={model.clone()} {on_command} />);
     let content = html! {
         if props.frame.is_expanded {
             { rules }

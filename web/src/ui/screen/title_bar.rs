@@ -68,11 +68,11 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
         <>
             if has_menus {
                 if is_searching {
-                    <SearchField
+                    { deferred!(<SearchField
                         model={props.model.clone()}
                         takes_focus={props.is_search_open}
                         {on_command}
-                    />
+                    />) }
                 }
                 if s.lab().capabilities().drawing && !platform::is_narrow_screen() {
                     { draw_button(&s, on_command) }

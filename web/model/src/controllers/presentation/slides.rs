@@ -80,7 +80,7 @@ impl Slides {
     }
 }
 
-#[split_point("tools")]
+#[split_point("teaching")]
 pub(crate) fn lay_out_slide(page: &Page) -> Scene {
     let s = page.store.read();
     if page.guide.player.is_none() {
