@@ -38,9 +38,11 @@ use lightcone_base::json::{
 use lightcone_protocol::erased::DynProtocol;
 use lightcone_protocol::{Lab, ProcessInfo};
 use lightcone_spec::{
-    BuiltinScenario, LinkChange, LinkSettings, Operation, Param, Setup, TIME_US_MAX,
+    BuiltinScenario, LabSpec, LinkChange, LinkSettings, Operation, Param, Setup, TIME_US_MAX,
 };
 use lightcone_trace::{Action, ActionTime, PlannedAction};
+use std::cell::RefCell;
+use std::rc::Rc;
 
 /// The value of `format`.
 pub const FORMAT: &str = "lightcone/1";
@@ -77,6 +79,29 @@ impl std::fmt::Debug for Scenario {
     }
 }
 
+type ParsedBuiltins = Rc<[(&'static BuiltinScenario, Scenario)]>;
+
+/// Keeps those of the latest lab, since the page compares a run with them after every change.
+fn parsed_builtins(lab: &'static dyn Lab) -> ParsedBuiltins {
+    thread_local! {
+        static LATEST: RefCell<Option<(&'static LabSpec, ParsedBuiltins)>> = const { RefCell::new(None) };
+    }
+    let builtins = lab.spec().scenarios;
+    // A program's scenario that failed to load is tried again.
+    if let Some((spec, parsed)) = LATEST.with_borrow(Clone::clone)
+        && std::ptr::eq(spec, lab.spec())
+        && parsed.len() == builtins.len()
+    {
+        return parsed;
+    }
+    let parsed: ParsedBuiltins = builtins
+        .iter()
+        .filter_map(|builtin| Some((builtin, Scenario::parse(&builtin.json(), &[lab]).ok()?)))
+        .collect();
+    LATEST.set(Some((lab.spec(), Rc::clone(&parsed))));
+    parsed
+}
+
 impl Scenario {
     /// A lab at its defaults, without actions.
     pub fn empty(lab: &'static dyn Lab) -> Scenario {
@@ -92,11 +117,16 @@ impl Scenario {
         }
     }
 
-    /// The lab's built-in scenarios, given this scenario's end time and steps so that comparisons
-    /// ignore them.
-    fn comparable_builtins(&self) -> impl Iterator<Item = (&'static BuiltinScenario, Scenario)> {
-        self.lab.spec().scenarios.iter().filter_map(|builtin| {
-            let mut found = Scenario::parse(&builtin.json(), &[self.lab]).ok()?;
+    /// The built-in scenarios with this one's title or actions, given its end time and steps so
+    /// that comparisons ignore them.
+    fn comparable_builtins(&self) -> Vec<(&'static BuiltinScenario, Scenario)> {
+        let mut similar: Vec<_> = parsed_builtins(self.lab)
+            .iter()
+            .filter(|(_, found)| found.title == self.title || found.acts == self.acts)
+            .cloned()
+            .collect();
+        for (_, found) in &mut similar {
+            (found.until_us, found.steps) = (self.until_us, self.steps.clone());
             // Also ignore the display setting, which does not affect the run.
             let spec = self.lab.spec();
             if let Some(field) = spec.shows {
@@ -106,15 +136,8 @@ impl Scenario {
                     self.setup.fields.value(spec.setup, field),
                 );
             }
-            Some((
-                builtin,
-                Scenario {
-                    until_us: self.until_us,
-                    steps: self.steps.clone(),
-                    ..found
-                },
-            ))
-        })
+        }
+        similar
     }
 
     /// The built-in scenario that equals this one, apart from end time and display setting. Saved
@@ -178,13 +201,11 @@ impl Scenario {
     /// A user may choose the same title by chance. It is theirs if their script has it, or if the
     /// run does not stem from that scenario.
     pub fn has_outdated_title(&self) -> bool {
-        let is_origin = |builtin: &BuiltinScenario| {
-            Scenario::parse(&builtin.json(), &[self.lab])
-                .is_ok_and(|found| found.title == self.title && self.stems_from(&found))
-        };
         self.last_script().is_none()
             && self.differs_from_namesakes(None)
-            && self.lab.spec().scenarios.iter().any(is_origin)
+            && parsed_builtins(self.lab)
+                .iter()
+                .any(|(_, found)| found.title == self.title && self.stems_from(found))
     }
 
     /// Files do not record their origin, so this looks for what editing leaves intact.
@@ -288,13 +309,10 @@ impl Scenario {
             .machine(&self.setup)
             .map(|machine| machine.setup_warnings())
             .unwrap_or_default();
-        let mut builtins = self
-            .lab
-            .spec()
-            .scenarios
-            .iter()
-            .flat_map(|builtin| Scenario::parse(&builtin.json(), &[self.lab]));
-        if warnings.is_empty() || builtins.any(|builtin| builtin.setup.fields == self.setup.fields)
+        if warnings.is_empty()
+            || parsed_builtins(self.lab)
+                .iter()
+                .any(|(_, found)| found.setup.fields == self.setup.fields)
         {
             Vec::new()
         } else {
@@ -351,9 +369,8 @@ impl Scenario {
         let actions =
             console::parse_sequence(text, &ParseContext::from_protocol(&*self.machine()))?;
         // The lab's first scenario has delays that suit its timers.
-        let network = self
-            .comparable_builtins()
-            .next()
+        let network = parsed_builtins(self.lab)
+            .first()
             .map_or(self.network, |(_, first)| first.network);
         // Where a request is a single message, close steps give slanted arrows.
         let delays = if self.lab.capabilities().drawing {
