@@ -275,7 +275,7 @@ pub(crate) struct World {
     pub(crate) protocol_state: Box<dyn DynState>,
     /// Whether the lab has checks. Cached, like `has_bands`, because every record needs it.
     pub(crate) has_checks: bool,
-    has_bands: bool,
+    pub(crate) has_bands: bool,
     clocks: Vec<u32>,
     pub(crate) network: Network,
     pub(crate) timed_actions_done: usize,

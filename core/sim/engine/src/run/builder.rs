@@ -1,11 +1,11 @@
 //! Builds a scenario action by action, where each may depend on the run so far.
 //!
 //! Unlike [`Run::apply_action`], this takes constant time for each action: it only moves forward,
-//! and its run keeps neither earlier actions nor snapshots, which every lookahead would have to
-//! copy.
+//! and its run keeps neither earlier actions nor snapshots, which a lookahead on a lossy network
+//! would have to copy.
 
 use super::Run;
-use super::play_out::{PlayOut, longest_wait_us};
+use super::play_out::{PlayOut, longest_setting_us, longest_wait_us};
 use crate::sim::hold::HoldChange;
 use crate::sim::settle::SettleState;
 use lightcone_base::format::with_thousands;
@@ -33,10 +33,10 @@ impl ScenarioBuilder {
     /// Only with checks do records have their final ids, since violations are records too.
     pub fn new(scenario: Scenario, has_checks: bool) -> ScenarioBuilder {
         ScenarioBuilder {
+            longest_wait_us: longest_setting_us(&scenario),
             scenario,
             run: None,
             has_checks,
-            longest_wait_us: 0,
         }
     }
 
@@ -96,17 +96,16 @@ impl ScenarioBuilder {
             // An interrupted event is undone by a replay.
             run.snapshots = vec![run.head.clone()];
         }
-        if !run.head.settling.is_in_progress() {
-            return Ok(play_out.end_us(run, from_us));
-        }
-        let mut ahead = run.fork();
-        while ahead.head.settling.is_in_progress() && ahead.advance_head(u64::MAX) {}
-        let checked_us = if let SettleState::Done { checked_us, .. } = ahead.head.settling {
-            checked_us
+        // Going back is cheaper than a fork, which copies the last block of every log.
+        let start = run.head.clone();
+        let end_us = if start.settling.is_in_progress() {
+            settled_us(run).max(from_us)
         } else {
-            0
+            play_out.end_us(run, from_us)
         };
-        Ok(checked_us.max(from_us))
+        start.truncate_store(&mut run.store);
+        (run.head, run.cursor_world, run.interruption) = (start, None, None);
+        Ok(end_us)
     }
 
     fn advance_to(&mut self, at_us: u64) -> Result<&mut Run, String> {
@@ -141,5 +140,14 @@ impl ScenarioBuilder {
                 ),
             },
         )
+    }
+}
+
+/// Simulates until liveness is checked. Returns 0 if the run does not get there.
+fn settled_us(run: &mut Run) -> u64 {
+    while run.head.settling.is_in_progress() && run.advance_head(u64::MAX) {}
+    match run.head.settling {
+        SettleState::Done { checked_us, .. } => checked_us,
+        _ => 0,
     }
 }

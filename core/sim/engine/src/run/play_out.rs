@@ -1,15 +1,15 @@
 //! Finds when a run has played out: nothing new will happen without another action.
 //!
-//! A copy of the run is simulated until it only repeats itself. What has stopped by then, such as
+//! The run is simulated ahead until it only repeats itself. What has stopped by then, such as
 //! an election or an expiry, is waited for. Of what goes on for ever, three retries are enough.
 
 use super::Run;
 use lightcone_protocol::InterruptionKind;
+use lightcone_scenario::Scenario;
 use lightcone_spec::{Fields, LinkChange, Param, ParamType, Value};
 use lightcone_trace::{
     Action, ActionTime, MessageId, NONE, NodeId, PlannedAction, RecordId, RecordKind,
 };
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 const RETRIES: usize = 3;
@@ -33,15 +33,15 @@ struct Signature {
 
 #[derive(Clone, Copy)]
 pub(super) struct PlayOut {
-    /// The longest duration that an action so far has named.
+    /// The longest duration that a setting or an action so far has named.
     pub(super) longest_wait_us: u64,
     /// Whether a slow program may cut the lookahead short.
     pub(super) may_yield: bool,
 }
 
-struct Lookahead {
+struct Lookahead<'a> {
     settings: PlayOut,
-    run: Run,
+    run: &'a mut Run,
     /// The first record after the start.
     first: RecordId,
     from_us: u64,
@@ -49,8 +49,6 @@ struct Lookahead {
     /// The timers that have expired with an effect, and so may be retries.
     expired_timers: BTreeSet<&'static str>,
     occurrences: BTreeMap<Signature, Vec<RecordId>>,
-    /// Shows what was repeating already. Only runs with endless events need it.
-    recent_counts: OnceCell<BTreeMap<Signature, usize>>,
     /// The time without news that ends the lookahead, which is also how far the recent past goes
     /// back.
     quiet_us: u64,
@@ -68,13 +66,12 @@ impl Run {
             .acts
             .iter()
             .map(|planned| longest_wait_us(&planned.act))
-            .max()
-            .unwrap_or(0);
+            .fold(longest_setting_us(&self.scenario), u64::max);
         PlayOut {
             longest_wait_us,
             may_yield: true,
         }
-        .end_us(self, from_us)
+        .end_us(&mut self.fork(), from_us)
     }
 
     /// Returns whether the time was reached with at most `records_max` records in all.
@@ -93,13 +90,15 @@ impl Run {
 }
 
 impl PlayOut {
-    pub(super) fn end_us(self, run: &Run, from_us: u64) -> u64 {
+    /// Leaves the run at some later time, and without its bands, which are only drawn.
+    pub(super) fn end_us(self, run: &mut Run, from_us: u64) -> u64 {
+        run.head.has_bands = false;
         if !(1..CERTAIN_PPM).contains(&run.cursor().network.default_settings().loss_ppm) {
-            return self.last_awaited_us(run.fork(), from_us);
+            return self.last_awaited_us(run, from_us);
         }
         // Random losses bring news for ever. So the run has played out once nothing new would
         // happen without another one.
-        let (mut run, mut end_us) = (run.fork(), from_us);
+        let mut end_us = from_us;
         for _ in 0..ROUNDS_MAX {
             let mut lossless = run.fork();
             lossless.discard_future();
@@ -112,8 +111,8 @@ impl PlayOut {
                 act,
             });
             let previous_us = end_us;
-            end_us = self.last_awaited_us(lossless, previous_us);
-            if end_us == previous_us || !self.seek(&mut run, end_us, RECORDS_MAX) {
+            end_us = self.last_awaited_us(&mut lossless, previous_us);
+            if end_us == previous_us || !self.seek(run, end_us, RECORDS_MAX) {
                 break;
             }
         }
@@ -128,7 +127,7 @@ impl PlayOut {
         }
     }
 
-    fn last_awaited_us(self, run: Run, from_us: u64) -> u64 {
+    fn last_awaited_us(self, run: &mut Run, from_us: u64) -> u64 {
         let mut lookahead = Lookahead {
             settings: self,
             first: run.position(),
@@ -139,19 +138,16 @@ impl PlayOut {
             ]
             .concat(),
             expired_timers: BTreeSet::new(),
-            quiet_us: self.quiet_time_us(&run, &BTreeSet::new()),
+            quiet_us: self.quiet_time_us(run, &BTreeSet::new()),
             run,
             occurrences: BTreeMap::new(),
-            recent_counts: OnceCell::new(),
             last_news_us: from_us,
             last_request_or_reply_us: from_us,
         };
         let endless_from_us = lookahead.simulate();
-        let awaited = lookahead
-            .occurrences
-            .keys()
-            .filter_map(|signature| lookahead.last_awaited(signature, endless_from_us));
-        awaited
+        lookahead
+            .last_awaited(endless_from_us)
+            .into_iter()
             .map(|id| lookahead.at_us(id))
             .fold(lookahead.last_request_or_reply_us, u64::max)
     }
@@ -159,7 +155,7 @@ impl PlayOut {
     /// Long enough for the slowest timer to retry, and for whatever is pending to expire or arrive
     /// in its first half.
     fn quiet_time_us(self, run: &Run, expired_timers: &BTreeSet<&str>) -> u64 {
-        let (scenario, world) = (run.scenario(), run.cursor());
+        let world = run.cursor();
         let timers = world
             .processes
             .iter()
@@ -176,16 +172,12 @@ impl PlayOut {
         let flights = world
             .in_flight()
             .map(|flight| flight.arrive_us.saturating_sub(flight.sent_us));
-        // A lease may expire without a timer of its own, when a periodic check finds it too old.
-        let settings = longest_duration_us(&scenario.setup.fields, scenario.lab.spec().setup);
-        let pending = flights
-            .chain([settings, self.longest_wait_us])
-            .map(|us| 2 * us);
+        let pending = flights.chain([self.longest_wait_us]).map(|us| 2 * us);
         retries.chain(pending).fold(QUIET_US_MIN, u64::max)
     }
 }
 
-impl Lookahead {
+impl Lookahead<'_> {
     fn budget(&self) -> u32 {
         if self.run.is_program() {
             PROGRAM_RECORDS_MAX
@@ -202,14 +194,14 @@ impl Lookahead {
             horizon_us = self.last_news_us + self.quiet_us;
             let next = self.run.position();
             let remaining = (self.first + self.budget()).saturating_sub(next);
-            let is_complete = self.settings.seek(&mut self.run, horizon_us, remaining);
+            let is_complete = self.settings.seek(self.run, horizon_us, remaining);
             (next..self.run.position()).for_each(|id| self.add(id));
             if !is_complete {
                 return self.last_news_us.midpoint(self.run.now_us());
             }
             self.quiet_us = self
                 .quiet_us
-                .max(self.settings.quiet_time_us(&self.run, &self.expired_timers));
+                .max(self.settings.quiet_time_us(self.run, &self.expired_timers));
             if self.last_news_us + self.quiet_us <= horizon_us {
                 break;
             }
@@ -220,15 +212,16 @@ impl Lookahead {
     /// Whether the lab lists a message as routine, or the one that it answers.
     fn is_routine_message(&self, id: MessageId) -> bool {
         let (trace, diagram) = (self.run.trace(), &self.run.scenario().lab.spec().diagram);
-        let is_listed = |id| id != NONE && self.routine_kinds.contains(&self.run.message_kind(id));
-        let answered = || {
-            trace
-                .record(trace.record(trace.message(id).send).cause)
-                .message
+        let kind = self.run.message_kind(id);
+        let answers_routine = || {
+            let cause = trace.record(trace.record(trace.message(id).send).cause);
+            cause.message != NONE
+                && self
+                    .routine_kinds
+                    .contains(&self.run.message_kind(cause.message))
         };
-        is_listed(id)
-            || (diagram.routine_replies.contains(&self.run.message_kind(id))
-                && is_listed(answered()))
+        self.routine_kinds.contains(&kind)
+            || (diagram.routine_replies.contains(&kind) && answers_routine())
     }
 
     /// Heartbeats, keep-alives and the like, which matter only through what they cause.
@@ -294,48 +287,65 @@ impl Lookahead {
         ids.push(id);
     }
 
-    fn count_recent(&self) -> BTreeMap<Signature, usize> {
-        let start = self
-            .run
-            .trace()
-            .first_at(self.from_us.saturating_sub(self.quiet_us));
-        let mut counts = BTreeMap::new();
-        for signature in (start.max(self.first.saturating_sub(self.budget()))..self.first)
-            .filter_map(|id| self.signature(id))
+    /// Counts how often endless events were repeating already, until each has had its retries.
+    fn count_recent(&self, counts: &mut BTreeMap<&Signature, usize>) {
+        let trace = self.run.trace();
+        let start = trace.first_at(self.from_us.saturating_sub(self.quiet_us));
+        let mut recent = start.max(self.first.saturating_sub(self.budget()))..self.first;
+        let mut open = Vec::from_iter(counts.keys().copied());
+        while !open.is_empty()
+            && let Some(id) = recent.next_back()
         {
-            *counts.entry(signature).or_default() += 1;
+            // Labels are slow to write, so the rest of the signature is compared first.
+            let origin = (trace.record(id).node, trace.record(id).kind.name());
+            if open
+                .binary_search_by_key(&origin, |other| (other.node, other.kind))
+                .is_ok()
+                && let Some(signature) = self.signature(id)
+                && let Ok(index) = open.binary_search(&&signature)
+            {
+                let count = counts.entry(open[index]).or_default();
+                *count += 1;
+                if *count == RETRIES {
+                    open.remove(index);
+                }
+            }
         }
-        counts
     }
 
-    /// The last of some equal events that is worth waiting for.
-    fn last_awaited(&self, signature: &Signature, endless_from_us: u64) -> Option<RecordId> {
-        let future = &self.occurrences[signature];
-        let (first, last) = (*future.first()?, *future.last()?);
-        if self.at_us(last) < endless_from_us {
-            return Some(last);
+    /// Of each set of equal events, the last one that is worth waiting for.
+    fn last_awaited(&self, endless_from_us: u64) -> Vec<RecordId> {
+        let (mut awaited, mut past_counts) = (Vec::new(), BTreeMap::new());
+        for (signature, future) in &self.occurrences {
+            let last = future[future.len() - 1];
+            if self.at_us(last) < endless_from_us {
+                awaited.push(last);
+            } else {
+                past_counts.insert(signature, 0);
+            }
         }
-        let past_count = self
-            .recent_counts
-            .get_or_init(|| self.count_recent())
-            .get(signature)
-            .copied()
-            .unwrap_or(0);
-        if past_count >= RETRIES {
-            return None;
+        self.count_recent(&mut past_counts);
+        for (signature, past_count) in past_counts {
+            let future = &self.occurrences[signature];
+            // Each retry starts with a timeout. Its messages may go to a different process each time.
+            let is_retry = signature.kind == RecordKind::Timeout.name();
+            if is_retry && past_count < RETRIES {
+                awaited.extend(future.get(RETRIES - 1).or(future.last()));
+            } else if past_count == 0 {
+                awaited.push(future[0]);
+            }
         }
-        // Each retry starts with a timeout. Its messages may go to a different process each time.
-        let is_retry = self.run.trace().record(last).kind == RecordKind::Timeout;
-        if is_retry {
-            future.get(RETRIES - 1).copied().or(Some(last))
-        } else {
-            (past_count == 0).then_some(first)
-        }
+        awaited
     }
 
     fn at_us(&self, id: RecordId) -> u64 {
         self.run.trace().record(id).at_us
     }
+}
+
+/// A lease may expire without a timer of its own, when a periodic check finds it too old.
+pub(super) fn longest_setting_us(scenario: &Scenario) -> u64 {
+    longest_duration_us(&scenario.setup.fields, scenario.lab.spec().setup)
 }
 
 pub(super) fn longest_wait_us(action: &Action) -> u64 {
