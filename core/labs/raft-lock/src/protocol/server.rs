@@ -449,8 +449,12 @@ impl Server {
     /// Applies committed entries in order (§5.3). A leader also replies to the clients.
     pub(crate) fn apply_committed(&mut self, cx: StepContext<'_, RaftLock>, out: &mut Effects) {
         let before = self.applied;
+        let has_no_requests = |leader: &LeaderState| leader.unconfirmed.is_empty();
         if self.applied < self.commit {
             self.save(cx, out);
+        } else if self.leader_state.as_deref().is_none_or(has_no_requests) {
+            // Most steps are heartbeats, which leave nothing to reply to.
+            return;
         }
         while self.applied < self.commit {
             // A committed entry can be missing only if the protocol is broken on purpose.
