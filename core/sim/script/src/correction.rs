@@ -65,7 +65,7 @@ pub fn correct(
             .all(|statement| statement.has_role(&vocabulary) || statement.is_valid(&vocabulary)),
         Err(other) => other.line > error.line,
     };
-    let is_diagram = is_sequence_diagram(text);
+    let is_diagram = is_sequence_diagram(text, &all);
     let is_about_run = error.command.is_none() && !is_diagram && is_well_formed(text);
     if faulty.whole.text.len() > LINE_BYTES_MAX || is_about_run {
         return None;

@@ -166,8 +166,18 @@ impl Script {
                 LineKind::Comment | LineKind::Header(_) => {}
             }
         }
+        let mut actions = self.statements.iter().filter(|statement| {
+            !matches!(
+                statement.command.verb,
+                Verb::Hold | Verb::Continue | Verb::Wait | Verb::Until
+            )
+        });
         // A scenario with the most actions is printed with its end.
-        if let Some(excess) = self.statements.get(ACTIONS_MAX + 1) {
+        if let Some(excess) = self
+            .statements
+            .get(ACTIONS_MAX + 1)
+            .or(actions.nth(ACTIONS_MAX))
+        {
             return excess.first_word().error(too_many_actions());
         }
         for (number, statement) in (1..).zip(&mut self.statements) {
@@ -196,7 +206,9 @@ impl Script {
         let mut named = BTreeSet::new();
         // For each process that joins or leaves, whether it starts outside.
         let mut starts_outside = BTreeMap::new();
-        for line in body(lines).filter(|line| !rows.has_line(line)) {
+        let mut seen = BTreeSet::new();
+        for line in body(lines).filter(|line| !rows.has_line(line) && seen.insert(line.whole.text))
+        {
             for statement in read_statements(line.whole, &provisional).unwrap_or_default() {
                 let words = statement.command.process_words(&provisional);
                 named.extend(words.flat_map(list_members).map(|word| word.value()));

@@ -4,7 +4,7 @@ mod keywords;
 mod syntax;
 
 use crate::edit::replace_spans;
-use crate::source::{body, fragments, lines};
+use crate::source::{Line, body, fragments, lines};
 use crate::vocabulary::literal;
 use crate::words::{Fragment, cite};
 use crate::{CompiledScript, Result, compile_script};
@@ -45,9 +45,9 @@ pub(crate) fn is_plain_arrow(line: &str) -> bool {
             .is_some_and(|arrow| is_one_name(arrow.left) && !arrow.right.is_empty())
 }
 
-pub(crate) fn is_sequence_diagram(text: &str) -> bool {
+pub(crate) fn is_sequence_diagram(text: &str, lines: &[Line<'_>]) -> bool {
     fragments(text).any(|line| is_diagram_start(line.text))
-        || body(&lines(text)).any(|line| is_plain_arrow(line.whole.text))
+        || body(lines).any(|line| is_plain_arrow(line.whole.text))
 }
 
 /// Reads each plain arrow as a send, in a script of a lab whose processes send to each other.

@@ -3,7 +3,7 @@
 use crate::cleanup::{self, plain, without_tag};
 use crate::header::Header;
 use crate::rows::{are_commands, is_row_verb};
-use crate::source::{Line, body, lines, split_lines};
+use crate::source::{Line, body, split_lines};
 use crate::vocabulary::literal;
 use crate::words::{Dialect, Fragment, Word, join};
 use crate::{CompiledScript, Result, ScriptError, compile_script};
@@ -99,10 +99,10 @@ fn peer(rows: &[CompactRow<'_>], verb: &str, number: usize) -> String {
 pub(super) fn compile(
     labs: Labs,
     text: &str,
+    lines: &[Line<'_>],
     previous: Option<&Scenario>,
 ) -> Option<Result<CompiledScript>> {
-    let lines = lines(text);
-    let rows: Vec<CompactRow<'_>> = body(&lines).map(read_row).collect::<Option<_>>()?;
+    let rows: Vec<CompactRow<'_>> = body(lines).map(read_row).collect::<Option<_>>()?;
     let verbs: BTreeSet<&str> = rows
         .iter()
         .flat_map(|row| &row.events)
@@ -113,8 +113,8 @@ pub(super) fn compile(
     if verbs.len() <= usize::from(has_commas) {
         return None;
     }
-    let header = Header::read(labs, &lines, previous).ok()?;
-    if header.scenario.lab.script_profile().rows.is_none() || are_commands(&lines, &header) {
+    let header = Header::read(labs, lines, previous).ok()?;
+    if header.scenario.lab.script_profile().rows.is_none() || are_commands(lines, &header) {
         return None;
     }
     let by_message = compile_reading(labs, text, &rows, previous, &|_, number| {
