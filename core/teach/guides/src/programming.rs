@@ -5,6 +5,7 @@ use lightcone_grading::{InputError, TestReport, TestRunner, TestStatus};
 use lightcone_program::PYTHON;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Program, ProgramError};
+use lightcone_split::split_point;
 
 /// The Python sources of a task with `until: tests`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,6 +31,7 @@ impl ProgrammingTask {
     }
 
     /// Runs all tests, which may take minutes. The error says which of them fail.
+    #[split_point("tools", ProgrammingTask)]
     pub fn run_tests(&self, source: &str) -> Result<(), String> {
         let runner =
             TestRunner::new(source, None, Some(self.tests)).map_err(|error| match error {

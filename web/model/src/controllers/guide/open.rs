@@ -14,7 +14,6 @@ use lightcone_base::format::{pluralize, shorten};
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
 use lightcone_guides::{Guide, GuideError, check_guide, link_packing};
 use lightcone_scenario::Labs;
-use lightcone_split::split_point;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -174,11 +173,6 @@ fn students_copy(labs: Labs, checked: &Guide) -> Result<Guide, Vec<GuideError>> 
     }
 }
 
-#[split_point("tools")]
-fn verify(answer: &AnswerFile, guide: &Guide) -> Vec<Result<Solution, String>> {
-    answer.verify_without_programs(guide)
-}
-
 fn format_errors(errors: &[GuideError]) -> String {
     let mut lines = vec!["The guide cannot be opened.".to_string()];
     let line = |e: &GuideError| {
@@ -244,7 +238,7 @@ pub(super) fn open_guide_text(
     // An answer opens as it was handed in. Only a reload keeps the changes made since.
     let answer = answer
         .filter(|_| !restored || stored.is_none())
-        .map(|answer| (verify(&answer, &guide), answer));
+        .map(|answer| (answer.verify_without_programs(&guide), answer));
     let summary = answer
         .as_ref()
         .filter(|_| !restored)
