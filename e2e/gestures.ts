@@ -319,7 +319,7 @@ export const onLane = (entry: RegExp, then: string | RegExp): Step => ({
   then,
 });
 export const scenarioTitle = (page: Page) => named(/^Scenario: /)(page).innerText();
-export const link: Pick<Step, 'then'> = { then: /link/i };
+export const link: Pick<Step, 'then'> = { then: /Copied the link|Copy this/ };
 
 // ---- Running the tables
 

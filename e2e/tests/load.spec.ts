@@ -73,7 +73,8 @@ test("a pane's menu leads to each view, and the caches fit its width", { tag: '@
     const open = async () => openMenu(page, (await picker.getAttribute('aria-label'))!);
     const titles: string[] = await page.evaluate(() => (window.lightcone.frame() as any).panels.map((p: any) => p.title));
     const offered = await (await open()).getByRole('button').allTextContents();
-    expect(offered).toEqual(expect.arrayContaining([...titles, 'Cluster', 'Relation', 'Clock table']));
+    const entries = titles.map((title) => (['Logs', 'Votes'].includes(title) ? 'Votes and logs' : title));
+    expect(offered).toEqual(expect.arrayContaining([...entries, 'Cluster', 'Relation', 'Clock table']));
     for (const title of offered.reverse()) {
       await button(await open(), title).click();
       await expect(region(page, title)).toBeInViewport();
