@@ -326,11 +326,10 @@ impl Check<CausalMulticast> for NothingPending {
         {
             let disk = processes[usize::from(me)].durable;
             let held = disk
-                .buffer
-                .iter()
-                .find(|(l, _)| (l.origin, l.seq()) == (origin, multicast.seq));
+                .buffered()
+                .find(|l| (l.origin, l.seq()) == (origin, multicast.seq));
             let reason = match held {
-                Some((message, _)) => {
+                Some(message) => {
                     format!(
                         "the buffered message {}",
                         self.describe_wait(ctx, &disk.vector, message)
@@ -354,11 +353,8 @@ impl Check<CausalMulticast> for NothingPending {
         let blocked = processes
             .iter()
             .position(|s| !s.durable.buffer.is_empty() || s.durable.undelivered_own.is_some())?;
-        let wait_text = processes[blocked]
-            .durable
-            .buffer
-            .first()
-            .map(|(message, _)| {
+        let wait_text =
+            processes[blocked].durable.buffered().next().map(|message| {
                 self.describe_wait(ctx, &processes[blocked].durable.vector, message)
             });
         let explain = match wait_text {

@@ -43,7 +43,7 @@ fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
     let list = |(me, name): (usize, &String)| {
         let disk = processes[me].durable;
         let mut cells = Vec::new();
-        for (i, (message, _)) in disk.buffer.iter().take(LIST_ITEMS_MAX).enumerate() {
+        for (i, message) in disk.buffered().take(LIST_ITEMS_MAX).enumerate() {
             cells.push(
                 Cell::marked(cell_text(ctx, message), Highlight::Held)
                     .with_question(Topic::Held.about(me as NodeId, i)),

@@ -15,7 +15,7 @@ use lightcone_trace::NodeId;
 pub use note::Note;
 pub(crate) use note::{ArrivalResult, DeliveryTiming, EventKind, MissingDependency};
 pub use setup::Setup;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::sync::Arc;
 
@@ -51,17 +51,14 @@ impl Message {
             .then(|| (self.origin, self.seq().into()))
     }
 
-    pub(crate) fn has_same_id(&self, other: &Message) -> bool {
-        let name = |message: &Message| {
-            (
-                message.origin,
-                message.direct_number,
-                message.multicast_id(),
-            )
-        };
-        name(self) == name(other)
+    pub(crate) fn key(&self) -> MessageKey {
+        (self.origin, self.seq(), self.direct_number)
     }
 }
+
+type MessageKey = (NodeId, u32, Option<u32>);
+/// Each message with its rank in the order of arrival, and whether it had to wait.
+type Buffer = BTreeMap<MessageKey, (u64, Arc<Message>, bool)>;
 
 /// A process's persistent state.
 #[derive(Clone, Debug)]
@@ -69,8 +66,7 @@ pub struct Disk {
     /// V: the number of multicasts delivered from each process. The process's own component counts
     /// multicasts sent.
     pub(crate) vector: Vector,
-    /// Undelivered messages in order of arrival, each with a flag that is true if it had to wait.
-    pub(crate) buffer: Vec<(Arc<Message>, bool)>,
+    pub(crate) buffer: Buffer,
     /// A multicast that this process has sent but not yet delivered to itself. Needed after a crash
     /// between the two.
     pub(crate) undelivered_own: Option<Arc<Message>>,
@@ -80,6 +76,15 @@ pub struct Disk {
     received_direct: BTreeSet<(NodeId, u32)>,
     /// How many messages had to wait.
     pub(crate) held_count: u64,
+}
+
+impl Disk {
+    /// The undelivered messages in order of arrival.
+    pub(crate) fn buffered(&self) -> impl Iterator<Item = &Arc<Message>> {
+        let mut entries = Vec::from_iter(self.buffer.values());
+        entries.sort_unstable_by_key(|(rank, ..)| rank);
+        entries.into_iter().map(|(_, message, _)| message)
+    }
 }
 
 /// An update to the persistent state.
@@ -136,41 +141,47 @@ pub(crate) fn missing_dependencies(vector: &[u32], message: &Message) -> Vec<Mis
         .collect()
 }
 
+fn is_ready(setup: &Setup, vector: &[u32], message: &Message) -> bool {
+    setup.no_buffer || missing_dependencies(vector, message).is_empty()
+}
+
+/// The deliverable message that a circular scan from the rank `start` would find first.
+fn next_ready(setup: &Setup, vector: &[u32], buffer: &Buffer, start: u64) -> Option<MessageKey> {
+    let lead = if setup.no_buffer { u32::MAX } else { 1 };
+    let candidates = (0..).zip(vector).flat_map(|(origin, count)| {
+        buffer.range((origin, 0, None)..=(origin, count.saturating_add(lead), None))
+    });
+    let (key, (rank, ..)) = candidates
+        .filter(|(_, (_, message, _))| is_ready(setup, vector, message))
+        .min_by_key(|(_, (rank, ..))| (*rank < start, rank))?;
+    (*rank >= start || !setup.single_pass).then_some(*key)
+}
+
 /// Scans the buffer in order of arrival until no more messages are deliverable. Returns the
 /// deliveries in order and advances `vector` accordingly.
-fn ready_deliveries(
-    setup: &Setup,
-    vector: &mut Vector,
-    mut waiting: Vec<(Arc<Message>, bool)>,
-) -> Vec<Delivery> {
-    let mut deliveries = Vec::new();
-    loop {
-        let before_pass = waiting.len();
-        waiting.retain(|(message, waited)| {
-            if !setup.no_buffer && !missing_dependencies(vector, message).is_empty() {
-                return true;
-            }
-            let before = Arc::clone(vector);
-            let mut merged = before.to_vec();
-            clock::merge(&mut merged, &message.timestamp);
-            *vector = merged.into();
-            let timing = if *waited {
-                DeliveryTiming::AfterWait
-            } else {
-                DeliveryTiming::Immediate
-            };
-            deliveries.push(Delivery {
-                message: Arc::clone(message),
-                timing,
-                before,
-                after: Arc::clone(vector),
-            });
-            false
+fn ready_deliveries(setup: &Setup, vector: &mut Vector, mut waiting: Buffer) -> Vec<Delivery> {
+    let (mut deliveries, mut start) = (Vec::new(), 0);
+    while let Some(key) = next_ready(setup, vector, &waiting, start)
+        && let Some((rank, message, waited)) = waiting.remove(&key)
+    {
+        start = rank;
+        let before = Arc::clone(vector);
+        let mut merged = before.to_vec();
+        clock::merge(&mut merged, &message.timestamp);
+        *vector = merged.into();
+        let timing = if waited {
+            DeliveryTiming::AfterWait
+        } else {
+            DeliveryTiming::Immediate
+        };
+        deliveries.push(Delivery {
+            message,
+            timing,
+            before,
+            after: Arc::clone(vector),
         });
-        if waiting.len() == before_pass || setup.single_pass {
-            return deliveries;
-        }
     }
+    deliveries
 }
 
 fn tick(me: NodeId, vector: &[u32]) -> Vector {
@@ -262,24 +273,23 @@ impl CausalMulticast {
             Some(number) => disk.received_direct.contains(&(message.origin, number)),
             None => message.seq() <= disk.vector[usize::from(message.origin)],
         };
-        if !setup.no_buffer
-            && (is_duplicate
-                || disk
-                    .buffer
-                    .iter()
-                    .any(|(held, _)| held.has_same_id(message)))
-        {
+        if !setup.no_buffer && (is_duplicate || disk.buffer.contains_key(&message.key())) {
             let write = setup
                 .tick_on_receive
                 .then(|| Write::Ticked(Arc::clone(&after), None));
             return out.annotate_input(Some(note(ArrivalResult::Duplicate)), write);
         }
-        let mut buffer = disk.buffer.clone();
-        buffer.push((Arc::clone(message), false));
-        let deliveries = ready_deliveries(setup, &mut vector, buffer);
+        let mut deliveries = Vec::new();
+        if is_ready(setup, &vector, message)
+            || next_ready(setup, &vector, &disk.buffer, 0).is_some()
+        {
+            let mut buffer = disk.buffer.clone();
+            buffer.insert(message.key(), (disk.held_count, Arc::clone(message), false));
+            deliveries = ready_deliveries(setup, &mut vector, buffer);
+        }
         let must_wait = !deliveries
             .iter()
-            .any(|delivery| delivery.message.has_same_id(message));
+            .any(|delivery| delivery.message.key() == message.key());
         let arrival = if must_wait {
             ArrivalResult::Held(missing_dependencies(&vector, message))
         } else {
@@ -358,7 +368,7 @@ impl Protocol for CausalMulticast {
     fn format(ctx: &Ctx, me: NodeId) -> Disk {
         Disk {
             vector: Arc::clone(&ctx.setup.clocks[usize::from(me)]),
-            buffer: Vec::new(),
+            buffer: Buffer::new(),
             undelivered_own: None,
             delivered: SharedVec::default(),
             direct_sent_count: 0,
@@ -377,13 +387,14 @@ impl Protocol for CausalMulticast {
             Write::TakenIn(message, must_wait) => {
                 disk.received_direct
                     .extend(message.direct_number.map(|number| (message.origin, number)));
+                disk.buffer
+                    .insert(message.key(), (disk.held_count, message, must_wait));
                 disk.held_count += u64::from(must_wait);
-                disk.buffer.push((message, must_wait));
             }
             Write::Delivered(message, vector) => {
                 disk.undelivered_own
-                    .take_if(|undelivered| undelivered.has_same_id(&message));
-                disk.buffer.retain(|(held, _)| !held.has_same_id(&message));
+                    .take_if(|undelivered| undelivered.key() == message.key());
+                disk.buffer.remove(&message.key());
                 disk.vector = vector;
                 disk.delivered.push(message);
             }

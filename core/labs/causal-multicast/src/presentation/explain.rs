@@ -36,7 +36,7 @@ pub(crate) fn explain_panel_item(
         Topic::Waiting => (question.item / count, Some(question.item % count)),
         _ => (question.item, None),
     };
-    let (message, _) = disk.buffer.get(position)?;
+    let message = disk.buffered().nth(position)?;
     let unmet = missing_dependencies(&disk.vector, message);
     let dependency = unmet
         .iter()
@@ -52,7 +52,7 @@ fn explain_hold_back(
 ) -> Explanation {
     let (ctx, arrived) = (
         past.ctx,
-        past.last_sent(&|m, other| m.to == me && other.has_same_id(message)),
+        past.last_sent(&|m, other| m.to == me && other.key() == message.key()),
     );
     let start = format!(
         "{} holds back {} because it",

@@ -80,7 +80,7 @@ fn buffers_panel(
                 dash(),
             ]));
         }
-        for (i, (message, _)) in disk.buffer.iter().take(ROWS_MAX).enumerate() {
+        for (i, message) in disk.buffered().take(ROWS_MAX).enumerate() {
             let text = format!(
                 "{} {}",
                 message.name(&ctx.names),
@@ -136,7 +136,7 @@ pub(crate) fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMultic
     let row = |(me, name): (usize, &String)| {
         let disk = processes[me].durable;
         let mut awaited = vec![None; ctx.processes()];
-        for (i, (message, _)) in disk.buffer.iter().enumerate() {
+        for (i, message) in disk.buffered().enumerate() {
             for k in missing_dependencies(&disk.vector, message)
                 .iter()
                 .map(|m| usize::from(m.component))
