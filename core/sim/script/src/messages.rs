@@ -7,6 +7,8 @@ use lightcone_engine::{MessageInTransit, Obstacle, Run};
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, MessageSelector, NodeId};
+use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// An error lists this many messages, and counts the rest.
 const LISTED_MAX: usize = 8;
@@ -29,6 +31,25 @@ pub(crate) struct MessageQuery {
     pub(crate) payload: Option<String>,
     /// 1 for the oldest match.
     pub(crate) ordinal: usize,
+}
+
+/// The ids within which each payload occurs, so that a line need not read all held messages.
+#[derive(Default)]
+pub(crate) struct PayloadIndex {
+    ranges: BTreeMap<String, Range<MessageId>>,
+    end: MessageId,
+}
+
+impl PayloadIndex {
+    fn range(&mut self, run: &Run, payload: &str) -> Option<Range<MessageId>> {
+        for id in self.end..run.trace().message_count() {
+            self.end = id + 1;
+            for payload in run.message_payloads(id) {
+                self.ranges.entry(payload).or_insert(id..id).end = self.end;
+            }
+        }
+        self.ranges.get(payload).cloned()
+    }
 }
 
 fn name(run: &Run, node: NodeId) -> &str {
@@ -65,21 +86,34 @@ fn list(items: impl ExactSizeIterator<Item = String>) -> String {
 }
 
 impl MessageQuery {
-    /// An error lists what could happen instead.
-    pub(crate) fn find(&self, run: &Run, place: &Word) -> crate::Result<MessageInTransit> {
-        let mut candidates = run.in_transit_to(self.to);
+    fn pick(&self, run: &Run, ids: Range<MessageId>) -> Option<MessageInTransit> {
+        let mut candidates = run.in_transit_among(self.to, ids);
         if let Some(from) = self.from {
             candidates.retain(|message| message.from == from);
         }
         if let Some(payload) = &self.payload {
             candidates.retain(|message| run.message_payloads(message.id).contains(payload));
         }
-        let what = self.what.as_ref().map(Word::whole_value);
-        let found = match &what {
-            Some(what) => matches(run, &candidates, what).nth(self.ordinal - 1),
-            None => candidates.get(self.ordinal - 1),
+        let found = match self.what.as_ref().map(Word::whole_value) {
+            Some(what) => *matches(run, &candidates, &what).nth(self.ordinal - 1)?,
+            None => *candidates.get(self.ordinal - 1)?,
         };
-        let Some(&message) = found else {
+        Some(found)
+    }
+
+    /// An error lists what could happen instead.
+    pub(crate) fn find(
+        &self,
+        run: &Run,
+        index: &mut PayloadIndex,
+        place: &Word,
+    ) -> crate::Result<MessageInTransit> {
+        let what = self.what.as_ref().map(Word::whole_value);
+        let by_payload = self.payload.as_ref().or(what.as_ref()).and_then(|payload| {
+            self.pick(run, index.range(run, payload)?)
+                .filter(|found| run.message_payloads(found.id).contains(payload))
+        });
+        let Some(message) = by_payload.or_else(|| self.pick(run, 0..MessageId::MAX)) else {
             return place.error(self.describe_absence(run, what.as_deref()));
         };
         match describe_obstacle(run, message) {
@@ -141,9 +175,9 @@ impl MessageQuery {
 /// A reference that stays right when messages on other links come and go.
 pub(crate) fn selector(run: &Run, message: MessageInTransit) -> MessageSelector {
     if run
-        .in_transit_to(message.to)
-        .iter()
-        .any(|other| other.id == message.id && other.copy != message.copy)
+        .in_transit_among(message.to, message.id..message.id + 1)
+        .len()
+        > 1
     {
         return MessageSelector::Copy(message.id, message.copy);
     }

@@ -68,6 +68,7 @@ struct Scheduler<'a> {
     event_names: BTreeMap<EventKey, String>,
     sentences: BTreeMap<u64, String>,
     notes: Vec<String>,
+    payloads: crate::messages::PayloadIndex,
 }
 
 fn verbs(statements: &[Statement]) -> impl Iterator<Item = Verb> {
@@ -147,6 +148,7 @@ pub(crate) fn schedule_from(
         is_end_provisional: false,
         current: Fragment::of("").to_word(),
         placements: Vec::new(),
+        payloads: Default::default(),
         event_names: BTreeMap::new(),
         sentences: script
             .opening_sentence

@@ -4,6 +4,7 @@ use super::Run;
 use crate::sim::Flight;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordKind};
+use std::ops::Range;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
@@ -29,10 +30,14 @@ pub enum Obstacle {
 impl Run {
     /// The messages to a process whose arrival no action has chosen yet, oldest first.
     pub fn in_transit_to(&self, to: NodeId) -> Vec<MessageInTransit> {
+        self.in_transit_among(to, 0..NONE)
+    }
+
+    /// Like [`Run::in_transit_to`], but only within a range of ids.
+    pub fn in_transit_among(&self, to: NodeId, ids: Range<MessageId>) -> Vec<MessageInTransit> {
         let world = self.cursor();
         let is_waiting = |flight: &&Flight| {
             flight.to == to
-                && flight.message != NONE
                 && !world.is_released(flight)
                 && !world.is_delivered_by_link(self.trace().message(flight.message))
         };
@@ -42,8 +47,12 @@ impl Run {
             from: flight.from,
             to,
         };
-        let mut messages: Vec<MessageInTransit> =
-            world.in_flight().filter(is_waiting).map(message).collect();
+        let mut messages: Vec<MessageInTransit> = world
+            .in_flight()
+            .filter(|flight| ids.contains(&flight.message))
+            .filter(is_waiting)
+            .map(message)
+            .collect();
         messages.sort();
         // A retransmission is the same message.
         messages.dedup();

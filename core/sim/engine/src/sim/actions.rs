@@ -307,10 +307,9 @@ impl World {
                     MessageSelector::Id(id) => f.message == id,
                     MessageSelector::Copy(id, copy) => f.message == id && f.copy == copy,
                     MessageSelector::OnLink { from, to, n } => {
-                        f.message != NONE && {
-                            let m = trace.message(f.message);
-                            (m.from, m.to, m.n) == (from, to, n)
-                        }
+                        (f.from, f.to) == (from, to)
+                            && f.message != NONE
+                            && trace.message(f.message).n == n
                     }
                 }
         });

@@ -237,6 +237,10 @@ impl Scheduler<'_> {
             .first()
             .cloned()
             .map_or(Outcome::Nothing, Outcome::Action);
+        if matches!(time, ActionTime::After(_)) {
+            // This may change the past.
+            self.payloads = Default::default();
+        }
         for act in actions {
             match &act {
                 Action::Settle if matches!(time, ActionTime::At(_)) => {
@@ -261,9 +265,11 @@ impl Scheduler<'_> {
                  one",
             );
         }
+        let mut payloads = std::mem::take(&mut self.payloads);
         let run = self.run()?;
-        let message = query.find(run, query.what.as_ref().unwrap_or(word))?;
+        let message = query.find(run, &mut payloads, query.what.as_ref().unwrap_or(word))?;
         let which = selector(run, message);
+        self.payloads = payloads;
         let surgery = match query.fate {
             MessageFate::Receive => MessageChange::DeliverIn(at_us - self.now_us),
             MessageFate::Lose => MessageChange::Drop,
