@@ -10,6 +10,9 @@ use lightcone_protocol::episodes::{
 use lightcone_trace::{Action, MessageId, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
+/// Explaining an arrival searches the whole past, so later ones are only named.
+const EXPLAINED_ARRIVALS_MAX: usize = 200;
+
 /// What is said about an episode, a repetition, the actions of an instant, or an arrival.
 pub(super) struct Passage {
     /// Passages of one group share a step, unless something interrupts them.
@@ -162,10 +165,11 @@ impl StepWriter<'_> {
             let again = if is_repeated { " again" } else { "" };
             let message = format!("{} from {sender}{again}", self.message_noun(record.message));
             let mut clauses = vec![Clause::new(id, self.name(record.node), "receive", message)];
-            if cited
-                .range(handler_of(self.run.trace(), id))
-                .next()
-                .is_none()
+            if passages.len() < EXPLAINED_ARRIVALS_MAX
+                && cited
+                    .range(handler_of(self.run.trace(), id))
+                    .next()
+                    .is_none()
             {
                 clauses.extend(self.describe_handling(id));
             }
