@@ -175,7 +175,7 @@ impl Run {
     /// backwards.
     pub fn space_out_snapshots(&mut self, keep: u32) {
         if keep < u32::MAX {
-            self.snapshot_interval = self.snapshot_interval.max((keep / 4).next_power_of_two());
+            self.snapshot_interval = self.snapshot_interval.max((keep / 16).next_power_of_two());
         }
     }
 
