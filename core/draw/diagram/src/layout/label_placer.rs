@@ -8,6 +8,8 @@ const COLUMN_PX: f32 = 56.0;
 /// Bounds the table of a viewport without a real width. Everything beyond shares the last column,
 /// which is slow.
 const COLUMNS_MAX: f32 = 100_000.0;
+/// Where more long lines pass, crossings are estimated from a sample.
+const LONG_LINES_MAX: usize = 64;
 /// The cost of a place that must not be used.
 pub const FORBIDDEN: f32 = 1e6;
 
@@ -31,6 +33,7 @@ struct Segment {
 struct Column {
     areas: Vec<(Rect, f32)>,
     segments: Vec<Segment>,
+    long_lines: usize,
 }
 
 /// What is drawn where, and what it costs to cover it.
@@ -72,6 +75,7 @@ impl LabelPlacer {
 
     pub fn add_line(&mut self, from: Point, to: Point, cost: f32, round: usize) {
         for column in self.columns_of(from.0.min(to.0), from.0.max(to.0)) {
+            self.columns[column].long_lines += usize::from(to.0 - from.0 > 8.0 * COLUMN_PX);
             self.columns[column].segments.push(Segment {
                 from,
                 to,
@@ -94,10 +98,15 @@ impl LabelPlacer {
                         .column(line.from.0.min(line.to.0))
                         .max(*columns.start())
             };
-            let lines = self.columns[column].segments.iter().filter(is_first);
+            let stride = self.columns[column].long_lines / LONG_LINES_MAX + 1;
+            let lines = self.columns[column]
+                .segments
+                .iter()
+                .step_by(stride)
+                .filter(is_first);
             total += lines
                 .filter(|line| Some(line.round) != except && crosses(line, rect))
-                .map(|line| line.cost)
+                .map(|line| line.cost * stride as f32)
                 .sum::<f32>();
         }
         total
