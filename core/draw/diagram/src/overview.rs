@@ -267,7 +267,7 @@ impl OverviewPlan {
     }
 
     fn add_record(&mut self, run: &Run, index: &DiagramIndex, id: RecordId) {
-        let (record, prominence) = (run.trace().record(id), self.prominence(run, id));
+        let record = run.trace().record(id);
         let is_message = matches!(
             record.kind,
             RecordKind::Send | RecordKind::Receive | RecordKind::Drop
@@ -281,6 +281,7 @@ impl OverviewPlan {
             }
             None => return,
         };
+        let prominence = self.prominence(run, id);
         let is_drawn = match detail {
             StepDetail::Arrows => {
                 prominence > Prominence::Ordinary || !index.is_bookkeeping(run.trace(), id)

@@ -4,7 +4,7 @@
 mod items;
 mod spacing;
 
-pub(crate) use spacing::{LabelRoom, Spacing};
+pub(crate) use spacing::{LabelRoom, STAGGER_PX, Spacing};
 
 use crate::index::TrackRow;
 use crate::overview::OverviewPlan;

@@ -5,6 +5,7 @@ use lightcone_diagram::scene::{Point, Rect};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{Cell, Chip, ChipRow, ChipStyle, Highlight, Panel};
 use lightcone_trace::hints::Hue;
+use std::cell::LazyCell;
 use std::iter::once;
 use std::ops::Range;
 
@@ -119,10 +120,19 @@ impl Table {
         } else {
             draw_row(&header, &widths)
         };
-        let mut drawn = Vec::from_iter(rows.iter().map(|row| draw_row(row, &widths)));
-        let shown = rows_that_fit(&drawn, focus - skipped, height - table.height);
+        // Most rows of a long table are never drawn.
+        let drawn = Vec::from_iter(
+            rows.iter()
+                .map(|row| LazyCell::new(|| draw_row(row, &widths))),
+        );
+        let shown = rows_that_fit(
+            rows.len(),
+            |i| drawn[i].height,
+            focus - skipped,
+            height - table.height,
+        );
         let mut areas = Vec::new();
-        for (row, drawing) in rows[shown.clone()].iter().zip(drawn.drain(shown.clone())) {
+        for (row, drawing) in rows[shown.clone()].iter().zip(&drawn[shown.clone()]) {
             let area = Rect {
                 x: 0.0,
                 y: table.height,
@@ -142,7 +152,7 @@ impl Table {
                 1.0,
                 ColourRole::tint(Hue::Black),
             );
-            table.append(drawing, 0.0);
+            table.append(Drawing::clone(drawing), 0.0);
             areas.push(area);
         }
         if shown.len() < self.rows.len() {
@@ -158,17 +168,24 @@ impl Table {
     }
 }
 
-fn rows_that_fit(rows: &[Drawing], focus: usize, room: f32) -> Range<usize> {
-    let height = |range: Range<usize>| rows[range].iter().map(|row| row.height).sum::<f32>();
-    if rows.is_empty() || height(0..rows.len()) <= room {
-        return 0..rows.len();
+fn rows_that_fit(
+    count: usize,
+    height: impl Fn(usize) -> f32,
+    focus: usize,
+    room: f32,
+) -> Range<usize> {
+    let fits_in = |range: Range<usize>, room| {
+        range.len() as f32 * LINE_PX <= room && range.map(&height).sum::<f32>() <= room
+    };
+    if count == 0 || fits_in(0..count, room) {
+        return 0..count;
     }
-    let fits = |range| height(range) <= room - LINE_PX;
+    let fits = |range| fits_in(range, room - LINE_PX);
     let start = (0..focus)
         .find(|&start| fits(start..focus + 1))
         .unwrap_or(focus);
     start
-        ..(focus + 1..=rows.len())
+        ..(focus + 1..=count)
             .rfind(|&end| fits(start..end))
             .unwrap_or(focus + 1)
 }

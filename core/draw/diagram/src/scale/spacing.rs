@@ -21,7 +21,7 @@ use std::sync::Arc;
 /// The least horizontal extent of an arrow, so that it visibly points forwards.
 const SLANT_PX: f32 = 7.0;
 /// The least distance between headings in different rows, which shows their order.
-const STAGGER_PX: f32 = 18.0;
+pub(crate) const STAGGER_PX: f32 = 18.0;
 /// Room before the first mark and after the last.
 const MARGIN_PX: f32 = 14.0;
 /// A picture starts at time 0 if that adds less than this share of its time, and so no grey column.

@@ -5,7 +5,7 @@ use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::overview::Compression;
-use crate::scale::{LabelRoom, Spacing};
+use crate::scale::{LabelRoom, STAGGER_PX, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, axis_length};
 use crate::{Axis, AxisScale, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
@@ -173,6 +173,10 @@ impl Candidate {
 /// The overview that gives up least and still fits. If none does, one that scrolls.
 fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate {
     let candidate = |compression| Candidate::new(chooser, chooser.overview(view, compression));
+    // Not even staggered headings would fit.
+    if chooser.story.steps.len() as f32 * STAGGER_PX > view.width.max(view.height) {
+        return candidate(Compression::Outlines);
+    }
     let attempts = [
         (Compression::Folds, LabelRoom::Readable),
         (Compression::Outlines, LabelRoom::Tight),
