@@ -35,7 +35,8 @@ test('a guide responds to a selected pair without the mouse moving on', { tag: '
   const events = (await trace(page)).filter((r) => ['local', 'send', 'receive'].includes(r.kind));
   const select = async (node: string, n: number) => {
     const { x, y } = await place(page, events.filter((r) => r.node === node)[n]!.id);
-    await page.mouse.move(x, y);
+    // After a click, a single jump onto the lane's ring only leaves the canvas.
+    await page.mouse.move(x, y, { steps: 2 });
     await expect(page.locator('.diagram .tip')).toContainText(node);
     await page.mouse.down();
     await page.mouse.up();
