@@ -26,11 +26,11 @@ use std::rc::Rc;
 impl Page {
     pub fn open(platform: Rc<dyn Platform>) -> Page {
         let _non_blocking = platform.limit_program_time(PROGRAM_COMMAND_BUDGET_MS);
-        let (session, error) = initial_session(&*platform);
+        let (session, problem) = initial_session(&*platform);
         let mut page = Page::new(platform, session);
         let is_explained = page.finish_startup();
-        if let Some(text) = error.filter(|_| !is_explained) {
-            page.report_failed_link(text);
+        if let Some(problem) = problem.filter(|_| !is_explained) {
+            page.report_link_problem(problem);
             page.schedule_url_write();
         }
         page

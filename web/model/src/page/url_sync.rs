@@ -57,7 +57,7 @@ pub(crate) struct UrlState {
     /// The address asks for a program that has not loaded yet. It and the stored run are kept for
     /// another attempt.
     pub awaits_program: bool,
-    /// The run that is shown because the link had a problem. The address stays as it is, since the
+    /// The run that is shown because the link has failed. The address stays as it is, since the
     /// link may work later, or in a newer version.
     stand_in: Option<ScenarioCacheKey>,
     /// The checksum of the recent run that the next change replaces.
@@ -158,7 +158,14 @@ impl Page {
         self.url.reread_hash(&*self.platform);
     }
 
-    /// Reports a link's problem, and keeps the link in the address.
+    pub(super) fn report_link_problem(&mut self, problem: LinkProblem) {
+        match problem {
+            LinkProblem::Warning(message) => self.notices.error(message),
+            LinkProblem::Failure(message) => self.report_failed_link(message),
+        }
+    }
+
+    /// Keeps the link in the address.
     pub(crate) fn report_failed_link(&mut self, message: String) {
         self.url.stand_in = Some(self.store.read().scenario_cache_key());
         self.notices.error(message);
@@ -225,7 +232,7 @@ impl Page {
             ),
         };
         self.leave_history_entry();
-        let (session, warning) = match target {
+        let (session, problem) = match target {
             Some(Ok(opened)) => opened,
             Some(Err(message)) => return self.report_failed_link(message),
             None => return,
@@ -241,8 +248,8 @@ impl Page {
         // A notice may offer to undo something in the run that was left.
         self.notices.dismiss();
         let is_explained = program::show_interrupted_link_program(self);
-        if let Some(warning) = warning.filter(|_| !is_explained) {
-            self.report_failed_link(warning);
+        if let Some(problem) = problem.filter(|_| !is_explained) {
+            self.report_link_problem(problem);
         }
         guide::leave(self);
         guide::open_linked_guide(self);
@@ -394,19 +401,24 @@ pub(super) fn is_start_url(platform: &dyn Platform) -> bool {
 }
 
 /// The initial session, and any problem with the link.
-pub(super) fn initial_session(platform: &dyn Platform) -> (Session, Option<String>) {
+pub(super) fn initial_session(platform: &dyn Platform) -> (Session, Option<LinkProblem>) {
     match session_from_url(platform) {
         Some(Ok(opened)) => opened,
         Some(Err(message)) => (
             Session::new(platform.labs(), default_scenario(platform.labs())),
-            Some(message),
+            Some(LinkProblem::Failure(message)),
         ),
         None => (landing_session(platform.labs()), None),
     }
 }
 
-/// A session with an optional warning, or an error.
-type LinkResult = Result<(Session, Option<String>), String>;
+pub(super) enum LinkProblem {
+    Warning(String),
+    /// Another run is shown instead of the link's.
+    Failure(String),
+}
+
+type LinkResult = Result<(Session, Option<LinkProblem>), String>;
 
 fn stored_runs(platform: &dyn Platform) -> Vec<String> {
     let previous = platform
@@ -523,7 +535,7 @@ fn open_linked_run(
     scenario: Scenario,
     notes: &[String],
     link: &Link,
-) -> (Session, Option<String>) {
+) -> (Session, Option<LinkProblem>) {
     let damage_warning = link
         .warning
         .as_ref()
@@ -537,7 +549,7 @@ fn open_linked_run(
     let (session, view_warning) = Session::from_link(labs, scenario, link);
     (
         session,
-        join_sentences([damage_warning, notes, view_warning]),
+        join_sentences([damage_warning, notes, view_warning]).map(LinkProblem::Warning),
     )
 }
 
@@ -553,7 +565,7 @@ fn fall_back_to_lab(labs: Labs, lab: Option<&str>, message: &str) -> LinkResult 
         Some(lab) => {
             let warning = format!("{message} Opened the {} lab instead.", lab.spec().title);
             session_from_builtin(labs, &lab.spec().scenarios[0])
-                .map(|session| (session, Some(warning)))
+                .map(|session| (session, Some(LinkProblem::Failure(warning))))
         }
         None => Err(message.to_string()),
     }
@@ -599,5 +611,5 @@ fn open_linked_builtin(
     };
     let mut session = session_from_builtin(platform.labs(), builtin)?;
     let warning = session.apply_link_view(link);
-    Ok((session, warning))
+    Ok((session, warning.map(LinkProblem::Warning)))
 }
