@@ -319,7 +319,7 @@ export const onLane = (entry: RegExp, then: string | RegExp): Step => ({
   then,
 });
 export const scenarioTitle = (page: Page) => named(/^Scenario: /)(page).innerText();
-export const link: Pick<Step, 'then'> = { then: /Copied the link|Copy this/ };
+export const link: Pick<Step, 'then'> = { then: /Copied the link/ };
 
 // ---- Running the tables
 
@@ -342,6 +342,7 @@ export async function carryOut(page: Page, way: Way, action: Action): Promise<vo
 /** Runs all actions in one page and reports all failures together. */
 export async function walk(page: Page, way: Way, list: Action[]): Promise<void> {
   await start(page);
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   const wrong: string[] = [];
   for (const action of list) {
     await test.step(action.name, async () => {
