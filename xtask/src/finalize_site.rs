@@ -87,7 +87,8 @@ fn write_list(site: &Path) -> Result<(), String> {
         hash.clear();
     }
     let list = format!(
-        "self.VERSION = '{version}';\nself.HASHES = {:#};\nself.FILES = Object.keys(self.HASHES);\n",
+        "self.VERSION = '{version}';\nself.HASHES = {:#};\n\
+         self.FILES = Object.keys(self.HASHES);\n",
         json!(hashes)
     );
     files::write(&site.join(LIST), list)

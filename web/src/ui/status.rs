@@ -34,6 +34,7 @@ fn render_notice(page: &Page, on_command: &Callback<Command>) -> Html {
         };
     };
     let is_error = page.notices.is_error();
+    let select_all = |e: FocusEvent| e.target_unchecked_into::<HtmlTextAreaElement>().select();
     html! {
         <div
             class={classes!("notice", is_error.then_some("bad"))}
@@ -46,7 +47,7 @@ fn render_notice(page: &Page, on_command: &Callback<Command>) -> Html {
                     rows="1"
                     aria-label="Text to copy"
                     value={text.to_owned()}
-                    onfocus={|e: FocusEvent| e.target_unchecked_into::<HtmlTextAreaElement>().select()}
+                    onfocus={select_all}
                 />
             }
             if let Some((label, command)) = page.notices.button() {

@@ -114,7 +114,7 @@ impl Page {
     }
 
     /// The command that closes the open dialog of a feature.
-    fn close_dialog_command(&self) -> Option<Command> {
+    pub(super) fn close_dialog_command(&self) -> Option<Command> {
         self.export
             .close_command()
             .or(self.program.close_command())

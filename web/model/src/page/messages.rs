@@ -135,7 +135,13 @@ impl Page {
                 return true;
             }
             Message::Notice { text, is_error } => self.notices.show(text, is_error),
-            Message::CopyRefused(text) => self.notices.offer_to_copy(text),
+            Message::CopyRefused(text) => {
+                // A modal dialog would keep the user from reaching the text.
+                if let Some(close) = self.close_dialog_command() {
+                    self.handle_command(close);
+                }
+                self.notices.offer_to_copy(text);
+            }
             Message::NoticeExpired => self.notices.dismiss(),
             Message::GlossaryLoaded(glossary) => self.glossary = Some(Rc::new(glossary)),
             Message::WorkerReport(from, report) => return self.route_worker_report(from, report),

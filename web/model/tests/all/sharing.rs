@@ -1,6 +1,8 @@
 //! A whole visit: open a link, act, undo and share.
 
 use crate::tab::Tab;
+use lightcone_model::command::Command;
+use lightcone_model::documents::ExerciseCommand;
 use serde_json::json;
 
 #[test]
@@ -37,4 +39,15 @@ fn a_pasted_scenario_opens_and_other_text_is_ignored() {
         (tab.page.on_start_screen, tab.scenario()),
         (false, scenario)
     );
+}
+
+#[test]
+fn a_link_that_cannot_be_copied_is_shown_and_no_dialog_covers_it() {
+    let link = "#lab=vector-clocks&x=clocks.1.7.e2";
+    let mut tab = Tab::open(link);
+    tab.browser.device.borrow_mut().has_clipboard = false;
+    let exercise = tab.page.documents.exercise_id.unwrap();
+    tab.run(Command::Exercise(ExerciseCommand::CopyLink(exercise)));
+    assert!(tab.page.notices.field().unwrap().ends_with(link));
+    assert!(!tab.page.has_dialog());
 }
