@@ -282,7 +282,7 @@ impl Painter {
                 .map(|(_, x)| *x);
             let preferred_x = above.unwrap_or(if is_tail { right - 6.0 } else { first });
             // A letter has no shorter wording, so in a narrow band it squeezes between the marks.
-            let margin = if is_letter && band.w < w + 2.0 * MARK_SPACING {
+            let margin = if is_letter && !self.is_vertical() && band.w < w + 2.0 * MARK_SPACING {
                 0.0
             } else {
                 3.5

@@ -238,6 +238,14 @@ impl<'a> RunRow<'a> {
     }
 
     fn draw(mut self) -> Scene {
+        if self.painter.is_vertical() && self.painter.track_spacing.is_some() {
+            // The names of the tracks reach up to the plot.
+            self.painter.placer.reserve(Rect {
+                x: 0.0,
+                w: self.plot.x,
+                ..self.plot
+            });
+        }
         self.draw_ruler();
         self.draw_partitions();
         self.draw_lanes();

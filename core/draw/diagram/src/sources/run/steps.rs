@@ -120,8 +120,23 @@ impl RunRow<'_> {
         self.starts_section(event.id) && self.trace.record(event.id).kind != RecordKind::Violation
     }
 
+    /// A narrow figure has no room for the rule's name.
+    fn violation_label(&self, rule: &'static str, verdict: &str) -> String {
+        let name = self.run.scenario().lab.spec().plain_name(rule);
+        let fits = |text: &String| {
+            self.plot.x + self.painter.text_size(text, Font::ERROR).w
+                <= self.painter.placer.bounds.right()
+        };
+        [
+            format!("rule “{name}” {verdict}"),
+            format!("“{name}” {verdict}"),
+        ]
+        .into_iter()
+        .find(fits)
+        .unwrap_or_else(|| format!("rule {verdict}"))
+    }
+
     fn draw_violations(&mut self) {
-        let spec = self.run.scenario().lab.spec();
         let mut violations = self.run.violations();
         violations.retain(|violation| self.content.records.contains(&violation.id));
         let mut labels = Vec::new();
@@ -136,13 +151,12 @@ impl RunRow<'_> {
                 // Further violations are mostly consequences of the first.
                 continue;
             };
-            let rule = spec.plain_name(violation.rule);
-            labels.push((x, format!("rule “{rule}” violated")));
+            labels.push((x, self.violation_label(violation.rule, "violated")));
         }
         if self.is_last_row
             && let Some(rule) = self.view.excerpt.eventual_violation
         {
-            let text = format!("rule “{}” violated in the end", spec.plain_name(rule));
+            let text = self.violation_label(rule, "violated in the end");
             labels.push((self.plot.right(), text));
         }
         labels.retain(|(x, _)| self.is_in_row(*x));
