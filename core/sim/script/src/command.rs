@@ -114,8 +114,9 @@ pub(crate) fn list_members(word: &Word) -> Vec<Word> {
 fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
     let first = words[0].value();
     let node = vocabulary.find(&first);
+    let keyword = find_meaning(&words[0].to_source(), &VERBS).filter(|_| !words[0].is_quoted());
     if vocabulary.find_exactly(&first).is_none() && !words[0].is_quoted() {
-        if let Some(verb) = find_meaning(&words[0].to_source(), &VERBS) {
+        if let Some(verb) = keyword {
             return verb;
         } else if first.starts_with('{') {
             return Verb::Json;
@@ -124,8 +125,10 @@ fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
             return Verb::Http;
         }
     }
+    // A process may be called `until`, and the command must still work.
+    let without_operation = keyword.unwrap_or(Verb::Request(None));
     let Some(second) = words.get(1).map(Word::value) else {
-        return Verb::Request(None);
+        return without_operation;
     };
     let is_operation = vocabulary
         .operations_of(node)
@@ -141,6 +144,7 @@ fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
             words.swap(0, 1);
             verb
         }
+        (None, _) => without_operation,
         (operation, _) => Verb::Request(operation),
     }
 }

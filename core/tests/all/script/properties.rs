@@ -117,3 +117,10 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_process_may_be_named_like_a_command() {
+    let scenario = compiled("names until\nuntil local\nuntil 200").scenario;
+    assert_eq!((scenario.acts.len(), scenario.until_us), (1, 200_000));
+    assert_round_trip(&scenario);
+}
