@@ -35,9 +35,11 @@ test('a guide responds to a selected pair without the mouse moving on', { tag: '
   const events = (await trace(page)).filter((r) => ['local', 'send', 'receive'].includes(r.kind));
   const select = async (node: string, n: number) => {
     const { x, y } = await place(page, events.filter((r) => r.node === node)[n]!.id);
-    // After a click, a single jump onto the lane's ring only leaves the canvas.
-    await page.mouse.move(x, y, { steps: 2 });
-    await expect(page.locator('.diagram .tip')).toContainText(node);
+    // A lane's ring that appears under the resting mouse hides the tip until the next move.
+    await expect(async () => {
+      for (const dx of [1, 0]) await page.mouse.move(x + dx, y);
+      await expect(page.locator('.diagram .tip')).toContainText(node, { timeout: 1000 });
+    }).toPass();
     await page.mouse.down();
     await page.mouse.up();
   };
