@@ -87,7 +87,10 @@ export function createPartLoader(files) {
   // The link's parts are downloaded together with the shell. The app asks for them again, and reports a failure.
   if (self.document) {
     const linked = /[#&](?:lab|guide)=([\w-]+)/.exec(location.hash)?.[1];
-    if (linked && names.includes(linked)) void download(linked);
+    if (linked && names.includes(linked)) {
+      void download(linked);
+      if (location.hash.includes(`guide=${linked}`)) fetch(`guides/${linked}.txt`).catch(() => undefined);
+    }
     if (/[#&](guide|x)=|[?&]present/.test(location.href)) void download('teaching');
   }
 
