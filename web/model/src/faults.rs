@@ -178,7 +178,7 @@ pub fn timeout_options(s: &Session) -> Vec<FaultOption> {
         .filter(|node| s.process_status((*node).into()) == Status::Up)
         .flat_map(of_process)
         .collect();
-    options.dedup();
+    options.dedup_by(|a, b| a.label == b.label);
     options
 }
 

@@ -27,12 +27,14 @@ use lightcone_model::page::{Message, Page, PageMode, recent_runs};
 use lightcone_model::screen::Section;
 use lightcone_model::script::ScriptView;
 use lightcone_split::split_point;
+use std::mem::ManuallyDrop;
 use std::rc::Rc;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
 pub(crate) struct App {
-    page: Page,
+    /// It lives as long as the tab. Its destructor would put every tool's into the first download.
+    page: ManuallyDrop<Page>,
     browser: Rc<Browser>,
 }
 
@@ -45,7 +47,7 @@ impl Component for App {
             ctx.link().callback(|message: Message| message),
         ));
         let app = App {
-            page: Page::open(browser.clone()),
+            page: ManuallyDrop::new(Page::open(browser.clone())),
             browser,
         };
         listeners::install(&app, ctx.link());
