@@ -275,17 +275,16 @@ impl Painter {
                         .crossings(&rect.padded(12.0, 7.0), Some(number))
                         .min(3.0)
                 };
-                let places = self
-                    .places_beside(line, size)
-                    .into_iter()
-                    .filter(|(rect, _)| self.placer.cover(rect) - discount < CROWDED_COST);
-                let mut places =
-                    places.map(|(rect, cost)| (rect, cost + penalty + ambiguity_penalty(&rect)));
-                if let Some((rect, cost)) = self
-                    .placer
-                    .cheapest(&mut places, best.map_or(CROWDED_COST, |(cost, ..)| cost))
-                {
-                    best = Some((cost, rect, text, line));
+                for (rect, place_penalty) in self.places_beside(line, size) {
+                    let limit = best.map_or(CROWDED_COST, |(cost, ..)| cost);
+                    // The slowest test comes last.
+                    let cost = self
+                        .placer
+                        .cost_below(&rect, place_penalty + penalty, limit)
+                        .map(|cost| cost + ambiguity_penalty(&rect));
+                    if let Some(cost) = cost.filter(|cost| *cost < limit) {
+                        best = Some((cost, rect, text, line));
+                    }
                 }
             }
             if best.is_some_and(|(cost, ..)| cost < CLEAR_COST) {

@@ -129,6 +129,13 @@ impl LabelPlacer {
             .fold(0.0, f32::max)
     }
 
+    /// The whole cost of a place, unless it reaches `limit`.
+    pub(crate) fn cost_below(&self, rect: &Rect, penalty: f32, limit: f32) -> Option<f32> {
+        let below = |cost: f32| (cost < limit).then_some(cost);
+        let covered = below(below(penalty)? + self.cover(rect))?;
+        below(covered + self.crossings(rect, None))
+    }
+
     /// The cheapest candidate below `cost_max`, with its cost. Each candidate comes with a penalty
     /// of its own.
     pub fn cheapest(
@@ -139,12 +146,7 @@ impl LabelPlacer {
         let mut best: Option<(Rect, f32)> = None;
         for (rect, penalty) in candidates {
             let limit = best.map_or(cost_max, |(_, cost)| cost);
-            if penalty < limit
-                && let covered = penalty + self.cover(&rect)
-                && covered < limit
-                && let cost = covered + self.crossings(&rect, None)
-                && cost < limit
-            {
+            if let Some(cost) = self.cost_below(&rect, penalty, limit) {
                 best = Some((rect, cost));
             }
         }
