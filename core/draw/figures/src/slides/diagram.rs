@@ -51,6 +51,8 @@ impl DiagramSeries {
         base.excerpt.numbered = true;
         let request = DetailRequest::new(detail.unwrap_or_default(), Vec::new());
         let framing = Framing::with_detail(whole.run, whole.index, base.clone(), story, &request);
+        // Otherwise each opened step would search the whole run for them again.
+        base.left_out.clone_from(&framing.idle_lanes);
         let complete = lay_out(
             whole.run,
             whole.index,
@@ -166,8 +168,8 @@ fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView 
         scale,
         axis_px,
         order,
-        idle_lanes,
         expanded,
+        ..
     } = framing.clone();
     let (from, to) = scale.as_ref().map_or((base.from, base.to), |scale| {
         let start_px = (cursor_px - SCROLLED_POSITION * axis_px).min(scale.length() - axis_px);
@@ -183,7 +185,6 @@ fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView 
         scale,
         order,
         expanded,
-        left_out: idle_lanes,
         ..base.clone()
     }
 }
