@@ -17,6 +17,21 @@ use lightcone_trace::{ActionTime, PlannedAction};
 use serde_json::Value;
 use std::fmt::Display;
 
+/// The id and the text of every built-in guide.
+pub fn guide_texts() -> Vec<(String, String)> {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../guides");
+    let mut found = Vec::new();
+    for entry in std::fs::read_dir(folder).expect("the folder").flatten() {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if let Some(id) = name.strip_suffix(".md").filter(|id| *id != "glossary") {
+            let text = std::fs::read_to_string(entry.path()).expect("a guide");
+            found.push((id.to_string(), text));
+        }
+    }
+    found.sort();
+    found
+}
+
 /// Parses a scenario that must be valid, with a lab's parser.
 #[track_caller]
 pub fn valid_scenario(parse: fn(&str) -> Result<Scenario, InputError>, text: &str) -> Scenario {

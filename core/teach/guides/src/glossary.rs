@@ -6,7 +6,7 @@
 
 mod source;
 
-pub use source::{GLOSSARY_STEM, build_glossary, parse_glossary};
+pub use source::{build_glossary, parse_glossary};
 
 use lightcone_base::json::{InputError, JsonValue};
 use std::ops::Range;

@@ -2,12 +2,13 @@
 
 use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::language::{Answer, StepCommand};
-use lightcone_guides::{Guide, build_guide, check_guide, dry_run, guide_files};
+use lightcone_guides::{Guide, check_guide, dry_run};
+use lightcone_test_support::guide_texts;
 
 #[test]
 fn built_in_guides_name_their_views_and_explain_each_wrong_choice() {
-    for (lab, path) in guide_files().expect("the folder is there") {
-        let guide = build_guide(BUILT_IN, &path).unwrap_or_else(|errors| panic!("{errors}"));
+    for (lab, text) in guide_texts() {
+        let guide = check_guide(BUILT_IN, &text).expect(&lab);
         let answers = dry_run(BUILT_IN, &guide).expect("it was built");
         assert!(
             guide.steps.len() >= 6 && answers.iter().flatten().count() >= 2,

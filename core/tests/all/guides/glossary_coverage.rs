@@ -6,8 +6,9 @@ use lightcone_core::protocol::Lab;
 use lightcone_core::spec::LabSpec;
 use lightcone_core::trace::frame::Panel;
 use lightcone_core::trace::{Action, RecordKind};
+use lightcone_guides::build_glossary;
 use lightcone_guides::glossary::{Glossary, GlossaryEntry, parse_glossary};
-use lightcone_guides::{build_glossary, guide_files};
+use lightcone_test_support::guide_texts;
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -345,12 +346,10 @@ fn every_entry_is_used() {
     for lab in LABS {
         let id = lab.spec().id;
         let words = LabTexts::collect(*lab);
-        let guides = guide_files()
-            .expect("the folder is there")
+        let guides: Vec<String> = guide_texts()
             .into_iter()
-            .filter(|(lab_id, _)| lab_id == id || lab_id == "tour");
-        let guides: Vec<String> = guides
-            .map(|(_, path)| std::fs::read_to_string(path).expect("a guide"))
+            .filter(|(lab_id, _)| lab_id == id || lab_id == "tour")
+            .map(|(_, text)| text)
             .collect();
         for text in words.all().chain(guides.iter().map(String::as_str)) {
             for (_, entry) in glossary.find(text, id) {

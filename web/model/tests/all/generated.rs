@@ -11,7 +11,8 @@ use flate2::Compression;
 use flate2::read::{GzDecoder, GzEncoder};
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::labs::BUILT_IN;
-use lightcone_guides::{build_glossary, build_guide, guide_files};
+use lightcone_guides::{build_glossary, check_guide};
+use lightcone_test_support::guide_texts;
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Read;
@@ -84,13 +85,10 @@ fn assert_current(folder: &str, current: &Files) {
 #[test]
 fn the_index_of_guides_and_the_glossary_are_current() {
     let mut index = JsonObject::new();
-    for (id, path) in guide_files().unwrap() {
-        let guide = build_guide(BUILT_IN, &path).unwrap_or_else(|errors| panic!("{errors}"));
+    for (id, text) in guide_texts() {
+        let guide = check_guide(BUILT_IN, &text).expect(&id);
         // The site gets the file as it is, so it must have nothing to hide.
-        assert!(
-            guide.handout == fs::read_to_string(&path).unwrap(),
-            "{id} differs from its handout"
-        );
+        assert!(guide.handout == text, "{id} differs from its handout");
         index.int(&id, guide.steps.len() as u64);
     }
     let glossary = build_glossary(BUILT_IN).unwrap_or_else(|error| panic!("{error}"));

@@ -6,8 +6,6 @@ use crate::{GuideError, error_at, fail_at, guides_folder};
 use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_scenario::Labs;
 
-/// The file stem of the glossary, which shares a folder with the guides.
-pub const GLOSSARY_STEM: &str = "glossary";
 /// A definition must be short enough to read beside a diagram.
 const WORDS_MAX: usize = 45;
 /// Markdown syntax, which is not allowed because definitions are shown as plain text.
@@ -15,8 +13,8 @@ const MARKDOWN_CHARS: [char; 5] = ['*', '`', '[', '<', '_'];
 
 /// Builds the JSON that the page fetches. Errors name the file and line.
 pub fn build_glossary(labs: Labs) -> Result<String, String> {
-    let name = format!("{GLOSSARY_STEM}.md");
-    let source = std::fs::read_to_string(guides_folder().join(&name))
+    let name = "glossary.md";
+    let source = std::fs::read_to_string(guides_folder().join(name))
         .map_err(|e| format!("guides/{name}: {e}"))?;
     let glossary = parse_glossary(labs, &source)
         .map_err(|e| format!("guides/{name}:{}: {}", e.line, e.message))?;

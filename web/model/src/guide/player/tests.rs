@@ -5,9 +5,9 @@ use lightcone_labs as labs;
 use lightcone_labs::BUILT_IN;
 
 fn players() -> Vec<(GuidePlayer, Session)> {
-    let files = lightcone_guides::guide_files().expect("the guides are there");
-    let player = |(id, path): (String, std::path::PathBuf)| {
-        let guide = lightcone_guides::build_guide(BUILT_IN, &path).expect("a guide");
+    let files = lightcone_test_support::guide_texts();
+    let player = |(id, text): (String, String)| {
+        let guide = lightcone_guides::check_guide(BUILT_IN, &text).expect(&id);
         let name = crate::guide::find_name(&id).expect("a guide");
         let results = GuideResults::parse(&guide, "");
         let player = GuidePlayer::new(GuideSource::Builtin(name), guide, results);

@@ -24,15 +24,14 @@ struct RandomWalker {
 
 impl RandomWalker {
     fn new() -> RandomWalker {
-        let guide = |(id, path): (String, std::path::PathBuf)| {
+        let guide = |(id, text): (String, String)| {
             let name = crate::guide::find_name(&id).expect("a guide");
             (
                 name,
-                lightcone_guides::build_guide(BUILT_IN, &path).expect("a guide"),
+                lightcone_guides::check_guide(BUILT_IN, &text).expect(&id),
             )
         };
-        let guides = lightcone_guides::guide_files()
-            .expect("the guides are there")
+        let guides = lightcone_test_support::guide_texts()
             .into_iter()
             .map(guide)
             .collect();
