@@ -26,7 +26,7 @@ const UNITS: [(&str, i8); 10] = [
 
 /// Joiners are not among these, since emoji and some alphabets need them.
 fn is_invisible(c: char) -> bool {
-    "\u{ad}\u{200b}\u{200e}\u{200f}\u{2060}\u{feff}".contains(c)
+    !c.is_ascii() && "\u{ad}\u{200b}\u{200e}\u{200f}\u{2060}\u{feff}".contains(c)
 }
 
 pub(crate) fn is_blank(c: char) -> bool {
@@ -124,7 +124,8 @@ pub(crate) fn without_marker(line: Fragment<'_>) -> Fragment<'_> {
 pub(crate) fn without_ending(line: Fragment<'_>) -> Fragment<'_> {
     let mut quotes = Quotes::default();
     let starts_comment = |&(at, c): &(usize, char)| {
-        if quotes.cover(c) || !"#/-".contains(c) || !line.text[..at].ends_with(is_blank) {
+        if quotes.cover(c) || !matches!(c, '#' | '/' | '-') || !line.text[..at].ends_with(is_blank)
+        {
             return false;
         }
         let (sign, rest) = line.skip(at).split_first();

@@ -53,10 +53,12 @@ pub(crate) fn directives<'a>(lines: &[Line<'a>]) -> Vec<(&'static str, Fragment<
 
 /// Whether a script is meant as an experiment, even if it has mistakes.
 pub fn is_experiment(text: &str) -> bool {
-    let directives = directives(&lines(text));
-    directives
-        .iter()
-        .any(|(keyword, _)| ["vary", "measure"].contains(keyword))
+    // Searching is far faster than reading the lines.
+    let (keywords, lower) = (["vary", "measure"], text.to_lowercase());
+    keywords.iter().any(|keyword| lower.contains(keyword))
+        && directives(&lines(text))
+            .iter()
+            .any(|(keyword, _)| keywords.contains(keyword))
 }
 
 fn arguments(line: Fragment<'_>) -> Result<Vec<Word>> {

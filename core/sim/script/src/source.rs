@@ -163,7 +163,7 @@ fn header_keyword(word: &str) -> Option<&'static str> {
 fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
     let key = line
         .text
-        .split(|c: char| c.is_whitespace() || ":=".contains(c))
+        .split(|c: char| c.is_whitespace() || matches!(c, ':' | '='))
         .next()?;
     if !key.starts_with(char::is_alphanumeric) {
         return None;
@@ -173,7 +173,7 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
     let value = trim(after_key.skip(has_sign.into()));
     let parts: Vec<&str> = without_ending(value)
         .text
-        .split(|c| is_blank(c) || ",(".contains(c))
+        .split(|c| is_blank(c) || matches!(c, ',' | '('))
         .collect();
     let is_event =
         |part: &&str| is_row_verb(part) || crate::notation::compact::split_event(part).is_some();
