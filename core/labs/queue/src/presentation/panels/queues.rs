@@ -295,7 +295,7 @@ pub(crate) fn lag_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Pane
         .map(row)
         .collect();
     let description = if rows.is_empty() {
-        "No queues yet. A queue is created when its first message arrives."
+        "A queue is created when its first message arrives."
     } else {
         "Lag is the consumers' backlog: the number of messages stored but not yet acknowledged."
     };
