@@ -8,7 +8,7 @@ use std::{fs, io};
 
 /// For the largest lab, with gzip. It is just above the current size, to leave room for another
 /// version of Rust, and to make growth a decision.
-pub(crate) const BYTES_MAX: u64 = 1_560_000;
+pub(crate) const BYTES_MAX: u64 = 1_540_000;
 
 pub(crate) fn check(site: &Path, bytes_max: u64) -> Result<(), String> {
     let index = site.join("index.html");
