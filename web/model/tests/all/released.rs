@@ -8,6 +8,7 @@ use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::program::Edition;
 use lightcone_model::branches::CompareTarget;
 use lightcone_model::command::Command;
+use lightcone_model::controllers::experiment::ExperimentCommand;
 use lightcone_model::controllers::program::current_rejected_edit;
 use lightcone_model::documents;
 use lightcone_model::guide::{GuidePlayer, StepOutcome};
@@ -28,10 +29,14 @@ fn locate(name: &str) -> (&str, &str) {
     name.split_once('/').unwrap_or(("0a3abb14", name))
 }
 
-fn fixture(name: &str) -> String {
+fn fixture_bytes(name: &str) -> Vec<u8> {
     let (release, file) = locate(name);
-    std::fs::read_to_string(format!("{FIXTURES}/{release}/{file}"))
+    std::fs::read(format!("{FIXTURES}/{release}/{file}"))
         .unwrap_or_else(|error| panic!("{name}: {error}"))
+}
+
+fn fixture(name: &str) -> String {
+    String::from_utf8(fixture_bytes(name)).expect("the fixture is text")
 }
 
 fn parse(json: &str) -> Value {
@@ -70,10 +75,10 @@ fn restarted_browser(name: &str) -> Browser {
 
 /// Opens a fixture as its owner would.
 fn open(name: &str) -> Tab {
-    let contents = fixture(name);
     let mut tab = match name.split_once('.').expect("the name has an extension").1 {
-        "link" => Tab::open(contents.trim()),
+        "link" => Tab::open(fixture(name).trim()),
         "embed.html" => {
+            let contents = fixture(name);
             let source = contents
                 .split('"')
                 .nth(1)
@@ -81,7 +86,7 @@ fn open(name: &str) -> Tab {
             Tab::open(&source.replace("&amp;", "&"))
         }
         "storage.json" => {
-            let stored = parse(&contents);
+            let stored = parse(&fixture(name));
             let browser = restarted_browser(name);
             fill_storage(&browser, StorageArea::Session, &stored);
             // Opened files are restored only by a reload.
@@ -90,7 +95,7 @@ fn open(name: &str) -> Tab {
         }
         _ => {
             let mut tab = Tab::open("");
-            tab.open_file(name, contents);
+            tab.open_file(name, fixture_bytes(name));
             tab
         }
     };
@@ -642,4 +647,58 @@ fn an_undated_recent_run_gets_a_date_and_keeps_one_entry() {
     let after = recent_runs(&*tab.browser);
     assert!(after[0].saved_at_ms.is_some());
     assert_eq!(after[1..], before);
+}
+
+#[test]
+fn runs_inside_png_and_pdf_files_and_links_with_an_edition_open() {
+    for name in ["built-in.png", "script.png", "script.pdf", "edition-2.link"] {
+        open_same_run(&format!("e02deab2/{name}"));
+    }
+}
+
+#[test]
+fn experiments_give_the_same_values() {
+    for file in [
+        "messages.lightcone",
+        "chart.png",
+        "experiment.link",
+        "experiment.storage.json",
+    ] {
+        let name = format!("e02deab2/{file}");
+        let mut tab = open(&name);
+        tab.wait_until(|tab| !tab.page.experiment.is_running());
+        let (_, results) = tab.page.experiment.current.as_ref().expect(file);
+        let values = Vec::from_iter(results.outcomes.iter().map(|outcome| &outcome.values));
+        assert_eq!(
+            json!({"text": results.text, "values": values}),
+            expected(&name),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn a_later_visit_offers_the_edited_experiment() {
+    let name = "e02deab2/experiment.storage.json";
+    let mut tab = Tab::open_in(restarted_browser(name), "#lab=mesi");
+    tab.run(ExperimentCommand::Open(None).into());
+    assert_eq!(json!(tab.page.experiment.draft), expected(name)["text"]);
+}
+
+#[test]
+fn a_report_keeps_its_runs_and_its_experiment() {
+    let name = "e02deab2/report.storage.json";
+    let browser = restarted_browser(name);
+    let mut tab = Tab::open_in(browser, "#lab=vector-clocks&scenario=textbook");
+    tab.run(Command::AddRunToReport);
+    let editor = crate::reports::editor(&tab);
+    let draft = &editor.draft;
+    let headings = Vec::from_iter(draft.sections.iter().map(|section| section.heading()));
+    assert_eq!(json!(headings), expected(name)["headings"]);
+    assert_eq!([&draft.title, &draft.name], ["Lab 3", "Zoë King"]);
+    assert_eq!(draft.sections[0].input.caption, "Three clocks");
+    assert_eq!(draft.sections[0].input.questions, [["P1.1", "P2.1"]]);
+    assert!(draft.sections[1].visible_only);
+    let document = editor.document().expect("every section can be drawn");
+    assert!(document.pages().len() >= 3);
 }
