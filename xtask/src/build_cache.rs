@@ -8,7 +8,7 @@
 use crate::files::{self, fingerprint};
 use crate::process::command_line;
 use crate::python::refcount_patch;
-use crate::tools::install;
+use crate::tools::install::Entry;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -42,11 +42,11 @@ pub(crate) fn build(cargo: &mut Command, target: &Path, profile: &str) -> Build 
     let args = cargo.get_args().map(|arg| arg.as_encoded_bytes());
     let settings = args.filter(|arg| arg.starts_with(b"--config"));
     let key = fingerprint(&Vec::from_iter(settings.chain(PATCHES)));
-    let name = format!("crates-{profile}-{key}");
-    let cached = install::cache_folder().map(|cache| cache.join(&name)).ok();
+    let entry = Entry::new(&format!("crates-{profile}"), &key).ok();
     // A copy must not be mixed with other builds of the same crates.
-    if let Some(cached) = cached
+    if let Some(cached) = entry
         .as_ref()
+        .map(|entry| &entry.folder)
         .filter(|cached| cached.is_dir() && !target.join(profile).exists())
     {
         println!(
@@ -59,8 +59,25 @@ pub(crate) fn build(cargo: &mut Command, target: &Path, profile: &str) -> Build 
             restore(cached, &temporary, target, profile).and(files::remove_folder(&temporary));
         result.unwrap_or_else(|error| println!("Compiling them instead: {error}."));
     }
+    let build = run(cargo);
+    let hashes = third_party_hashes(&build.messages);
+    let is_complete = |cached: &Path| {
+        let known = fs::read_to_string(cached.join(HASHES_FILE)).unwrap_or_default();
+        hashes.iter().all(|hash| known.contains(hash))
+    };
+    if build.result.is_ok()
+        && let Some(entry) = entry
+        && let Err(error) = entry.install(is_complete, |to| save(target, profile, &hashes, to))
+    {
+        println!("The compiled third-party crates were not cached: {error}.");
+    }
+    build
+}
+
+/// Runs a build that prints JSON messages, without the cache.
+pub(crate) fn run(cargo: &mut Command) -> Build {
     println!("$ {}", command_line(cargo));
-    let build = match cargo.stderr(Stdio::inherit()).output() {
+    match cargo.stderr(Stdio::inherit()).output() {
         Ok(output) => Build {
             messages: output
                 .stdout
@@ -77,18 +94,7 @@ pub(crate) fn build(cargo: &mut Command, target: &Path, profile: &str) -> Build 
             messages: Vec::new(),
             result: Err(format!("cannot start cargo: {error}")),
         },
-    };
-    let hashes = third_party_hashes(&build.messages);
-    let known = cached
-        .and_then(|cached| fs::read_to_string(cached.join(HASHES_FILE)).ok())
-        .unwrap_or_default();
-    if build.result.is_ok()
-        && !hashes.iter().all(|hash| known.contains(hash))
-        && let Err(error) = install::install(&name, |to| save(target, profile, &hashes, to))
-    {
-        println!("The compiled third-party crates were not cached: {error}.");
     }
-    build
 }
 
 /// A profile's folders for the host and for the page.

@@ -3,7 +3,8 @@
 use crate::bundle::{self, BuildKind};
 use crate::process::{Failure, command, on_path, output, refuse_arguments, run as run_command};
 use crate::tools::programs::WASM_BINDGEN;
-use crate::tools::{install, node};
+use crate::tools::install::Entry;
+use crate::tools::node;
 use crate::{compress, download_size, files};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
@@ -153,23 +154,19 @@ fn wasm_opt(root: &Path) -> Result<Option<Command>, String> {
     if !node::present(root) {
         return Ok(None);
     }
-    let name = format!("binaryen-{}", BINARYEN.0);
     let inside = Path::new("node_modules")
         .join("binaryen")
         .join("bin")
         .join("wasm-opt");
-    let script = install::cache_folder()?.join(&name).join(&inside);
-    if !script.is_file() {
+    let script = Entry::new("binaryen", BINARYEN.0)?.install_file(inside, |to| {
         println!("wasm-opt is missing: installing the npm package binaryen in the cache.");
         let package = format!("binaryen@{}", BINARYEN.0);
-        install::install(&name, |to| {
-            let args = ["install", "--no-audit", "--no-fund", "--no-save", &package];
-            let mut npm = node::npm(to, &args);
-            // Without this npm looks for a package.json in the folders above.
-            npm.arg("--prefix").arg(to);
-            run_command(&mut npm)
-        })?;
-    }
+        let args = ["install", "--no-audit", "--no-fund", "--no-save", &package];
+        let mut npm = node::npm(to, &args);
+        // Without this npm looks for a package.json in the folders above.
+        npm.arg("--prefix").arg(to);
+        run_command(&mut npm)
+    })?;
     let mut node = command(root, "node", &[]);
     node.arg(&script);
     Ok(Some(node))

@@ -6,7 +6,8 @@ pub(crate) mod refcount_patch;
 
 use crate::clean_build::{self, VARIABLES, clean_cargo};
 use crate::process::{Failure, command, output};
-use crate::tools::{self, WASM_TARGET, install};
+use crate::tools::install::Entry;
+use crate::tools::{self, WASM_TARGET};
 use crate::{build_cache, files};
 use std::path::Path;
 use std::process::{Command, ExitCode};
@@ -74,11 +75,8 @@ pub(crate) fn build(root: &Path) -> Result<Interpreter, String> {
         clean_build::path_flags()
     );
     let key = files::fingerprint(&[settings.as_bytes()]);
-    let folder = format!("python-{key}");
-    let cached = install::cache_folder()?.join(&folder).join(&name);
-    if !cached.is_file() {
-        install::install(&folder, |to| files::write(&to.join(&name), compile(root)?))?;
-    }
+    let fill = |to: &Path| files::write(&to.join(&name), compile(root)?);
+    let cached = Entry::new("python", &key)?.install_file(&name, fill)?;
     Ok(Interpreter {
         name,
         module: files::read(&cached)?,

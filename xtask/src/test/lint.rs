@@ -69,7 +69,7 @@ pub(super) fn scripts(root: &Path, count: &mut TestCounts) -> Result<(), String>
         ("ruff", "0.17.8", "check --no-cache"),
         ("ty", "1.5.0", types),
     ] {
-        match pip::package(root, &format!("{tool}=={version}")) {
+        match pip::package(root, tool, version) {
             Ok(folder) => checks.push(command(
                 root,
                 folder.join("bin").join(tool),

@@ -1,28 +1,26 @@
 //! Python packages in the tool cache.
 
-use super::install;
+use super::install::Entry;
 use crate::process::{command, output};
 use std::path::{Path, PathBuf};
 
-/// Installs a package, given with its version, unless it is cached. Returns the folder for
-/// `PYTHONPATH`.
-pub(crate) fn package(root: &Path, package: &str) -> Result<PathBuf, String> {
-    let folder = install::cache_folder()?.join(package);
-    if !folder.is_dir() {
-        install::install(package, |to| {
-            let pip = [
-                "-m",
-                "pip",
-                "install",
-                "--quiet",
-                "--disable-pip-version-check",
-                "--target",
-            ];
-            let mut pip = command(root, "python3", &pip);
-            output(pip.arg(to).arg(package))
-                .map(drop)
-                .ok_or_else(|| format!("pip could not install {package}"))
-        })?;
-    }
-    Ok(folder)
+/// Installs a package unless it is cached. Returns the folder for `PYTHONPATH`.
+pub(crate) fn package(root: &Path, name: &str, version: &str) -> Result<PathBuf, String> {
+    let entry = Entry::new(name, version)?;
+    entry.install(Path::is_dir, |to| {
+        let pip = [
+            "-m",
+            "pip",
+            "install",
+            "--quiet",
+            "--disable-pip-version-check",
+            "--target",
+        ];
+        let package = format!("{name}=={version}");
+        let mut pip = command(root, "python3", &pip);
+        output(pip.arg(to).arg(&package))
+            .map(drop)
+            .ok_or_else(|| format!("pip could not install {package}"))
+    })?;
+    Ok(entry.folder)
 }

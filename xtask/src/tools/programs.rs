@@ -1,7 +1,8 @@
 //! The tools that are written in Rust. Each is taken from PATH, from the cache or from its makers,
 //! or else compiled.
 
-use super::{install, version_in};
+use super::install::Entry;
+use super::version_in;
 use crate::files;
 use crate::process::{background_cargo, command, on_path, output, run};
 use sha2::{Digest, Sha256};
@@ -130,32 +131,28 @@ impl Program {
             return Ok(found);
         }
         let Program { name, version, .. } = self;
-        let mut folder = format!("{name}-{version}");
+        let mut build = version.to_string();
         if let Source::Folder(path) = self.source {
             // A copy that was built from other sources may lack an option.
             let [main, manifest] =
                 ["src/main.rs", "Cargo.toml"].map(|file| files::read(&root.join(path).join(file)));
-            folder += &format!("-{}", files::fingerprint(&[&main?, &manifest?]));
+            build += &format!("-{}", files::fingerprint(&[&main?, &manifest?]));
         }
         let file = format!("bin/{name}{EXE_SUFFIX}");
-        let program = install::cache_folder()?.join(&folder).join(&file);
-        if !program.is_file() {
-            install::install(&folder, |to| {
-                let work = to.join("work");
-                match self.download(root, &work) {
-                    Ok(found) => files::rename(&found, &to.join(&file))?,
-                    Err(why) => {
-                        println!(
-                            "Compiling {name} {version}, because {why}. Later runs use the cached \
-                             copy."
-                        );
-                        self.compile(root, &work, to)?;
-                    }
+        Entry::new(name, &build)?.install_file(&file, |to| {
+            let work = to.join("work");
+            match self.download(root, &work) {
+                Ok(found) => files::rename(&found, &to.join(&file))?,
+                Err(why) => {
+                    println!(
+                        "Compiling {name} {version}, because {why}. Later runs use the cached \
+                         copy."
+                    );
+                    self.compile(root, &work, to)?;
                 }
-                files::remove_folder(&work)
-            })?;
-        }
-        Ok(program)
+            }
+            files::remove_folder(&work)
+        })
     }
 
     fn fits(&self, root: &Path, program: &Path) -> bool {

@@ -1,24 +1,23 @@
 //! Typst, for testing the Typst export. Its Python package installs in seconds, whereas cargo would
 //! take many minutes. Its test is skipped if it is missing.
 
-use super::{install, pip};
+use super::install::Entry;
+use super::pip;
 use crate::process::on_path;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The package and its version; also the name of its folder in the tool cache.
-const PACKAGE: &str = "typst==0.15.2";
+const PACKAGE: &str = "typst";
+const VERSION: &str = "0.15.2";
 
 fn folder() -> Option<PathBuf> {
-    install::cache_folder()
-        .ok()
-        .map(|cache| cache.join(PACKAGE))
+    Some(Entry::new(PACKAGE, VERSION).ok()?.folder)
 }
 
 /// Installs the package into the tool cache, unless `typst` is on PATH.
 pub(crate) fn fetch(root: &Path) {
     if on_path("typst").is_none()
-        && let Err(why) = pip::package(root, PACKAGE)
+        && let Err(why) = pip::package(root, PACKAGE, VERSION)
     {
         println!("Typst is missing: {why}.");
     }
