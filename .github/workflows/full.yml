@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The version that we test. It overrides rust-toolchain.toml.
+  RUSTUP_TOOLCHAIN: '1.95'
+
 jobs:
   full:
     runs-on: ubuntu-latest
@@ -21,5 +25,5 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
+      - run: rustup toolchain install ${{ env.RUSTUP_TOOLCHAIN }} --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       - run: cargo xtask test --full

@@ -16,6 +16,10 @@ concurrency:
   group: pages
   cancel-in-progress: false
 
+env:
+  # The version that we test. It overrides rust-toolchain.toml.
+  RUSTUP_TOOLCHAIN: '1.95'
+
 jobs:
   build:
     runs-on: ubuntu-latest
@@ -25,7 +29,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 22
-      - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
+      - run: rustup toolchain install ${{ env.RUSTUP_TOOLCHAIN }} --profile minimal --target wasm32-unknown-unknown
       - uses: actions/cache@v5
         with:
           path: |

@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The version that we test. It overrides rust-toolchain.toml.
+  RUSTUP_TOOLCHAIN: '1.95'
+
 jobs:
   build:
     strategy:
@@ -38,7 +42,7 @@ jobs:
         uses: actions/setup-node@v7
         with:
           node-version: 22
-      - run: rustup toolchain install stable --profile minimal
+      - run: rustup toolchain install ${{ env.RUSTUP_TOOLCHAIN }} --profile minimal
       - run: cargo xtask release ${{ matrix.part }}
       - uses: actions/upload-artifact@v7
         with:

@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The version that we test. It overrides rust-toolchain.toml.
+  RUSTUP_TOOLCHAIN: '1.95'
+
 jobs:
   test:
     strategy:
@@ -22,7 +26,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
+      - run: rustup toolchain install ${{ env.RUSTUP_TOOLCHAIN }} --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       - uses: actions/cache@v5
         with:
           path: ${{ runner.temp }}/lightcone

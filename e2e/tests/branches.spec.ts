@@ -65,7 +65,7 @@ test('branches can be switched, renamed, deleted and created', async ({ page }) 
   await openTool(page, 'Branches');
   const name = page.getByLabel('Name of crash P2 at 60 ms');
   await name.focus();
-  await page.keyboard.press('Control+a');
+  await page.keyboard.press('ControlOrMeta+a');
   await page.keyboard.type('no [P2]');
   await page.keyboard.press('Enter');
   expect(await names(page)).toEqual(['main', 'no [P2]']);

@@ -81,7 +81,7 @@ fn in_parallel<A, B: Send>(
 /// Some hosts convert .md files to HTML or refuse to serve them, so the guides become .txt files.
 /// A blank first line keeps Jekyll from removing their front matter.
 pub(crate) fn copy_guides(root: &Path, site: &Path) -> Result<(), String> {
-    let names = files::names(&root.join("guides"))?;
+    let names = files::source_names(&root.join("guides"))?;
     let ids = names.iter().filter_map(|name| name.strip_suffix(".md"));
     for id in ids.filter(|id| *id != "glossary") {
         let text = files::read_text(&root.join(format!("guides/{id}.md")))?;
@@ -96,7 +96,9 @@ fn copy_recordings(root: &Path, site: &Path) -> Result<(), String> {
         .join(RECORDINGS_FOLDER)
         .join(python::file_name(root)?)
         .with_extension("");
-    for file in files::below(&root.join("static/generated").join(RECORDINGS_FOLDER))? {
+    let recordings = root.join("static/generated").join(RECORDINGS_FOLDER);
+    for name in files::source_names(&recordings)? {
+        let file = recordings.join(name);
         let mut contents = Vec::new();
         GzDecoder::new(&*files::read(&file)?)
             .read_to_end(&mut contents)

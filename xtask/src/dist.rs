@@ -43,7 +43,11 @@ pub(crate) fn build_for_hosting(root: &Path, site: &Path) -> Result<(), String> 
     check_paths(site)?;
     check_survives_jekyll(site)?;
     smoke_test(root, site)?;
-    check_download_size(root, site).map(drop)
+    // A newer compiler may make the page larger, which must not stop a fork from publishing it.
+    if let Err(why) = check_download_size(root, site) {
+        println!("Warning: {why}.");
+    }
+    Ok(())
 }
 
 /// Returns false if there was no wasm-opt, without which the limit cannot be met.

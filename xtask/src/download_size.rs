@@ -6,8 +6,8 @@ use flate2::read::GzEncoder;
 use std::path::Path;
 use std::{fs, io};
 
-/// For the largest lab, with gzip. It is just above the current size, to leave room for another
-/// version of Rust, and to make growth a decision.
+/// For the largest lab, with gzip. It is just above the current size, to make growth a decision.
+/// `test --full` fails above it, and `dist` warns.
 pub(crate) const BYTES_MAX: u64 = 1_540_000;
 
 pub(crate) fn check(site: &Path, bytes_max: u64) -> Result<(), String> {

@@ -90,6 +90,15 @@ pub(crate) fn names(folder: &Path) -> Result<Vec<String>, String> {
     Ok(below(folder)?.iter().map(name).collect())
 }
 
+/// The same without hidden files and backups, such as the `.DS_Store` of macOS. Use it for the
+/// project's own folders.
+pub(crate) fn source_names(folder: &Path) -> Result<Vec<String>, String> {
+    let is_clutter = |part: &str| part.starts_with(['.', '#']) || part.ends_with('~');
+    let mut names = names(folder)?;
+    names.retain(|name| !name.split('/').any(is_clutter));
+    Ok(names)
+}
+
 pub(crate) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
@@ -107,6 +116,16 @@ pub(crate) fn fingerprint(parts: &[&[u8]]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn what_systems_and_editors_leave_behind_is_no_source() {
+        let folder = temporary_beside(&std::env::temp_dir().join("sources"));
+        for name in ["figures/.DS_Store", "figures/a.png", "._a.md", "a.md~"] {
+            write(&folder.join(name), "").unwrap();
+        }
+        assert_eq!(source_names(&folder).unwrap(), ["figures/a.png"]);
+        remove_folder(&folder).unwrap();
+    }
 
     #[test]
     fn a_fingerprint_follows_from_every_part() {

@@ -67,11 +67,7 @@ fn render(root: &Path) -> Result<Files, String> {
     let built = run_command(command(&folder, mdbook, &["build"]).env("MDBOOK_LOG", "warn"));
     let manual = built.and_then(|()| read_files(&folder.join("book")));
     files::remove_folder(&folder)?;
-    // Hosts may refuse to serve hidden files, and `.nojekyll` has no effect in a subfolder.
-    Ok(manual?
-        .into_iter()
-        .filter(|(name, _)| !name.starts_with('.'))
-        .collect())
+    manual
 }
 
 /// The documents and the theme, arranged as mdBook expects.
@@ -105,8 +101,10 @@ fn sources(root: &Path) -> Result<Files, String> {
     Ok(book)
 }
 
+/// Leaves out hidden files: hosts may refuse to serve them, and mdBook's `.nojekyll` has no effect
+/// in a subfolder.
 fn read_files(folder: &Path) -> Result<Files, String> {
-    files::names(folder)?
+    files::source_names(folder)?
         .into_iter()
         .map(|name| Ok((name.clone(), files::read(&folder.join(name))?)))
         .collect()

@@ -74,7 +74,7 @@ fn plan(root: &Path, name: &str) -> Result<Vec<(String, String)>, String> {
             include_str!("new_lab/tests.rs.in").into(),
         ),
     ];
-    for file in files::names(&root.join(EXAMPLE))? {
+    for file in files::source_names(&root.join(EXAMPLE))? {
         files.push((
             format!("{folder}/src/{file}"),
             renamed(&read(&format!("{EXAMPLE}/{file}"))?, name),
