@@ -7,9 +7,7 @@ import { IS_FULL } from './depth.ts';
 const debian = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
 const executablePath = process.env.LIGHTCONE_CHROMIUM_PATH || debian.find((file) => existsSync(file));
 
-// The tag `@site` marks the tests that need the split page, the interpreter or the manual. `@site-too` runs on both pages.
-const BY_SELECTION: Record<string, RegExp[]> = { 'without-site': [/@site(?!-)/], 'only-site': [/^(?!.*@site)/] };
-const leftOut = [...(IS_FULL ? [] : [/@full(?!-)/]), ...(BY_SELECTION[process.env.LIGHTCONE_SELECTION ?? ''] ?? [])];
+const leftOut = IS_FULL ? [] : [/@full(?!-)/];
 
 export default defineConfig({
   testDir: 'tests',
@@ -23,7 +21,7 @@ export default defineConfig({
   // A flaky test counts as a failure.
   retries: 0,
   forbidOnly: !!process.env.CI,
-  reporter: [['list'], ['json', { outputFile: 'test-results/results.json' }]],
+  reporter: [['dot'], ['json', { outputFile: 'test-results/results.json' }]],
   use: {
     actionTimeout: 30_000,
     screenshot: 'only-on-failure',

@@ -87,7 +87,7 @@ async function inColumn(page: Page, lab: string): Promise<void> {
 }
 
 function sweep(title: string, visit: (page: Page) => Promise<void>): void {
-  const tag = [...(SAMPLE.includes(title) ? [] : ['@full']), ...(title.startsWith('program/') ? ['@site'] : [])];
+  const tag = SAMPLE.includes(title) ? [] : ['@full'];
   test(title, { tag }, ({ page }) => visit(page));
 }
 

@@ -52,7 +52,7 @@ async function selectFirstReceive(page: Page): Promise<void> {
   await expect(clock(page)).toHaveText('20 ms');
 }
 
-test('the debugger shows the handler of an event or a line, the history of a variable and completions', { tag: '@site' }, async ({ page }) => {
+test('the debugger shows the handler of an event or a line, the history of a variable and completions', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, VOTERS);
   await expect(region(page, 'Output').getByRole('row')).toHaveText([/Printed/, /P2 votes for P1/, /P2 refuses P3/]);
@@ -95,7 +95,7 @@ test('the debugger shows the handler of an event or a line, the history of a var
   expect(await text(download)).toContain('def send(');
 });
 
-test('a failed test opens its smallest run at the exception, and an edit makes the results out of date', { tag: '@site' }, async ({ page }) => {
+test('a failed test opens its smallest run at the exception, and an edit makes the results out of date', async ({ page }) => {
   await open(page, FAILING);
   await button(page, 'Test').click();
   const tests = region(page, 'Tests');
@@ -118,13 +118,13 @@ test('a failed test opens its smallest run at the exception, and an edit makes t
   await expect.poll(() => records(page, 'crash')).toEqual([]);
 });
 
-test('the list of tests is readable on every screen', { tag: ['@full', '@phone', '@site'] }, async ({ page }) => {
+test('the list of tests is readable on every screen', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await open(page, FAILING);
   await button(page, 'Test').click();
   await expect(button(region(page, 'Tests'), 'Ninth term')).toBeInViewport({ ratio: 1, timeout: 150_000 });
 });
 
-test('the debugger scrolls to the handler and the process that violated a rule', { tag: '@site' }, async ({ page }) => {
+test('the debugger scrolls to the handler and the process that violated a rule', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   const wrappedLines = `# ${'a long comment '.repeat(11)}\n`.repeat(150);
   await open(page, VOTERS.replace('class ', `PROCESSES = 16\n${wrappedLines}class `).replace('"P2"', '"P16"').replace('< 99', '< 2'));

@@ -25,7 +25,7 @@ const SHARDS = IS_FULL ? 4 : 1;
 
 test.describe(IS_FULL ? 'every built-in scenario' : "each lab's introduction", () => {
   for (let shard = 0; shard < SHARDS; shard++) {
-    test(`has the same trace in the page and the command line (${shard + 1} of ${SHARDS})`, { tag: '@site-too' }, async ({ page, cli }, info) => {
+    test(`has the same trace in the page and the command line (${shard + 1} of ${SHARDS})`, async ({ page, cli }, info) => {
       test.setTimeout(300_000);
       const labs = protocolLabs(cli) as Titled[];
       const all = labs.flatMap((lab) =>

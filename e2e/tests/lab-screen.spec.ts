@@ -112,7 +112,7 @@ test('a notice covers neither the diagram nor the column', { tag: '@phone' }, as
   }
 });
 
-test('the start screen has cards for your own protocol and the gallery', { tag: ['@full-phone', '@site'] }, async ({ page }) => {
+test('the start screen has cards for your own protocol and the gallery', { tag: '@full-phone' }, async ({ page }) => {
   await page.goto('./');
   await ready(page);
   const cards = page.getByRole('list', { name: 'Labs' }).getByRole('listitem');

@@ -36,7 +36,7 @@ function sizeOf(png: Buffer): [number, number] {
   return [png.readUInt32BE(16), png.readUInt32BE(20)];
 }
 
-test('a PNG has the selected resolution, and a PDF has the selected width and real text', { tag: '@site' }, async ({ page }, info) => {
+test('a PNG has the selected resolution, and a PDF has the selected width and real text', async ({ page }, info) => {
   await atEnd(page);
   const sizes: [number, number][] = [];
   for (const scale of ['1×', '4×']) {

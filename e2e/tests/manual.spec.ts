@@ -2,7 +2,7 @@
 import { expect, test } from '../fixtures.ts';
 import { ready } from '../helpers.ts';
 
-test('the old help page leads to the manual, which has search, the chosen theme and a way back', { tag: '@site' }, async ({ page }) => {
+test('the old help page leads to the manual, which has search, the chosen theme and a way back', async ({ page }) => {
   // This page has Rust code, for which mdBook would contact the playground by default.
   await page.goto('./guides/logs.html');
   await page.waitForURL('**/manual/logs.html');

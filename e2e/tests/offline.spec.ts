@@ -13,7 +13,7 @@ async function kept(page: Page): Promise<void> {
   });
 }
 
-test('the page works offline after one visit, which does not download the licences', { tag: '@site' }, async ({ page, context }) => {
+test('the page works offline after one visit, which does not download the licences', async ({ page, context }) => {
   await atEnd(page);
   const before = await hash(page);
   await kept(page);
@@ -29,7 +29,7 @@ test('the page works offline after one visit, which does not download the licenc
   await expect(page.locator('section.guide')).toContainText('No leader yet');
 });
 
-test('a host that redirects index.html can be visited again', { tag: ['@full', '@site'] }, async ({ browser }) => {
+test('a host that redirects index.html can be visited again', { tag: '@full' }, async ({ browser }) => {
   const site = await serve(SITE_FOLDER, { redirectsIndex: true });
   const page = await browser.newPage({ serviceWorkers: 'allow' });
   await page.goto(site.url);
@@ -42,7 +42,7 @@ test('a host that redirects index.html can be visited again', { tag: ['@full', '
   await site.close();
 });
 
-test('offline, a script can wait for the stored interpreter', { tag: '@site' }, async ({ page, context }) => {
+test('offline, a script can wait for the stored interpreter', async ({ page, context }) => {
   await atEnd(page);
   await kept(page);
   await page.evaluate(() => window.lightcone.loadPython());

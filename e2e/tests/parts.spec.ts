@@ -20,7 +20,7 @@ async function hold(page: Page, files: RegExp): Promise<() => void> {
   return release;
 }
 
-test('a card opens its lab without the other parts, and a failed download can be tried again', { tag: '@site' }, async ({ page }) => {
+test('a card opens its lab without the other parts, and a failed download can be tried again', async ({ page }) => {
   const sendShell = await hold(page, /_bg\.wasm$/);
   // Without the list of files, the page does not try again by itself.
   const otherParts = /\/parts\/(?!raft-lock)/;
@@ -45,7 +45,7 @@ test('a card opens its lab without the other parts, and a failed download can be
   expect(JSON.stringify(await page.evaluate(() => window.lightcone.scenario()))).toContain('"crash"');
 });
 
-test('a gallery algorithm plays before the interpreter, which then continues the same run', { tag: '@site' }, async ({ page }) => {
+test('a gallery algorithm plays before the interpreter, which then continues the same run', async ({ page }) => {
   const crashAndFinish = async () => {
     await ready(page);
     await page.evaluate(() => {

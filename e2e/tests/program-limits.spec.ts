@@ -30,7 +30,7 @@ for (const [place, program, line] of [
   ['a handler', starting(ENDLESS), 4],
   ['the module', `import re\n${ENDLESS}\nprint(1)\n`, 2],
 ] as const) {
-  test(`a hang in ${place} is stopped in the background and not run on the next visit`, { tag: place === 'a handler' ? '@site' : ['@full', '@site'] }, async ({ page }) => {
+  test(`a hang in ${place} is stopped in the background and not run on the next visit`, { tag: place === 'a handler' ? [] : ['@full'] }, async ({ page }) => {
     await open(page);
     await write(page, program);
     // A page that was frozen until the limit could not show this.
@@ -49,14 +49,14 @@ for (const [place, program, line] of [
     await expect.poll(() => prints(page), SLOW).toEqual(['fixed', 'fixed', 'fixed']);
   });
 
-  test(`a link with a hang in ${place} opens with its code`, { tag: place === 'the module' ? '@site' : ['@full', '@site'] }, async ({ page }) => {
+  test(`a link with a hang in ${place} opens with its code`, { tag: place === 'the module' ? [] : ['@full'] }, async ({ page }) => {
     await start(page, `#s=${encodeURIComponent(JSON.stringify(scenario(program)))}`);
     await expect(code(page)).toContainText(ENDLESS);
     await expect(status(page)).toHaveText(`Stopped: line ${line} ${STOPPED}.`, SLOW);
   });
 }
 
-test('a slow handler finishes in the background, and a program that reaches a limit gets an error', { tag: '@site' }, async ({ page }) => {
+test('a slow handler finishes in the background, and a program that reaches a limit gets an error', async ({ page }) => {
   const program = `PROCESSES = 1\n${starting('seen = []\n        for i in range(5000): i in seen or seen.append(i)\n        print(len(seen))')}`;
   await open(page);
   await write(page, program);

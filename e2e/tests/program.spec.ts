@@ -34,7 +34,7 @@ async function write(page: Page, program: string): Promise<void> {
   await page.keyboard.insertText(program);
 }
 
-test('an edit reruns the same actions and keeps the old run', { tag: ['@only-phone', '@site'] }, async ({ page }) => {
+test('an edit reruns the same actions and keeps the old run', { tag: '@only-phone' }, async ({ page }) => {
   await open(page);
   await page.evaluate(() => {
     window.lightcone.run(110);
@@ -50,7 +50,7 @@ test('an edit reruns the same actions and keeps the old run', { tag: ['@only-pho
   await expect(button(page, 'Change it')).toBeVisible();
 });
 
-test('the editor indents, undoes, marks errors, inserts examples and saves the result', { tag: '@site' }, async ({ page }) => {
+test('the editor indents, undoes, marks errors, inserts examples and saves the result', async ({ page }) => {
   await open(page);
   // Typing at the end of a line with an error must keep its line break.
   await write(page, 'class Process:\n    def ping(self)\n        x = 1\n');
@@ -82,7 +82,7 @@ test('the editor indents, undoes, marks errors, inserts examples and saves the r
   await expect(code(page)).not.toBeFocused();
 });
 
-test('endless loops, deep recursion and huge values leave the page usable', { tag: ['@full', '@site'] }, async ({ page }) => {
+test('endless loops, deep recursion and huge values leave the page usable', { tag: '@full' }, async ({ page }) => {
   await open(page);
   const mistakes = [
     ['while True: pass', 'TimeoutError'],
@@ -99,7 +99,7 @@ test('endless loops, deep recursion and huge values leave the page usable', { ta
   await expect.poll(() => labels(page, 'local')).toEqual(['fine']);
 });
 
-test('homework for anysystem opens from a file', { tag: '@site' }, async ({ page }) => {
+test('homework for anysystem opens from a file', async ({ page }) => {
   await start(page);
   await openFile(page, 'echo.py', `from anysystem import Message, Process
 class Echo(Process):
@@ -115,7 +115,7 @@ class Echo(Process):
   await expect.poll(() => labels(page, 'reply')).toEqual(['ME(Ada)']);
 });
 
-test('the gallery can be searched, and opens algorithms and own programs', { tag: ['@full-phone', '@site'] }, async ({ page }) => {
+test('the gallery can be searched, and opens algorithms and own programs', { tag: '@full-phone' }, async ({ page }) => {
   await open(page);
   await write(page, `"""Mine: a test."""\n${starting('print("mine")')}`);
   await expect.poll(() => labels(page, 'local')).toEqual(['mine']);
@@ -140,7 +140,7 @@ test('the gallery can be searched, and opens algorithms and own programs', { tag
   await expect(code(page)).toContainText('Mine:');
 });
 
-test('the status names a broken assumption, an unchecked rule and the result of a step of the guide', { tag: '@site' }, async ({ page }) => {
+test('the status names a broken assumption, an unchecked rule and the result of a step of the guide', async ({ page }) => {
   await open(page);
   const rule = 'def always_true(processes):\n    return True\n';
   await write(page, `FAULTS = []\n${starting('print("up")')}${rule}def scenario_big():\n    crash(1, "P9")\n`);
@@ -167,7 +167,7 @@ test('the status names a broken assumption, an unchecked rule and the result of 
   await expect(step).toContainText(/^Step 2 of 8.*Not yet/s);
 });
 
-test('programs have the same hash as on the command line', { tag: '@site' }, async ({ page }) => {
+test('programs have the same hash as on the command line', async ({ page }) => {
   test.slow();
   const cli = buildCli();
   const files = IS_FULL ? readdirSync(PROGRAMS).filter((name) => name.endsWith('.py')) : ['first.py'];
@@ -188,7 +188,7 @@ test('programs have the same hash as on the command line', { tag: '@site' }, asy
   }
 });
 
-test('the interpreter is only downloaded when the lab is opened, where events and lines highlight each other', { tag: '@site' }, async ({ page }) => {
+test('the interpreter is only downloaded when the lab is opened, where events and lines highlight each other', async ({ page }) => {
   const files: string[] = [];
   page.on('request', (request) => request.url().includes('/python/') && files.push(request.url()));
   await start(page);
@@ -209,7 +209,7 @@ test('the interpreter is only downloaded when the lab is opened, where events an
 test.describe('offline', () => {
   test.use({ serviceWorkers: 'allow' });
 
-  test('programs run once the lab has been opened', { tag: '@site' }, async ({ page, context }) => {
+  test('programs run once the lab has been opened', async ({ page, context }) => {
     const isStored = () => page.evaluate(async () => Boolean(await caches.match('python/editor.js')));
     await start(page);
     await page.evaluate(async () => void (await navigator.serviceWorker.ready));

@@ -20,7 +20,7 @@ async function write(page: Page, program: string): Promise<void> {
   await page.keyboard.insertText(program);
 }
 
-test('a program is written, tested, kept, handed in and graded', { tag: '@site' }, async ({ page, cli }, info) => {
+test('a program is written, tested, kept, handed in and graded', async ({ page, cli }, info) => {
   test.setTimeout(240_000);
   const status = guide(page).getByRole('status');
   const runTests = async (programPart: string) => {

@@ -4,7 +4,7 @@ import { ready } from '../helpers.ts';
 
 test.use({ expectedErrors: [/inline (script|event handler).*Content Security Policy/] });
 
-test('the page loads its wasm files by relative URLs, and runs no injected script', { tag: '@site-too' }, async ({ page, site }) => {
+test('the page loads its wasm files by relative URLs, and runs no injected script', async ({ page, site }) => {
   const mediaTypes = new Map<string, string | undefined>();
   page.on('response', (response) => {
     if (response.url().endsWith('.wasm')) mediaTypes.set(response.url(), response.headers()['content-type']);

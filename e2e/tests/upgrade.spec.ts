@@ -8,8 +8,7 @@ import { serve } from '../site.ts';
 
 const LAB_LINK = '#lab=vector-clocks&scenario=crash';
 const GALLERY_LINK = '#lab=program/paxos';
-const SITE = { tag: '@site' };
-const FULL_SITE = { tag: ['@site', '@full'] };
+const FULL = { tag: '@full' };
 
 interface Course {
   url: string;
@@ -65,7 +64,7 @@ async function expectHomework(page: Page, url: string): Promise<void> {
 const withFile = (release: Release, name: string, text = ''): Release => new Map(release).set(name, text);
 const nameOf = (release: Release, pattern: RegExp) => [...release.keys()].find((name) => pattern.test(name)) ?? '';
 
-test('a version with a stale or incomplete file of any kind is not installed', SITE, async ({ page, course }) => {
+test('a version with a stale or incomplete file of any kind is not installed', async ({ page, course }) => {
   const { url, older, current } = course;
   await firstVisit(page, url);
   for (const kind of [/^index.html/, /^speaker.html/, /^files.js/, /^python.js/, /^guides.tour/, /^style-/, /^parts.mesi/]) {
@@ -84,7 +83,7 @@ test('a version with a stale or incomplete file of any kind is not installed', S
   await expectHomework(page, url);
 });
 
-test('a newer version is offered, and other tabs keep their files until they load it', FULL_SITE, async ({ page, context, course }) => {
+test('a newer version is offered, and other tabs keep their files until they load it', FULL, async ({ page, context, course }) => {
   const tabs = [page, await context.newPage()];
   for (const tab of tabs) await firstVisit(tab, course.url);
   course.published = course.current;
@@ -101,7 +100,7 @@ test('a newer version is offered, and other tabs keep their files until they loa
   await expect.poll(() => page.evaluate(async () => (await caches.keys()).join())).not.toContain('older-version');
 });
 
-test('a host that rewrites scripts can still be upgraded', FULL_SITE, async ({ page, course }) => {
+test('a host that rewrites scripts can still be upgraded', FULL, async ({ page, course }) => {
   await firstVisit(page, course.url);
   course.published = withFile(course.current, 'worker.js', course.current.get('worker.js')?.trim());
   expect(await update(page)).toBe('redundant');
@@ -110,7 +109,7 @@ test('a host that rewrites scripts can still be upgraded', FULL_SITE, async ({ p
 });
 
 for (const missing of [/_bg.wasm$/, /^parts.mesi/, /^style-/]) {
-  test(`a link opens once ${missing.source} has been uploaded`, missing.test('parts/mesi') ? SITE : FULL_SITE, async ({ page, course }) => {
+  test(`a link opens once ${missing.source} has been uploaded`, missing.test('parts/mesi') ? {} : FULL, async ({ page, course }) => {
     course.published = new Map([...course.current].filter(([name]) => !missing.test(name)));
     const check = page.waitForResponse((response) => response.status() === 404 && 'lightcone-check' in response.request().headers());
     await visit(page, `${course.url}#lab=mesi`);
@@ -121,7 +120,7 @@ for (const missing of [/_bg.wasm$/, /^parts.mesi/, /^style-/]) {
   });
 }
 
-test('a link to a program opens once the interpreter has been uploaded', FULL_SITE, async ({ page, course }) => {
+test('a link to a program opens once the interpreter has been uploaded', FULL, async ({ page, course }) => {
   course.published = new Map([...course.current].filter(([name]) => !/^recordings|python-/.test(name)));
   const check = page.waitForResponse((response) => response.status() === 404 && 'lightcone-check' in response.request().headers());
   await visit(page, course.url + GALLERY_LINK);
@@ -131,7 +130,7 @@ test('a link to a program opens once the interpreter has been uploaded', FULL_SI
   await expectNewPage(page, 'Paxos');
 });
 
-test('a first visitor who gets the stale page gets the new one by waiting', FULL_SITE, async ({ page, course }) => {
+test('a first visitor who gets the stale page gets the new one by waiting', FULL, async ({ page, course }) => {
   course.published = withFile(course.current, 'index.html', course.older.get('index.html'));
   await visit(page, `${course.url}#lab=mesi`);
   await expect(page.locator('#cannot')).toBeVisible();
@@ -140,7 +139,7 @@ test('a first visitor who gets the stale page gets the new one by waiting', FULL
 });
 
 for (const isFirstVersion of [false, true]) {
-  test(`a gallery link opens after an upgrade${isFirstVersion ? ' from 0.1.0' : ''}`, SITE, async ({ page, course }) => {
+  test(`a gallery link opens after an upgrade${isFirstVersion ? ' from 0.1.0' : ''}`, async ({ page, course }) => {
     if (isFirstVersion) course.published = asFirstVersion(course.older);
     await firstVisit(page, course.url);
     course.published = course.current;
@@ -152,7 +151,7 @@ for (const isFirstVersion of [false, true]) {
   });
 }
 
-test('a visitor whom version 0.1.0 has left with a stale page recovers', SITE, async ({ page, course }) => {
+test('a visitor whom version 0.1.0 has left with a stale page recovers', async ({ page, course }) => {
   course.published = asFirstVersion(withFile(course.older, 'index.html', course.older.get('index.html')?.replaceAll('_bg.wasm', 'gone_bg.wasm')));
   await visit(page, course.url);
   await page.waitForFunction(() => navigator.serviceWorker.controller);

@@ -2,9 +2,9 @@
 
 use crate::bundle::{self, BuildKind};
 use crate::process::{Failure, command, on_path, output, refuse_arguments, run as run_command};
-use crate::tools::programs::WASM_BINDGEN;
 use crate::tools::install::Entry;
 use crate::tools::node;
+use crate::tools::programs::WASM_BINDGEN;
 use crate::{compress, download_size, files};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};

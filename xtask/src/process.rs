@@ -98,9 +98,8 @@ pub(crate) fn run(command: &mut Command) -> Result<(), String> {
     }
 }
 
-/// Like [`run`], but also passes each line of standard output to `each`.
+/// Like [`run`], but prints nothing, and passes each line of standard output to `each`.
 pub(crate) fn run_lines(command: &mut Command, mut each: impl FnMut(&str)) -> Result<(), String> {
-    println!("$ {}", command_line(command));
     let mut child = command
         .stdout(Stdio::piped())
         .spawn()
@@ -110,9 +109,7 @@ pub(crate) fn run_lines(command: &mut Command, mut each: impl FnMut(&str)) -> Re
         let mut bytes = Vec::new();
         // Not `lines()`, since a test may print invalid UTF-8.
         while matches!(reader.read_until(b'\n', &mut bytes), Ok(n) if n > 0) {
-            let line = String::from_utf8_lossy(&bytes);
-            print!("{line}");
-            each(line.trim_end());
+            each(String::from_utf8_lossy(&bytes).trim_end());
             bytes.clear();
         }
     }

@@ -1,20 +1,23 @@
 //! `cargo xtask test`: the tests and linters, in stages.
 
+mod api;
 mod change;
 mod counts;
 mod ignored;
+mod libtest;
 mod lint;
 mod native;
+mod rustdoc;
 mod semver;
 
 use crate::bundle::{self, BuildKind};
-use crate::process::{Failure, run as run_command, run_lines};
+use crate::process::{Failure, run as run_command};
 use crate::tools::{browser, debian, node, typst};
 use crate::{dist, finalize_site, leak_check};
 use change::Change;
 use counts::TestCounts;
 use ignored::IgnoredTest;
-use native::{TestBuild, TestProgram};
+use native::{Compiler, TestBuild, TestProgram};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 use std::sync::mpsc::{self, Receiver};
@@ -22,25 +25,29 @@ use std::time::Instant;
 
 /// The variable that scales the number of random cases, in percent.
 const CASES: &str = "LIGHTCONE_CASES";
+/// The percentage for the native tests in CI. Plain `cargo test` runs fewer.
+const NATIVE_CASES: &str = "5";
 /// The module of the tests that give our exports to LaTeX and other programs.
 const EXPORT_CHECKERS: &str = "export::checkers::";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     Rust,
-    Browser,
     Lint,
+    Api,
     Exports,
+    Browser,
     Site,
     Semver,
 }
 
 impl Stage {
-    const ALL: [Stage; 6] = [
+    const ALL: [Stage; 7] = [
         Stage::Rust,
-        Stage::Browser,
         Stage::Lint,
+        Stage::Api,
         Stage::Exports,
+        Stage::Browser,
         Stage::Site,
         Stage::Semver,
     ];
@@ -62,15 +69,13 @@ impl Depth {
     fn default_stages(self) -> Vec<Stage> {
         match self {
             Depth::Quick => vec![Stage::Rust, Stage::Lint, Stage::Browser],
-            Depth::Normal => vec![Stage::Rust, Stage::Browser],
-            // All browser tests run on the site.
-            Depth::Full => vec![
-                Stage::Rust,
-                Stage::Lint,
-                Stage::Exports,
-                Stage::Site,
-                Stage::Semver,
-            ],
+            // Compiling cargo-semver-checks takes longer than all other stages.
+            Depth::Normal => Vec::from_iter(
+                Stage::ALL
+                    .into_iter()
+                    .filter(|stage| *stage != Stage::Semver),
+            ),
+            Depth::Full => Stage::ALL.into(),
         }
     }
 
@@ -94,6 +99,8 @@ struct Options {
     stages: Vec<Stage>,
     depth: Depth,
     without_browser: bool,
+    /// Whether `cargo test` follows, as in `.ci/run`.
+    is_ci: bool,
     playwright: Vec<String>,
 }
 
@@ -102,6 +109,7 @@ fn parse(args: &[String]) -> Result<Options, String> {
         stages: Vec::new(),
         depth: Depth::Normal,
         without_browser: false,
+        is_ci: false,
         playwright: Vec::new(),
     };
     let mut args = args.iter();
@@ -111,6 +119,7 @@ fn parse(args: &[String]) -> Result<Options, String> {
             "--full" if options.depth != Depth::Quick => options.depth = Depth::Full,
             "--quick" | "--full" => return Err("--quick and --full cannot be used together".into()),
             "--without-browser" => options.without_browser = true,
+            "--ci" => options.is_ci = true,
             "--" => options.playwright = args.by_ref().cloned().collect(),
             name => match Stage::ALL.into_iter().find(|stage| stage.name() == name) {
                 Some(stage) => options.stages.push(stage),
@@ -121,6 +130,10 @@ fn parse(args: &[String]) -> Result<Options, String> {
     if options.stages.is_empty() {
         options.stages = options.depth.default_stages();
     }
+    // Only the stage `browser` selects among the tests of the site.
+    if !options.playwright.is_empty() && !options.stages.contains(&Stage::Browser) {
+        options.stages.push(Stage::Browser);
+    }
     Ok(options)
 }
 
@@ -129,8 +142,10 @@ struct Suite<'a> {
     options: Options,
     /// With `--quick`, what is to be tested.
     change: Option<Change>,
-    /// The result of each build of the page, in the order of the stages.
+    /// The split page's folder, and then that of the page of `serve`.
     pages: Receiver<Result<PathBuf, String>>,
+    /// The first of these, once it has been built.
+    site: Option<Result<PathBuf, String>>,
     /// The current stage's.
     count: TestCounts,
     /// The Rust tests that lacked a tool or data.
@@ -160,6 +175,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
         options,
         change,
         pages,
+        site: None,
         count: TestCounts::default(),
         skipped: Vec::new(),
     };
@@ -193,12 +209,13 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 /// `cargo xtask generate`: the tests that check `static/generated` can also rewrite it.
 pub(crate) fn generate(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     crate::process::refuse_arguments("generate", args)?;
-    let program = TestBuild::run(root, &["--test=all"])?.program_of("lightcone-model")?;
+    let build = TestBuild::run(root, Compiler::Rustc, &["--test=all".into()])?;
+    let program = build.program_of("lightcone-model")?;
     run_command(
         program
             .command()
             .env("UPDATE_EXPECT", "1")
-            .arg("are_current"),
+            .args(["--include-ignored", "are_current"]),
     )?;
     Ok(ExitCode::SUCCESS)
 }
@@ -208,15 +225,17 @@ fn build_pages_in_background(
     root: &Path,
     options: &Options,
 ) -> Result<Receiver<Result<PathBuf, String>>, String> {
-    let kinds = Vec::from_iter(options.stages.iter().filter_map(|stage| match stage {
-        Stage::Browser => Some(BuildKind::Dev),
-        Stage::Site => Some(if options.depth == Depth::Full {
-            BuildKind::Release
-        } else {
-            BuildKind::Test
-        }),
-        _ => None,
-    }));
+    let mut kinds = Vec::new();
+    let checks_site = options.stages.contains(&Stage::Site);
+    if checks_site || options.stages.contains(&Stage::Browser) {
+        kinds.push(match options.depth {
+            Depth::Full => BuildKind::Release,
+            Depth::Quick | Depth::Normal => BuildKind::Test,
+        });
+    }
+    if checks_site && !options.without_browser {
+        kinds.push(BuildKind::Dev);
+    }
     if !kinds.is_empty() {
         crate::tools::wasm_target(root)?;
     }
@@ -236,7 +255,7 @@ fn build_page(root: &Path, kind: BuildKind) -> Result<PathBuf, String> {
     }
     let site = bundle::build_for_tests(root, kind)?;
     if kind == BuildKind::Dev {
-        // Every test should meet the content security policy.
+        // The smoke test checks the content security policy.
         finalize_site::finalize(&site)?;
     }
     Ok(site)
@@ -246,11 +265,8 @@ impl Suite<'_> {
     fn run_stage(&mut self, stage: Stage) -> Result<(), String> {
         match stage {
             Stage::Rust => self.rust(),
-            Stage::Browser => {
-                let site = self.next_page()?;
-                self.browser(&site, "without-site")
-            }
             Stage::Lint => self.lint(),
+            Stage::Api => self.count.record(api::check(self.root)),
             Stage::Exports => {
                 typst::fetch(self.root);
                 debian::install_figure_checkers(self.root);
@@ -259,6 +275,7 @@ impl Suite<'_> {
                     .program_of("lightcone")?;
                 self.run_program(&program, &[EXPORT_CHECKERS])
             }
+            Stage::Browser => self.browser(),
             Stage::Site => self.site(),
             Stage::Semver => semver::check(self.root, &mut self.count),
         }
@@ -309,16 +326,18 @@ impl Suite<'_> {
         }
     }
 
+    fn compiler(&self) -> Compiler {
+        if self.options.is_ci {
+            Compiler::Clippy
+        } else {
+            Compiler::Rustc
+        }
+    }
+
     fn build_native(&self, targets: &[&str]) -> Result<TestBuild, String> {
-        let args = self.cargo_args();
-        TestBuild::run(
-            self.root,
-            &Vec::from_iter(
-                args.iter()
-                    .map(String::as_str)
-                    .chain(targets.iter().copied()),
-            ),
-        )
+        let mut args = self.cargo_args();
+        args.extend(targets.iter().map(|target| target.to_string()));
+        TestBuild::run(self.root, self.compiler(), &args)
     }
 
     fn set_cases(&self, command: &mut Command) {
@@ -347,14 +366,13 @@ impl Suite<'_> {
             );
             result = result.and(self.run_program(&program, &filter));
         }
-        if self.change.is_none() {
+        if self.change.is_none() && !self.options.is_ci {
             // Only doctests have this in their names. `--doc` would also start rustdoc for crates
             // with `doctest = false`.
-            let mut doctests = native::cargo_test(self.root);
-            doctests
-                .args(self.cargo_args())
-                .args(["--quiet", "--", "(line"]);
-            result = result.and(self.run_libtest(&mut doctests, &mut Vec::new()));
+            let mut doctests = native::cargo_test(self.root, self.compiler());
+            doctests.args(self.cargo_args()).args(["--quiet", "--"]);
+            doctests.args(["--format=pretty", "(line"]);
+            result = result.and(self.run_libtest("doctests", &mut doctests).1);
         }
         result
     }
@@ -362,10 +380,21 @@ impl Suite<'_> {
     /// Runs the tests that match a filter, and then the ignored ones among them whose tools or data
     /// are present.
     fn run_program(&mut self, program: &TestProgram, filter: &[&str]) -> Result<(), String> {
-        let mut ignored = Vec::new();
-        let result = self.run_libtest(program.command().args(filter), &mut ignored);
+        let mut first_pass = program.command();
+        if self.options.is_ci {
+            let names = program.ignored_names(filter)?;
+            if names.is_empty() {
+                return Ok(());
+            }
+            // This runs nothing, but libtest prints the reasons.
+            first_pass.arg("--exact").args(names);
+        } else {
+            first_pass.args(filter);
+        }
+        let (mut ignored, result) = self.run_libtest(&program.package, &mut first_pass);
+
         // libtest has counted all of these as skipped.
-        self.count.skipped -= ignored.len() as u64;
+        self.count.skipped = self.count.skipped.saturating_sub(ignored.len() as u64);
         ignored.retain(|test| self.options.depth == Depth::Full || !test.is_slow());
         let selection = ignored::select(self.root, ignored);
         self.count.skipped += selection.skipped.len() as u64;
@@ -373,34 +402,36 @@ impl Suite<'_> {
         if selection.runnable.is_empty() {
             return result;
         }
+
         let mut second_pass = program.command();
         second_pass
             .args(["--ignored", "--exact"])
             .args(selection.runnable.iter().map(|test| &test.name));
-        result.and(self.run_libtest(&mut second_pass, &mut Vec::new()))
+        let title = format!("{} (ignored)", program.package);
+        result.and(self.run_libtest(&title, &mut second_pass).1)
     }
 
+    /// Also returns the tests that were ignored.
     fn run_libtest(
         &mut self,
-        test: &mut Command,
-        ignored: &mut Vec<IgnoredTest>,
-    ) -> Result<(), String> {
-        typst::add_to_python_path(test);
-        self.set_cases(test);
-        run_lines(test, |line| {
-            self.count += counts::parse_libtest(line).unwrap_or_default();
-            ignored.extend(IgnoredTest::parse(line));
-        })
+        title: &str,
+        tests: &mut Command,
+    ) -> (Vec<IgnoredTest>, Result<(), String>) {
+        typst::add_to_python_path(tests);
+        if std::env::var_os(CASES).is_none() {
+            tests.env(CASES, NATIVE_CASES);
+        }
+        self.set_cases(tests);
+        let (report, result) = libtest::run(title, tests);
+        self.count += report.count;
+        (report.ignored, result)
     }
 
     fn lint(&mut self) -> Result<(), String> {
-        let (root, depth) = (self.root, self.options.depth);
-        let build = self.build_native(if depth == Depth::Full {
-            &["--tests", "--bench=*"]
-        } else {
-            &[]
-        })?;
-        let mut result = lint::rust(root, &build, &mut self.count);
+        let root = self.root;
+        let depth = self.options.depth;
+        let mut result = lint::format(root, &mut self.count);
+        result = result.and(self.clippy());
         if self.change.as_ref().is_none_or(|change| change.has_scripts) {
             result = result.and(lint::scripts(root, &mut self.count));
         }
@@ -413,6 +444,19 @@ impl Suite<'_> {
         result
     }
 
+    fn clippy(&mut self) -> Result<(), String> {
+        if self.compiler() == Compiler::Clippy {
+            let build = self.build_native(&[])?;
+            return self.count.record(build.deny_warnings());
+        }
+        let args = match &self.change {
+            Some(change) => native::excluding(&change.unaffected),
+            None if self.options.depth == Depth::Full => vec!["--bench=*".into()],
+            None => Vec::new(),
+        };
+        lint::native(self.root, &args, &mut self.count)
+    }
+
     fn next_page(&mut self) -> Result<PathBuf, String> {
         self.count.record(
             self.pages
@@ -421,8 +465,14 @@ impl Suite<'_> {
         )
     }
 
+    /// The folder of the split page.
+    fn built_site(&mut self) -> Result<PathBuf, String> {
+        let site = self.site.take().unwrap_or_else(|| self.next_page());
+        self.site.insert(site).clone()
+    }
+
     fn site(&mut self) -> Result<(), String> {
-        let (site, is_full) = (self.next_page()?, self.options.depth == Depth::Full);
+        let site = self.built_site()?;
         let mut result = Ok(());
         match leak_check::marker() {
             Some(marker) => result = self.count.record(leak_check::check(&site, &marker)),
@@ -431,7 +481,7 @@ impl Suite<'_> {
                 "Skipped the search for leaked variables: it needs `cargo xtask test`.",
             ),
         }
-        if is_full {
+        if self.options.depth == Depth::Full {
             for check in [dist::check_download_size, dist::compare_with_trunk] {
                 match check(self.root, &site) {
                     Ok(false) => self.count.skipped += 1,
@@ -442,30 +492,32 @@ impl Suite<'_> {
         if self.options.without_browser {
             return result;
         }
-        result.and(self.browser(&site, if is_full { "all" } else { "only-site" }))
+        let page_of_serve = self.next_page()?;
+        let smoke_test = ["--project=desktop", "smoke.spec.ts"].map(String::from);
+        result.and(self.playwright(&page_of_serve, &smoke_test))
     }
 
-    /// `selection` is for `e2e/playwright.config.ts`.
-    fn browser(&mut self, site: &Path, selection: &str) -> Result<(), String> {
+    fn browser(&mut self) -> Result<(), String> {
+        let site = self.built_site()?;
         if self.options.depth == Depth::Full {
             browser::other_engines(self.root);
         }
+        // The tests use the command line of the Rust tests, which saves a build of the interpreter
+        // and has assertions enabled.
+        self.build_native(&["--test=all"])?;
+        let mut args = self.options.playwright.clone();
+        if let Some(change) = &self.change {
+            args.insert(0, format!("--grep={}", change.browser_pattern()));
+        }
+        self.playwright(&site, &args)
+    }
+
+    fn playwright(&mut self, site: &Path, args: &[String]) -> Result<(), String> {
         let report = self.root.join("e2e/test-results/results.json");
         // Remove the previous report, in case this run writes none.
         let _ = std::fs::remove_file(&report);
         let mut playwright = node::playwright(self.root, &["test"])?;
-        playwright.args(
-            self.change
-                .iter()
-                .map(|change| format!("--grep={}", change.browser_pattern())),
-        );
-        playwright
-            .args(&self.options.playwright)
-            .env("LIGHTCONE_SELECTION", selection);
-        playwright.env("LIGHTCONE_SITE", site);
-        // Use the command line of the Rust tests, which saves a build of the interpreter and has
-        // assertions enabled.
-        self.build_native(&["--test=all"])?;
+        playwright.args(args).env("LIGHTCONE_SITE", site);
         playwright.env("LIGHTCONE_CLI", native::command_line_program(self.root));
         self.set_cases(&mut playwright);
         let result = run_command(&mut playwright);
@@ -485,7 +537,6 @@ mod tests {
 
     #[test]
     fn named_stages_replace_the_default_ones() {
-        assert_eq!(parsed("").unwrap().stages, [Stage::Rust, Stage::Browser]);
         assert_eq!(parsed("--quick browser").unwrap().stages, [Stage::Browser]);
         let Options {
             stages,
@@ -495,18 +546,22 @@ mod tests {
         } = parsed("--full lint site -- --grep x").unwrap();
         assert_eq!(
             (stages, depth),
-            (vec![Stage::Lint, Stage::Site], Depth::Full)
+            (vec![Stage::Lint, Stage::Site, Stage::Browser], Depth::Full)
         );
         assert_eq!(playwright, ["--grep", "x"]);
     }
 
     #[test]
-    fn ci_runs_every_stage_once_except_semver() {
-        let lines = include_str!("../../.ci/run")
+    fn ci_runs_the_default_stages_and_leaves_the_rest_to_cargo_test() {
+        let script = include_str!("../../.ci/run");
+        let args = script
             .lines()
-            .filter_map(|line| line.strip_prefix("cargo xtask test"));
-        let stages = lines.flat_map(|args| parsed(args).unwrap().stages);
-        assert_eq!(Vec::from_iter(stages.chain([Stage::Semver])), Stage::ALL);
+            .find_map(|line| line.strip_prefix("cargo xtask test "));
+        let options = parsed(args.unwrap().split(" ||").next().unwrap()).unwrap();
+        assert!(options.is_ci);
+        assert_eq!(options.stages, parsed("").unwrap().stages);
+        assert_eq!([&options.stages[..], &[Stage::Semver]].concat(), Stage::ALL);
+        assert!(script.contains(&format!("{CASES}={NATIVE_CASES} cargo test")));
     }
 
     #[test]

@@ -2,7 +2,8 @@
 //!
 //! A running test cannot report itself as skipped: returning early counts as passing. So a test
 //! that needs a tool or the external data has `#[ignore = "reason"]`, and `cargo xtask test` runs
-//! it in a second pass if it has what it needs. The reason `slow` keeps a test for `--full`.
+//! it in a second pass if it has what it needs. That pass also runs the tests that are too [`LONG`]
+//! for `cargo test`. The reason `slow` keeps a test for `--full`.
 
 use crate::process::{command, output};
 use crate::tools::typst;
@@ -12,6 +13,8 @@ use std::path::{Path, PathBuf};
 /// The variable that names the folder of public data with known answers.
 pub(crate) const DATA: &str = "LIGHTCONE_DATA";
 const SLOW: &str = "slow";
+/// The reason for a test of several seconds.
+const LONG: &str = "long: cargo xtask test runs it";
 
 /// A test that libtest reported as ignored.
 #[derive(Debug, PartialEq, Eq)]
@@ -79,11 +82,12 @@ pub(crate) fn select(root: &Path, tests: Vec<IgnoredTest>) -> Selection {
     })
 }
 
-/// If the reason is neither a tool nor `slow`, the test needs the external data.
+/// If the reason is neither a tool nor a duration, the test needs the external data.
 fn select_with(tests: Vec<IgnoredTest>, has_data: bool, succeeds: Probe<'_>) -> Selection {
     let mut by_reason = BTreeMap::new();
     let (runnable, skipped) = tests.into_iter().partition(|test| {
         test.is_slow()
+            || test.reason == LONG
             || *by_reason
                 .entry(test.reason.clone())
                 .or_insert_with(|| has_tool(&test.reason, succeeds).unwrap_or(has_data))
@@ -101,6 +105,7 @@ mod tests {
         test in_js ... ignored, needs node\n\
         test a::with_data ... ignored, reads the data beside the project\n\
         test search ... ignored, slow\n\
+        test sweep ... ignored, long: cargo xtask test runs it\n\
         test src/lib.rs - example (line 3) ... ignored\n\
         test result: ok. 1 passed; 0 failed; 4 ignored";
 
@@ -114,8 +119,8 @@ mod tests {
                 .join(" ")
         };
         for (has_data, runnable, skipped) in [
-            (true, "in_js a::with_data search", "in_go"),
-            (false, "in_js search", "in_go a::with_data"),
+            (true, "in_js a::with_data search sweep", "in_go"),
+            (false, "in_js search sweep", "in_go a::with_data"),
         ] {
             let ignored = OUTPUT.lines().filter_map(IgnoredTest::parse).collect();
             let selection = select_with(ignored, has_data, &|words| words[0] == "node");
@@ -137,7 +142,9 @@ mod tests {
             let reasons = text
                 .lines()
                 .filter_map(|line| line.strip_prefix("#[ignore = \"")?.strip_suffix("\"]"));
-            let reasons: Vec<&str> = reasons.filter(|reason| *reason != SLOW).collect();
+            let reasons: Vec<&str> = reasons
+                .filter(|reason| ![SLOW, LONG].contains(reason))
+                .collect();
             assert!(reasons.len() >= 4, "{file}: {reasons:?}");
             for reason in reasons {
                 assert_eq!(

@@ -1,7 +1,6 @@
 //! The linters and type checkers.
 
 use super::counts::TestCounts;
-use super::native::TestBuild;
 use crate::process::{cargo, command};
 use crate::tools::{self, node, pip};
 use crate::{bench, python};
@@ -9,12 +8,15 @@ use std::path::Path;
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 
-/// Checks the format, and that the build of the tests gave no warning. The `site` stage lints the
-/// Yew components.
-pub(super) fn rust(root: &Path, build: &TestBuild, count: &mut TestCounts) -> Result<(), String> {
+pub(super) fn format(root: &Path, count: &mut TestCounts) -> Result<(), String> {
     tools::component(root, "fmt", "rustfmt")?;
-    let format = count.check(&mut cargo(root, &["fmt", "--all", "--check"]));
-    format.and(count.record(build.deny_warnings()))
+    count.check(&mut cargo(root, &["fmt", "--all", "--check"]))
+}
+
+/// Lints the native crates and their tests. The build of the split page lints the Yew components.
+pub(super) fn native(root: &Path, args: &[String], count: &mut TestCounts) -> Result<(), String> {
+    let mut clippy = cargo(root, &["clippy", "--quiet", "--tests"]);
+    count.check(clippy.args(args).args(DENY_WARNINGS))
 }
 
 /// The splitter is outside the workspace.

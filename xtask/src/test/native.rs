@@ -1,36 +1,45 @@
-//! The native build for `cargo xtask test`, which also lints.
-//!
-//! Clippy compiles the workspace's crates in the place of rustc. A separate `cargo clippy` would
-//! pass every crate and dependency through the compiler once more. Clippy does not promise the same
-//! code as rustc, so nothing from this build is published.
+//! The native build for `cargo xtask test`, which is that of `cargo test`.
 
 use crate::build_cache;
-use crate::process::{cargo, command, target_folder};
+use crate::process::{cargo, command, output, target_folder};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const PROFILE_FOLDER: &str = "debug";
-/// These have no native tests, and would add Yew and web-sys to the build.
+/// The only crates that are no default members. They have no native tests, and would add Yew and
+/// web-sys to the build.
 const WASM_ONLY: [&str; 2] = ["lightcone-web", "lightcone-python-wasm"];
 /// Together, these enable every feature of a shared dependency. Leaving one out would rebuild all
 /// that is above it.
 const ALWAYS_BUILT: [&str; 3] = ["lightcone", "lightcone-core", "xtask"];
 
-pub(crate) fn cargo_test(root: &Path) -> Command {
-    let mut test = cargo(root, &["test", "--no-fail-fast", "--workspace"]);
-    test.args(WASM_ONLY.map(|name| format!("--exclude={name}")))
-        .env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+/// What compiles the workspace's crates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Compiler {
+    Rustc,
+    /// This saves CI a separate pass over every crate and dependency. Clippy does not promise the
+    /// same code as rustc, so nothing from this build is published.
+    Clippy,
+}
+
+pub(crate) fn cargo_test(root: &Path, compiler: Compiler) -> Command {
+    let mut test = cargo(root, &["test", "--no-fail-fast"]);
+    if compiler == Compiler::Clippy {
+        test.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+    }
     test
 }
 
 /// The arguments that leave out the tests of these crates, as far as that saves time.
 pub(crate) fn excluding(crates: &BTreeSet<String>) -> Vec<String> {
-    let crates = crates
-        .iter()
-        .filter(|name| !ALWAYS_BUILT.contains(&name.as_str()));
-    crates.map(|name| format!("--exclude={name}")).collect()
+    let mut excluded = BTreeSet::from(WASM_ONLY);
+    excluded.extend(crates.iter().map(String::as_str));
+    excluded.retain(|name| !ALWAYS_BUILT.contains(name));
+    let mut args = vec!["--workspace".into()];
+    args.extend(excluded.iter().map(|name| format!("--exclude={name}")));
+    args
 }
 
 /// The arguments that optimise core.
@@ -61,18 +70,23 @@ pub(crate) struct TestProgram {
 }
 
 impl TestProgram {
-    /// Runs the tests as cargo would, but with the time of each.
+    /// Runs the tests as cargo would.
     pub(crate) fn command(&self) -> Command {
-        let mut test = command(
-            &self.package_folder,
-            &self.executable,
-            &["-Zunstable-options", "--report-time"],
-        );
-        // This unlocks `--report-time`. Passing it through cargo would rebuild the dependencies
-        // that watch it.
-        test.env("RUSTC_BOOTSTRAP", "1");
+        let mut test = command(&self.package_folder, &self.executable, &[]);
         test.env("CARGO_MANIFEST_DIR", &self.package_folder);
         test
+    }
+
+    /// The names of the ignored tests that match a filter.
+    pub(crate) fn ignored_names(&self, filter: &[&str]) -> Result<Vec<String>, String> {
+        let mut list = self.command();
+        list.args(["--list", "--ignored"]).args(filter);
+        let listed =
+            output(&mut list).ok_or(format!("cannot list the tests of {}", self.package))?;
+        let names = listed
+            .lines()
+            .filter_map(|line| line.strip_suffix(": test"));
+        Ok(names.map(String::from).collect())
     }
 }
 
@@ -85,8 +99,12 @@ pub(crate) struct TestBuild {
 
 impl TestBuild {
     /// Builds the targets that `args` select, or else all tests.
-    pub(crate) fn run(root: &Path, args: &[&str]) -> Result<TestBuild, String> {
-        let mut cargo = cargo_test(root);
+    pub(crate) fn run(
+        root: &Path,
+        compiler: Compiler,
+        args: &[String],
+    ) -> Result<TestBuild, String> {
+        let mut cargo = cargo_test(root, compiler);
         cargo.args(["--no-run", "--message-format=json"]).args(args);
         let output = build_cache::build(&mut cargo, &target_folder(root), PROFILE_FOLDER);
         let build = TestBuild::parse(&output.messages);
@@ -182,6 +200,18 @@ mod tests {
             Vec::from_iter(programs),
             [("lightcone", "/target/all-1"), ("xtask", "/target/xtask-1")]
         );
+    }
+
+    #[test]
+    fn cargo_test_covers_every_native_crate() {
+        let args = ["metadata", "--format-version=1", "--no-deps"];
+        let json = output(&mut cargo(&crate::project_root(), &args)).unwrap();
+        let metadata: Value = serde_json::from_str(&json).unwrap();
+        let [all, default] = ["workspace_members", "workspace_default_members"].map(|key| {
+            let ids = metadata[key].as_array().unwrap().iter();
+            BTreeSet::from_iter(ids.map(|id| package_name(id.as_str().unwrap())))
+        });
+        assert_eq!(&all - &default, BTreeSet::from(WASM_ONLY));
     }
 
     #[test]

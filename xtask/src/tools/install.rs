@@ -136,7 +136,11 @@ fn open_lock(cache: &Path, family: &str) -> Result<File, String> {
     let folder = cache.join(LOCKS_FOLDER);
     fs::create_dir_all(&folder).map_err(|e| files::error("make", &folder, &e))?;
     let file = folder.join(family);
-    let opened = File::options().create(true).append(true).read(true).open(&file);
+    let opened = File::options()
+        .create(true)
+        .append(true)
+        .read(true)
+        .open(&file);
     opened.map_err(|e| files::error("open", &file, &e))
 }
 

@@ -5,7 +5,8 @@
 //! something about its whole sample adds a minimum, as in `scaled_cases(500).max(20)`.
 
 /// Enough to catch a gross mistake. Stored runs cover the rare failures that are known.
-const DEFAULT_PERCENT: u64 = 5;
+/// `cargo xtask test` asks for more.
+const DEFAULT_PERCENT: u64 = 1;
 /// The cases of a fixed list differ more than random ones, so a larger share of them runs.
 const LIST_SHARE_FACTOR: u64 = 4;
 
@@ -24,7 +25,7 @@ pub fn scaled_cases(full_count: u64) -> u64 {
     (full_count * cases_percent()).div_ceil(100)
 }
 
-/// The share of a fixed list of cases to run, evenly spaced: a fifth by default, and all in the
+/// The share of a fixed list of cases to run, evenly spaced: a fifth in CI, and all in the
 /// full suite.
 pub fn sampled_cases<T>(cases: impl IntoIterator<Item = T>) -> Vec<T> {
     evenly_spaced(cases, LIST_SHARE_FACTOR * cases_percent())

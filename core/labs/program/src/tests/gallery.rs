@@ -467,13 +467,22 @@ macro_rules! algorithms {
         $(
             #[test]
             fn $name() {
-                let id = stringify!($name).replace('_', "-");
-                check_examples(&id);
-                check_stored_runs(&id);
-                check_random_runs(&id);
-                stories::check_overlapping_runs(&read_algorithm(&id).0);
+                check_examples(&stringify!($name).replace('_', "-"));
             }
         )+
+
+        mod sweeps {
+            $(
+                #[test]
+                #[ignore = "long: cargo xtask test runs it"]
+                fn $name() {
+                    let id = stringify!($name).replace('_', "-");
+                    super::check_stored_runs(&id);
+                    super::check_random_runs(&id);
+                    super::stories::check_overlapping_runs(&super::read_algorithm(&id).0);
+                }
+            )+
+        }
 
         mod searches {
             $(

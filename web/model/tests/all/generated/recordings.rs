@@ -23,6 +23,7 @@ fn in_own_process(name: &str, test: fn()) {
     }
     let mut child = Command::new(std::env::current_exe().unwrap());
     let output = child
+        .arg("--include-ignored")
         .args(["--exact", &format!("generated::recordings::{name}")])
         .env(VARIABLE, "1")
         .output()
