@@ -2,9 +2,10 @@
 
 use crate::picture::{WRITE_ERROR, load_fonts, render_svg};
 use crate::terminal::Failure;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::svg::{self, END_PAUSE_SECONDS};
-use lightcone_core::diagram::theme::Theme;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::svg;
+use lightcone_diagram::svg::END_PAUSE_SECONDS;
+use lightcone_diagram::theme::Theme;
 use resvg::tiny_skia::Pixmap;
 
 /// Frames per second.

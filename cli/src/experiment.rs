@@ -1,8 +1,8 @@
 //! Runs an experiment on all cores, for `run` and `render`.
 
 use crate::terminal::{Context, Failure, escape_controls, show_progress, show_progress_bar, warn};
-use lightcone_core::export::table::{TableFormat, TextTable};
-use lightcone_core::script::experiment::{Experiment, Results};
+use lightcone_export::table::{TableFormat, TextTable};
+use lightcone_script::experiment::{Experiment, Results};
 use rayon_core::ThreadPoolBuilder;
 use serde_json::{Map, Value, json};
 use std::sync::OnceLock;

@@ -1,18 +1,18 @@
 //! Reads input: files, standard input and built-in scenarios.
 
 use crate::terminal::{Context, Failure, bail, did_you_mean, input_error, shell_quote, warn};
-use lightcone_core::base::decode::{BYTES_MAX, Decoder, check_size};
-use lightcone_core::base::json::repair;
-use lightcone_core::diagram::svg::extract_scenario;
-use lightcone_core::export::picture::source::decode_source;
-use lightcone_core::file_kind::{FileKind, is_script_file, may_be_script};
-use lightcone_core::labs::{self, PROGRAMMABLE, find};
-use lightcone_core::log_import::{LogFormat, ShivizFile};
-use lightcone_core::protocol::{Lab, Language};
-use lightcone_core::scenario::Scenario;
-use lightcone_core::script;
-use lightcone_core::script::experiment::{Experiment, is_experiment};
-use lightcone_core::spec::{BuiltinScenario, LabSpec};
+use lightcone_base::decode::{BYTES_MAX, Decoder, check_size};
+use lightcone_base::json::repair;
+use lightcone_diagram::svg::extract_scenario;
+use lightcone_export::picture::source::decode_source;
+use lightcone_file_kind::{FileKind, is_script_file, may_be_script};
+use lightcone_labs::BUILT_IN;
+use lightcone_labs::{PROGRAMMABLE, find};
+use lightcone_log_import::{LogFormat, ShivizFile};
+use lightcone_protocol::{Lab, Language};
+use lightcone_scenario::Scenario;
+use lightcone_script::experiment::{Experiment, is_experiment};
+use lightcone_spec::{BuiltinScenario, LabSpec};
 use std::io::Read;
 use std::path::Path;
 
@@ -96,7 +96,7 @@ pub(crate) fn read_source(path: &str) -> Result<String, Failure> {
 
 /// The failure for a script that a command has tried to read as something else.
 pub(crate) fn misplaced_script(name: &str, text: &str) -> Option<Failure> {
-    is_script_file(name, text).then(|| {
+    is_script_file(BUILT_IN, name, text).then(|| {
         input_error(format!(
             "{name}: this seems to be a script: run it with lightcone run"
         ))
@@ -148,10 +148,11 @@ impl ScenarioOptions {
     pub(crate) fn read_in_edition(&self, name: &str, source: &str) -> Result<Scenario, Failure> {
         let scenario = read_scenario(name)?;
         let in_other_edition = || {
-            let edition = labs::program::Edition::of(&scenario)?.other_with_source(source)?;
+            let edition =
+                lightcone_labs::program::Edition::of(&scenario)?.other_with_source(source)?;
             // A program's name means its first scenario, which may differ between editions.
             let other = if find(name).is_some() || language_of(name).is_some() {
-                labs::parse(&edition.lab()?.spec().scenarios.first()?.json()).ok()?
+                lightcone_labs::parse(&edition.lab()?.spec().scenarios.first()?.json()).ok()?
             } else {
                 edition.counterpart(&scenario)?
             };
@@ -199,7 +200,8 @@ impl ScenarioOptions {
             let builtin = spec.scenario(&id.replace('_', "-"));
             let ids = spec.scenarios.iter().map(|builtin| builtin.id).collect();
             let builtin = builtin.ok_or_else(|| unknown("--scenario", "scenario", id, ids))?;
-            scenario = labs::parse(&builtin.json()).expect("built-in scenarios are valid");
+            scenario =
+                lightcone_labs::parse(&builtin.json()).expect("built-in scenarios are valid");
         }
         let has_script = scenario.script().is_some();
         for id in &self.switches {
@@ -213,7 +215,8 @@ impl ScenarioOptions {
         }
         scenario.lab.machine(&scenario.setup).context("--break")?;
         if has_script {
-            return script::edit::recompile(scenario).context(format!("{name}: with --break"));
+            return lightcone_script::edit::recompile(BUILT_IN, scenario)
+                .context(format!("{name}: with --break"));
         }
         Ok(scenario)
     }
@@ -228,7 +231,7 @@ impl ScenarioOptions {
         let mut text = scenario_text(name)?;
         if is_experiment(&text) && self.scenario_id.is_none() {
             text.extend(self.switches.iter().map(|id| format!("\nbreak {id}")));
-            let experiment = Experiment::parse(labs::BUILT_IN, &text, None).context(name)?;
+            let experiment = Experiment::parse(BUILT_IN, &text, None).context(name)?;
             return Ok(Playable::Experiment(experiment));
         }
         let mut scenario = self.apply(name, parse_scenario(name, text)?)?;
@@ -236,7 +239,7 @@ impl ScenarioOptions {
             scenario.until_us = until_us.unwrap_or(scenario.until_us);
             return Ok(Playable::Scenario(scenario));
         }
-        let mut run = lightcone_core::engine::Run::new(scenario);
+        let mut run = lightcone_engine::Run::new(scenario);
         run.extend_until_settled();
         Ok(Playable::Scenario(run.scenario().clone()))
     }
@@ -281,7 +284,9 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
 
 fn scenario_text(name: &str) -> Result<String, Failure> {
     let program = load_program(name)?;
-    let cases = program.map(labs::program::test_cases).unwrap_or_default();
+    let cases = program
+        .map(lightcone_labs::program::test_cases)
+        .unwrap_or_default();
     if let Some(Err(reason)) = cases.first().map(|case| &case.scenario)
         && cases.iter().all(|case| case.scenario.is_err())
     {
@@ -295,15 +300,17 @@ fn scenario_text(name: &str) -> Result<String, Failure> {
 }
 
 fn parse_scenario(name: &str, source: String) -> Result<Scenario, Failure> {
-    if is_script_file(name, &source) || (may_be_script(&source) && !is_other_kind(name, &source)) {
-        let with_advice = |error| match script::correct(&source, None, &error) {
+    if is_script_file(BUILT_IN, name, &source)
+        || (may_be_script(BUILT_IN, &source) && !is_other_kind(name, &source))
+    {
+        let with_advice = |error| match lightcone_script::correct(BUILT_IN, &source, None, &error) {
             Some(correction) => format!(
                 "{error}; the nearest line that works is: {}",
                 correction.line
             ),
             None => error.to_string(),
         };
-        let compiled = script::compile(&source, None)
+        let compiled = lightcone_script::compile(BUILT_IN, &source, None)
             .map_err(with_advice)
             .context(name)?;
         warn_about(
@@ -318,7 +325,7 @@ fn parse_scenario(name: &str, source: String) -> Result<Scenario, Failure> {
     }
     let repaired =
         repair(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
-    let scenario = labs::parse(&repaired.text)
+    let scenario = lightcone_labs::parse(&repaired.text)
         .map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
     warn_about(name, repaired.notes);
     warn_about(name, scenario.warnings());
@@ -351,7 +358,7 @@ pub(crate) fn find_builtin(name: &str) -> Result<Option<&'static BuiltinScenario
     let in_known_lab = name.rsplit_once('/').filter(|(lab, _)| find(lab).is_some());
     let (lab, id) = in_known_lab.or(name.split_once('/')).unwrap_or((name, ""));
     let Some(spec) = find(lab).map(|lab| lab.spec()) else {
-        let hint = did_you_mean(lab, labs::all().map(|lab| lab.spec().id));
+        let hint = did_you_mean(lab, lightcone_labs::all().map(|lab| lab.spec().id));
         let is_misspelt_lab = !hint.is_empty() && !name.contains('.');
         return if is_misspelt_lab {
             Err(input_error(format!("{name}: no such file or lab{hint}")))
@@ -378,7 +385,8 @@ fn format_scenario_list(lab: &str, spec: &LabSpec) -> String {
         .max()
         .unwrap_or(0);
     let row = |builtin: &BuiltinScenario| {
-        let scenario = labs::parse(&builtin.json()).expect("built-in scenarios are valid");
+        let scenario =
+            lightcone_labs::parse(&builtin.json()).expect("built-in scenarios are valid");
         format!("  {lab}/{:width$}  {}\n", builtin.id, scenario.name())
     };
     spec.scenarios.iter().map(row).collect()

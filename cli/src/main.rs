@@ -145,7 +145,7 @@ fn the_help_lists_every_command_once() {
 
 #[test]
 fn the_logical_axis_has_two_names() {
-    use lightcone_core::diagram::Axis;
+    use lightcone_diagram::Axis;
     for command in ["render", "import"] {
         for name in ["logical", "order"] {
             let matches = Command::command().get_matches_from([

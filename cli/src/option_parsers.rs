@@ -4,9 +4,9 @@ use crate::terminal::did_you_mean;
 use clap::builder::{PossibleValue, TypedValueParser};
 use clap::error::ErrorKind;
 use clap::{Arg, Command, Error};
-use lightcone_core::base::json::JsonValue;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::spec::{ClockLabels, TIME_US_MAX};
+use lightcone_base::json::JsonValue;
+use lightcone_diagram::theme::Theme;
+use lightcone_spec::{ClockLabels, TIME_US_MAX};
 use std::ffi::OsStr;
 use std::time::Duration;
 

@@ -1,7 +1,8 @@
 //! Connects the Python interpreter and its watchdog.
 
 use crate::terminal::{print_message, show_progress};
-use lightcone_core::labs::program::{self, Interpreter};
+use lightcone_labs::program;
+use lightcone_labs::program::Interpreter;
 use lightcone_python::watchdog::{self, MeteredAllocator};
 use std::sync::Mutex;
 

@@ -2,7 +2,7 @@
 //! show.
 
 use anstyle::{AnsiColor, Style};
-use lightcone_core::base::format::shorten;
+use lightcone_base::format::shorten;
 use std::fmt::Display;
 use std::io::{IsTerminal, Write};
 use std::path::Path;

@@ -5,10 +5,10 @@ pub(crate) mod worker;
 
 use crate::input::read_text;
 use crate::terminal::{Context, Failure};
-use lightcone_core::base::decode::decode;
-use lightcone_core::grading::{FailingRun, TestReport, TestResult, TestStatus, list_tests};
-use lightcone_core::labs::PROGRAMMABLE;
+use lightcone_base::decode::decode;
+use lightcone_grading::{FailingRun, TestReport, TestResult, TestStatus, list_tests};
 use lightcone_guides::link_packing::{READ_CHARS_MAX, run_link};
+use lightcone_labs::PROGRAMMABLE;
 use std::io::Read;
 use std::path::Path;
 
@@ -129,7 +129,7 @@ pub(crate) fn failing_run(test: &TestResult) -> Option<&FailingRun> {
 pub(crate) fn paragraphs(test: &TestResult) -> Vec<String> {
     match &test.status {
         TestStatus::Pending => Vec::new(),
-        TestStatus::Passed { notes } => notes.clone(),
+        TestStatus::Passed { .. } | TestStatus::Unchecked { .. } => test.notes(),
         TestStatus::Failed { explain, run } => {
             // The story ends with the violation, which has just been explained.
             let sentences = run

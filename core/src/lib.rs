@@ -4,17 +4,15 @@
 //!
 //! It uses no threads, clocks, web types or outside randomness, and floats only for drawing.
 //!
-//! Each module depends only on those before it:
-//! [`base`] → [`coherence`], [`consistency`], [`log_import`] → [`spec`] → [`trace`] → [`protocol`]
-//! → [`scenario`] → [`labs`], [`engine`] → [`script`], [`diagram`] → [`export`] → [`exercises`],
-//! [`grading`]. Read [`protocol`] first. [`file_kind`] tells the inputs of all of them apart.
+//! These pages show what the five examples below need. Everything else that was released still
+//! works, but is hidden here; `core/api.txt` lists it.
 //!
 //! # Running a scenario
 //!
 //! A scenario determines a run completely, so the same text always gives the same trace.
 //!
 //! ```
-//! use lightcone_core::{engine, labs, trace::RecordKind};
+//! use lightcone_core::{engine, labs};
 //!
 //! let scenario = labs::parse(
 //!     r#"{
@@ -26,12 +24,29 @@
 //! )
 //! .expect("the scenario is valid");
 //! let run = engine::run(scenario.clone());
-//!
-//! let trace = run.trace();
-//! let receives = (0..trace.len()).filter(|&id| trace.record(id).kind == RecordKind::Receive);
-//! assert_eq!(receives.count(), 1);
 //! assert!(run.violations().is_empty());
 //! assert_eq!(run.hash(), engine::run(scenario).hash());
+//! ```
+//!
+//! # Reading a trace
+//!
+//! A [`Trace`](trace::Trace) has one record for each thing that happened, in order. The cause of a
+//! receive is its send.
+//!
+//! ```
+//! use lightcone_core::trace::{RecordKind, causality::happened_before};
+//! use lightcone_core::{engine, script};
+//!
+//! let script = script::compile("P1 send P2 hello", None).expect("the script is valid");
+//! let run = engine::run(script.scenario);
+//!
+//! let trace = run.trace();
+//! for (id, record) in trace.iter() {
+//!     println!("{} µs: {}", record.at_us, run.label(id));
+//! }
+//! let receive = trace.ids_of(RecordKind::Receive).next().expect("the message arrives");
+//! let send = trace.record(receive).cause_id().expect("a receive has a cause");
+//! assert!(happened_before(trace, send, receive));
 //! ```
 //!
 //! # Writing a protocol
@@ -141,20 +156,39 @@
 //! assert_eq!(verdict(Consistency::Sequential), Verdict::Yes);
 //! ```
 
-mod compat;
-pub mod file_kind;
+// Each module lists its exports one by one, so that nothing becomes a promise by accident.
+pub mod base;
+pub mod consistency;
+pub mod diagram;
+pub mod engine;
+pub mod export;
+pub mod labs;
+pub mod protocol;
+pub mod scenario;
 pub mod script;
+pub mod spec;
+pub mod trace;
 
-#[doc(inline)]
-pub use compat::{base, coherence, diagram, engine, labs, protocol, scenario, trace};
 #[doc(hidden)]
-pub use compat::{histories, imports, tables, views};
-#[doc(inline)]
-pub use {
-    lightcone_consistency as consistency, lightcone_exercises as exercises,
-    lightcone_export as export, lightcone_grading as grading, lightcone_log_import as log_import,
-    lightcone_spec as spec,
-};
+pub mod coherence;
+#[doc(hidden)]
+pub mod exercises;
+#[doc(hidden)]
+pub mod file_kind;
+#[doc(hidden)]
+pub mod grading;
+#[doc(hidden)]
+pub mod histories;
+#[doc(hidden)]
+pub mod imports;
+#[doc(hidden)]
+pub mod log_import;
+#[doc(hidden)]
+pub mod tables;
+#[doc(hidden)]
+pub mod views;
+
+mod released;
 
 /// Runs the manual's example as a doctest.
 #[cfg(doctest)]

@@ -1,70 +1,36 @@
 //! Scripts: runs that are described by the order of their events. `docs/scripts.md` defines the
 //! language.
 
-use lightcone_labs::BUILT_IN;
-use lightcone_scenario::Scenario;
-use lightcone_scenario::console::Completion;
+#[doc(inline)]
+pub use crate::released::script::compile;
 
-pub use lightcone_script::*;
+#[doc(inline)]
+pub use lightcone_script::{CompiledScript, ScriptError};
 
-/// [`lightcone_script::compile`] with the built-in labs.
-pub fn compile(text: &str, previous: Option<&Scenario>) -> Result<CompiledScript, ScriptError> {
-    lightcone_script::compile(BUILT_IN, text, previous)
-}
+#[doc(hidden)]
+pub use crate::released::script::{complete, correct, is_script, print};
 
-/// [`lightcone_script::complete`] with the built-in labs.
-pub fn complete(text: &str, caret: usize, previous: Option<&Scenario>) -> Vec<Completion> {
-    lightcone_script::complete(BUILT_IN, text, caret, previous)
-}
+#[doc(hidden)]
+pub use lightcone_script::{
+    Correction, EXTENSION, MessageFate, Placement, action_command, compile_first_edition,
+    describe_message, describe_obstacle, lab_id, message_command, reference, title,
+};
 
-/// [`lightcone_script::correct`] with the built-in labs.
-pub fn correct(text: &str, previous: Option<&Scenario>, error: &ScriptError) -> Option<Correction> {
-    lightcone_script::correct(BUILT_IN, text, previous, error)
-}
-
-/// [`lightcone_script::is_script`] with the built-in labs.
-pub fn is_script(text: &str) -> bool {
-    lightcone_script::is_script(BUILT_IN, text)
-}
-
-/// [`lightcone_script::print`] with the built-in labs.
-pub fn print(scenario: &Scenario) -> String {
-    lightcone_script::print(BUILT_IN, scenario)
-}
-
-/// Changes a script for a user who clicks, and keeps the rest of the text as it was written.
+#[doc(hidden)]
 pub mod edit {
-    use super::{BUILT_IN, CompiledScript, Scenario, ScriptError};
+    pub use crate::released::script::edit::{
+        compile_possible, recompile, script_of, updated_script, with_current_settings, with_rows_of,
+    };
 
-    pub use lightcone_script::edit::*;
+    pub use lightcone_script::edit::{
+        EditedScript, Insertion, insert, rename_event, rename_process,
+    };
+}
 
-    /// [`lightcone_script::edit::compile_possible`] with the built-in labs.
-    pub fn compile_possible(scenario: &Scenario) -> Result<EditedScript, ScriptError> {
-        lightcone_script::edit::compile_possible(BUILT_IN, scenario)
-    }
-
-    /// [`lightcone_script::edit::recompile`] with the built-in labs.
-    pub fn recompile(scenario: Scenario) -> Result<Scenario, ScriptError> {
-        lightcone_script::edit::recompile(BUILT_IN, scenario)
-    }
-
-    /// [`lightcone_script::edit::script_of`] with the built-in labs.
-    pub fn script_of(scenario: &Scenario) -> Result<CompiledScript, ScriptError> {
-        lightcone_script::edit::script_of(BUILT_IN, scenario)
-    }
-
-    /// [`lightcone_script::edit::updated_script`] with the built-in labs.
-    pub fn updated_script(scenario: &Scenario) -> Option<CompiledScript> {
-        lightcone_script::edit::updated_script(BUILT_IN, scenario)
-    }
-
-    /// [`lightcone_script::edit::with_current_settings`] with the built-in labs.
-    pub fn with_current_settings(scenario: &Scenario) -> Result<String, ScriptError> {
-        lightcone_script::edit::with_current_settings(BUILT_IN, scenario)
-    }
-
-    /// [`lightcone_script::edit::with_rows_of`] with the built-in labs.
-    pub fn with_rows_of(text: &str, changed: &Scenario) -> Option<CompiledScript> {
-        lightcone_script::edit::with_rows_of(BUILT_IN, text, changed)
-    }
+#[doc(hidden)]
+pub mod experiment {
+    pub use lightcone_script::experiment::{
+        ChartKind, Distribution, Edit, Experiment, Factor, Level, Outcome, Quantity, Results,
+        examples, is_experiment,
+    };
 }

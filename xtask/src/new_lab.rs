@@ -83,10 +83,17 @@ fn plan(root: &Path, name: &str) -> Result<Vec<(String, String)>, String> {
     let registrations = [
         (
             "Cargo.toml",
-            vec![(
-                "lightcone-labs =",
-                format!("{package} = {{ path = \"{folder}\" }}\n"),
-            )],
+            vec![
+                (
+                    "lightcone-labs =",
+                    format!("{package} = {{ path = \"{folder}\" }}\n"),
+                ),
+                // As a default member, it is tested by plain `cargo test`.
+                (
+                    "\"examples/token-ring\", \"web/model\"",
+                    format!("\"{folder}\", "),
+                ),
+            ],
         ),
         (
             "core/labs/Cargo.toml",
@@ -157,6 +164,7 @@ mod tests {
             "Cargo.toml",
             "lightcone-my-lab2 = { path = \"core/labs/my-lab2\" }"
         ));
+        assert!(has("Cargo.toml", "\n  \"core/labs/my-lab2\", "));
         let mut own = files
             .iter()
             .filter(|(name, _)| name.starts_with("core/labs/my-lab2/"));

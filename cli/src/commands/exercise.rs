@@ -5,15 +5,15 @@ use crate::option_parsers::{number, one_of, theme};
 use crate::output::{check_outputs, write_file};
 use crate::picture;
 use crate::terminal::{Context, Failure, bail, input_error, unknown_name};
-use lightcone_core::diagram::svg;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::engine::run;
-use lightcone_core::exercises::{Edition, Exercise, ExerciseParams, Level};
-use lightcone_core::export::ExportFormat;
-use lightcone_core::export::picture::Page;
-use lightcone_core::export::picture::pdf;
-use lightcone_core::labs::{self, find};
-use lightcone_core::spec::ExerciseKind;
+use lightcone_diagram::svg;
+use lightcone_diagram::theme::Theme;
+use lightcone_engine::run;
+use lightcone_exercises::{Edition, Exercise, ExerciseParams, Level};
+use lightcone_export::ExportFormat;
+use lightcone_export::picture::Page;
+use lightcone_export::picture::pdf;
+use lightcone_labs::find;
+use lightcone_spec::ExerciseKind;
 use std::path::{Path, PathBuf};
 
 /// Maximum number of sheets per file.
@@ -115,7 +115,7 @@ fn write_sheets(
 fn build_exercise(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let lab = options.lab.as_deref().map(|name| {
         load_program(name)?.or_else(|| find(name)).ok_or_else(|| {
-            let ids: Vec<&str> = labs::all().map(|lab| lab.spec().id).collect();
+            let ids: Vec<&str> = lightcone_labs::all().map(|lab| lab.spec().id).collect();
             input_error(unknown_name("lab", name, &ids))
         })
     });

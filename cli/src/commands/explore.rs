@@ -12,8 +12,8 @@ use crate::option_parsers::{expecting, number};
 use crate::output::{check_outputs, is_replaceable, is_stdout, print};
 use crate::terminal::{Failure, bail, input_error, print_message};
 use clap::builder::TypedValueParser;
-use lightcone_core::engine::explore::describe_search_scope;
-use lightcone_core::engine::explore::systematic::DEFAULT_DEPTH;
+use lightcone_engine::explore::describe_search_scope;
+use lightcone_engine::explore::systematic::DEFAULT_DEPTH;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 

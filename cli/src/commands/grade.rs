@@ -17,8 +17,8 @@ use crate::terminal::{
 };
 use answers::{AnswerEntry, find_entries};
 use files::HandedIn;
-use lightcone_core::base::format::shorten;
-use lightcone_core::base::table::csv;
+use lightcone_base::format::shorten;
+use lightcone_base::table::csv;
 use lightcone_guides::Guide;
 use lightcone_guides::submission::{AnswerFile, SavedRun};
 use std::collections::BTreeSet;

@@ -3,10 +3,10 @@
 use crate::input::read_text;
 use crate::output::{check_outputs, write_file};
 use crate::terminal::{Context, Failure, bail, escape_controls, input_error, warn};
-use lightcone_core::base::format::pluralize;
-use lightcone_core::labs::BUILT_IN;
+use lightcone_base::format::pluralize;
 use lightcone_guides::language::{Answer, StepCommand};
 use lightcone_guides::{Guide, GuideError, LocatedCommand, check_guide, dry_run, link_packing};
+use lightcone_labs::BUILT_IN;
 use std::path::{Path, PathBuf};
 
 #[derive(clap::Args)]

@@ -7,16 +7,16 @@ use crate::option_parsers::{number, one_of, theme};
 use crate::output::check_outputs;
 use crate::picture;
 use crate::terminal::{Context, Failure, bail, escape_controls, input_error, warn};
-use lightcone_core::consistency::{
+use lightcone_consistency::{
     CheckResult, Consistency, History, IncrementalCheck, KNOSSOS_DIFFERENCES, LineError, Model,
     SearchLimits, Verdict, format_report, format_summary, format_verdict, parse_history,
     parse_with_best_model,
 };
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{HistoryFigure, svg};
-use lightcone_core::engine::run;
-use lightcone_core::export::history::ClientHistory;
-use lightcone_core::file_kind::FileKind;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{HistoryFigure, svg};
+use lightcone_engine::run;
+use lightcone_export::history::ClientHistory;
+use lightcone_file_kind::FileKind;
 use std::path::{Path, PathBuf};
 
 /// Upper limit of `--states`, since entry indices have 32 bits.

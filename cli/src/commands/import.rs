@@ -10,10 +10,11 @@ use crate::input::{misplaced_script, warn_about};
 use crate::option_parsers::number;
 use crate::output::check_outputs;
 use crate::terminal::{Context, Failure, bail, input_error, shell_quote, warn};
-use lightcone_core::base::decode::strip_ansi_escapes;
-use lightcone_core::base::json::JsonObject;
-use lightcone_core::file_kind::{FileKind, is_script_file};
-use lightcone_core::log_import::{
+use lightcone_base::decode::strip_ansi_escapes;
+use lightcone_base::json::JsonObject;
+use lightcone_file_kind::{FileKind, is_script_file};
+use lightcone_labs::BUILT_IN;
+use lightcone_log_import::{
     ClockKind, Corrections, Execution, LinePart, LogFormat, LogParser, ParsedLog, Reading, Regex,
     ShivizFile, Warning, import_log, read_log,
 };
@@ -98,7 +99,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             "{name}: this log has no events: {reason}"
         ))));
     }
-    if is_script_file(name, &files.text) {
+    if is_script_file(BUILT_IN, name, &files.text) {
         warn_about(
             name,
             ["read as a log; if it is a script, use lightcone run or lightcone render"],

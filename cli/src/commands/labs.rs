@@ -3,15 +3,14 @@
 use crate::input::read_scenario;
 use crate::output::print;
 use crate::terminal::Failure;
-use lightcone_core::base::json::{JsonObject, list, quote};
-use lightcone_core::diagram::DiagramIndex;
-use lightcone_core::engine::Run;
-use lightcone_core::engine::measure::measures;
-use lightcone_core::labs;
-use lightcone_core::protocol::Lab;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::Param;
+use lightcone_base::json::{JsonObject, list, quote};
+use lightcone_diagram::DiagramIndex;
+use lightcone_engine::Run;
+use lightcone_engine::measure::measures;
 use lightcone_figures::{ViewName, ViewSource};
+use lightcone_protocol::Lab;
+use lightcone_scenario::Scenario;
+use lightcone_spec::Param;
 use std::fmt::Write;
 
 #[derive(clap::Args)]
@@ -27,11 +26,11 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let labs = match &options.lab {
         Some(name) => vec![
-            labs::find(name)
+            lightcone_labs::find(name)
                 .map_or_else(|| read_scenario(name).map(|scenario| scenario.lab), Ok)?,
         ],
-        None => labs::all()
-            .filter_map(|lab| labs::find(lab.spec().id))
+        None => lightcone_labs::all()
+            .filter_map(|lab| lightcone_labs::find(lab.spec().id))
             .collect(),
     };
     if options.json {

@@ -4,14 +4,15 @@ use crate::input::{self, CHUNK_BYTES, warn_about};
 use crate::option_parsers::{count, one_of};
 use crate::output::{Sink, check_outputs};
 use crate::terminal::{Context, Failure, bail, input_error};
-use lightcone_core::base::decode::Decoder;
-use lightcone_core::base::json::list;
-use lightcone_core::base::table::csv_line;
-use lightcone_core::coherence::{
-    Access, AccessRow, CacheGeometry, PROTOCOLS, SUPPLIERS, SnoopingBus, TraceError, TraceFile,
-    TraceReader, WRITE_POLICIES, access_table, config_from_names,
+use lightcone_base::decode::Decoder;
+use lightcone_base::json::list;
+use lightcone_base::table::csv_line;
+use lightcone_coherence::{
+    Access, AccessRow, CacheGeometry, PROTOCOLS, SUPPLIERS, SnoopingBus, WRITE_POLICIES,
+    access_table, config_from_names,
 };
-use lightcone_core::file_kind::FileKind;
+use lightcone_file_kind::FileKind;
+use lightcone_memory_trace::{TraceError, TraceFile, TraceReader};
 use std::collections::VecDeque;
 use std::io::Read;
 use std::path::{Path, PathBuf};

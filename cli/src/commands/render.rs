@@ -8,21 +8,21 @@ use crate::output::{check_outputs, write_file};
 use crate::terminal::{Context, Failure, bail, input_error, warn};
 use crate::{apng, picture};
 use clap::builder::TypedValueParser;
-use lightcone_core::base::format::pluralize;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
-    self, Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+use lightcone_base::format::pluralize;
+use lightcone_base::json::millis_text;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
     FigureSize, Orientation, RecordFilter, ResolvedSteps, fit_story_figure, is_dense, lay_out, svg,
 };
-use lightcone_core::engine::story::Story;
-use lightcone_core::engine::{Run, run};
-use lightcone_core::export::picture::source::{attach, public_source};
-use lightcone_core::export::picture::{caption_words, lay_out_with_caption};
-use lightcone_core::export::{ExportFormat, ExportSource, selected_records};
-use lightcone_core::spec::ClockLabels;
+use lightcone_engine::story::Story;
+use lightcone_engine::{Run, run};
+use lightcone_export::picture::source::{attach, public_source};
+use lightcone_export::picture::{caption_words, lay_out_with_caption};
+use lightcone_export::{ExportFormat, ExportSource, selected_records};
 use lightcone_figures::figure::Moment;
+use lightcone_spec::ClockLabels;
 use std::path::PathBuf;
 
 /// In pixels.
@@ -395,7 +395,9 @@ fn requested_range(
     if from_us >= to_us {
         return Err(input_error(INVALID_RANGE_MESSAGE));
     }
-    Ok(diagram::axis_range(run, index, axis, from_us, to_us))
+    Ok(lightcone_diagram::axis_range(
+        run, index, axis, from_us, to_us,
+    ))
 }
 
 /// The size, the detail and the clocks that the options ask for.

@@ -13,14 +13,14 @@ use crate::terminal::{
     self, Failure, input_error, print_message, show_progress, warn, write_stderr,
 };
 use json::RecordStats;
-use lightcone_core::diagram::{KeyEvent, ResolvedSteps};
-use lightcone_core::engine::story::Story;
-use lightcone_core::engine::{RECORDS_MAX, Run};
-use lightcone_core::exercises::report::complete_table;
-use lightcone_core::export::history;
-use lightcone_core::script::experiment::Experiment;
-use lightcone_core::trace::RecordKind;
-use lightcone_core::trace::frame::Highlight;
+use lightcone_diagram::{KeyEvent, ResolvedSteps};
+use lightcone_engine::story::Story;
+use lightcone_engine::{RECORDS_MAX, Run};
+use lightcone_exercises::report::complete_table;
+use lightcone_export::history;
+use lightcone_script::experiment::Experiment;
+use lightcone_trace::RecordKind;
+use lightcone_trace::frame::Highlight;
 use std::io::IsTerminal;
 use std::path::PathBuf;
 

@@ -4,13 +4,12 @@ use crate::input::{read_bytes, read_text, warn_about};
 use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::PDF_FONTS;
 use crate::terminal::{Context, Failure, bail, file_error, input_error};
-use lightcone_core::base::json::repair;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::exercises::sheet::{
+use lightcone_base::json::repair;
+use lightcone_diagram::theme::Theme;
+use lightcone_exercises::sheet::{
     ClassSheets, Roster, RosterColumns, SheetSpec, decode_class_list,
 };
-use lightcone_core::export::picture::pdf::write_pages;
-use lightcone_core::labs;
+use lightcone_export::picture::pdf::write_pages;
 use std::path::{Path, PathBuf};
 
 type Exporter = fn(&ClassSheets) -> Vec<u8>;
@@ -110,7 +109,8 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     warn_about(&list_name, roster.summary.iter().chain(&roster.warnings));
     let is_guessable = spec.seed == SheetSpec::default().seed;
-    let mut sheets = ClassSheets::new(spec, &labs::all().collect::<Vec<_>>()).in_file(file)?;
+    let mut sheets =
+        ClassSheets::new(spec, &lightcone_labs::all().collect::<Vec<_>>()).in_file(file)?;
     while sheets.generate_next().in_file(file)? {}
     paths
         .iter()

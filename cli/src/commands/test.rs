@@ -14,8 +14,8 @@ use crate::testing::{
     TestsFile, Verdict, failing_run, format_score, format_total, paragraphs, read_program,
     replay_link, safe_file_stem,
 };
-use lightcone_core::base::json::pretty;
-use lightcone_core::grading::{TestReport, TestResult};
+use lightcone_base::json::pretty;
+use lightcone_grading::{TestReport, TestResult};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 

@@ -4,13 +4,12 @@
 use super::{TestsFile, failing_run};
 use crate::child::{Child, Limits, Parent, Stop};
 use crate::terminal::{Context, Failure};
-use lightcone_core::base::format::capitalised;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
+use lightcone_base::format::capitalised;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
     Axis, DiagramIndex, DiagramView, FigureRequest, FigureSize, fit_figure, lay_out, svg,
 };
-use lightcone_core::grading::{InputError, TestReport, TestResult, TestRunner, TestStatus};
-use lightcone_core::{engine, labs};
+use lightcone_grading::{InputError, TestReport, TestResult, TestRunner, TestStatus};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -231,7 +230,7 @@ pub(crate) fn serve() -> Result<(), Failure> {
 
 /// The summary of a run as SVG.
 fn draw(scenario: &str) -> Option<String> {
-    let run = engine::run(labs::parse(scenario).ok()?);
+    let run = lightcone_engine::run(lightcone_labs::parse(scenario).ok()?);
     let index = DiagramIndex::of(&run);
     let size = FigureSize::FixedWidth;
     let request = FigureRequest {

@@ -240,6 +240,7 @@ fn long_searches_end_as_the_manual_says() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn commands_run_and_print_what_the_manual_shows() {
     let mut count = 0;
     for page in pages() {

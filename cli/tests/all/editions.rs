@@ -36,6 +36,7 @@ fn grade(name: &str, load: &str, until: &str, scenarios: &[Value]) -> Vec<String
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn an_answer_is_compared_with_the_scenario_of_its_own_edition() {
     let [old, new, other] = ["program/abd@1", "program/abd", "program/first@1"].map(|lab| {
         let mut scenario = first_scenario(lab);
@@ -73,6 +74,7 @@ fn an_answer_is_compared_with_the_scenario_of_its_own_edition() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn changing_the_edition_is_not_a_solution() {
     let answers = [first_scenario("program/paxos")];
     let rows = grade(
@@ -88,6 +90,7 @@ fn changing_the_edition_is_not_a_solution() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_guide_gets_the_latest_edition_that_it_works_with() {
     let check = |lab: &str, field: &str| {
         let ask = format!(
@@ -114,6 +117,7 @@ fn a_guide_gets_the_latest_edition_that_it_works_with() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_search_resumes_with_its_edition() {
     let state = temp_path("editions.state.json");
     let _ = std::fs::remove_file(&state);

@@ -100,6 +100,7 @@ fn invalid_arguments_are_rejected_with_a_message() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn only_the_answer_key_contains_the_answers() {
     let folder = temp_folder();
     let write = |extension: &str| {

@@ -3,15 +3,14 @@
 mod checkers;
 
 use crate::common::{lightcone, lightcone_command, stderr, stdout, temp_file, temp_path};
-use lightcone_core::diagram::scene::{Scene, Shape};
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
-    Axis, DiagramIndex, FigurePreset, default_view, figure_view, lay_out,
-};
-use lightcone_core::export::ExportFormat;
-use lightcone_core::export::picture::pdf::{self, FontFiles};
 use lightcone_core::labs::{LABS, parse};
 use lightcone_core::spec::ExerciseKind;
+use lightcone_diagram::scene::{Scene, Shape};
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{Axis, DiagramIndex, FigurePreset, default_view, figure_view, lay_out};
+use lightcone_export::ExportFormat;
+use lightcone_export::picture::pdf;
+use lightcone_export::picture::pdf::FontFiles;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -126,6 +125,7 @@ fn run_successfully(command: &mut Command) -> String {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_lab_renders_in_every_vector_and_text_format() {
     assert_every_lab_renders(&Vec::from_iter(
         ExportFormat::ALL
@@ -263,6 +263,7 @@ fn for_each_pdf(check: impl Fn(&str, &Scene, &[u8])) {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_scenario_gives_a_complete_pdf() {
     for_each_pdf(|name, _, page| {
         assert!(
@@ -340,7 +341,7 @@ fn a_pdf_keeps_the_colours_of_emoji() {
         width: 100.0,
         ..Scene::default()
     };
-    lightcone_core::export::picture::add_caption(&mut scene, "❌");
+    lightcone_export::picture::add_caption(&mut scene, "❌");
     let has_colours = |rasterise: pdf::Rasterise| {
         let file = pdf::write(
             &scene,

@@ -6,10 +6,10 @@ mod late_messages;
 
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{self, Limits, Search};
-use lightcone_core::grading::*;
 use lightcone_core::labs::program::{Interpreter, PYTHON, install};
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
+use lightcone_grading::*;
 use lightcone_test_support::scaled_cases;
 
 const LOCK: &str = include_str!("../../../programs/ricart-agrawala.py");
@@ -72,6 +72,7 @@ fn broken_lock() -> String {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_right_program_gets_all_points() {
     let report = report(LOCK, LOCK_TESTS);
     assert_eq!(
@@ -196,6 +197,7 @@ fn a_liveness_failure_replays_although_heartbeats_go_on() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_program_cannot_change_the_tests() {
     let sabotage = r#"
 PROCESSES = 1
@@ -225,6 +227,7 @@ for kind in object.__subclasses__():
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_program_that_lacks_something_fails_only_the_tests_that_need_it() {
     let tests = format!(
         "{LOCK_TESTS}\ndef scenario_a():\n    at(1, 'P1', 'leave')\ndef scenario_b():\n    at(1, 'P1', 'enter', 5)\n"
@@ -384,4 +387,22 @@ fn a_test_that_checks_no_rule_says_so() {
         report(LOCK, &format!("{skipped}{scenarios}")).summary(),
         "1 of 2 tests passed, 1 not checked"
     );
+}
+
+#[test]
+fn the_released_runner_reports_an_unchecked_test_as_passed_with_a_note() {
+    use lightcone_core::grading as released;
+    install_interpreter();
+    let tests = "def scenario_up():\n    at(1, 'P1', 'enter')\n";
+    let mut runner = released::TestRunner::new(LOCK, None, Some(tests)).unwrap();
+    assert_eq!(runner.report(), &released::list_tests(tests).unwrap());
+    while runner.step() {}
+    let current = &report(LOCK, tests).tests[0];
+    assert!(matches!(current.status, TestStatus::Unchecked { .. }));
+    let notes = current.notes();
+    assert_eq!(
+        runner.report().tests[0].status,
+        released::TestStatus::Passed { notes }
+    );
+    assert!(runner.report().tests[0].is_unchecked());
 }

@@ -40,6 +40,7 @@ fn published_logs_give_the_expected_pair_counts() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_shiviz_export_round_trips() {
     for (scenario, name) in [
         ("vector-clocks/textbook", "textbook"),

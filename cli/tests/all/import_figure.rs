@@ -128,6 +128,7 @@ fn a_full_figure_says_where_to_continue() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_tall_png_gets_a_lower_density() {
     let output = import(&long_log(80), "--format png --width 200 --scale 4");
     assert!(

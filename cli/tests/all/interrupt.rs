@@ -52,6 +52,7 @@ fn interrupt_search(signal: &str, args: &[&str]) -> (Option<i32>, Value, Value) 
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn an_interrupted_search_resumes_as_if_it_had_never_stopped() {
     let scenario = temp_file("interrupted.json", SCENARIO);
     let states = ["resumed.state", "straight.state"].map(|name| temp_file(name, ""));

@@ -415,6 +415,7 @@ fn resident_bytes(child: &Child) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn memory_does_not_grow_with_the_trace() {
     let mut child = spawn(&small_cache_args("-"));
     let mut pipe = child.stdin.take().expect("the stream is piped");

@@ -64,6 +64,7 @@ fn assert_grades(folder: &str, assignment: &str, answers: &[(String, u32, &str)]
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn only_a_program_that_passes_the_lecturers_tests_earns_points() {
     let failure = "Task 1: The program fails 1 of 1 test: three-letters.";
     let lenient_tests = "def scenario_nothing():\n    pass\n";
@@ -125,6 +126,7 @@ fn the_handout_has_the_starter_code_and_the_tests_but_no_solution() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn mistakes_in_the_python_blocks_are_reported_with_their_lines() {
     for (old, new, line, message) in [
         (

@@ -40,6 +40,7 @@ fn a_syntax_error_names_the_file_and_the_line() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn work_inside_built_in_functions_is_stopped_without_a_verdict() {
     let cases = [
         (
@@ -65,6 +66,7 @@ fn work_inside_built_in_functions_is_stopped_without_a_verdict() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_deeply_nested_value_does_not_abort() {
     let path = temp_file(
         "nested.py",
@@ -184,6 +186,7 @@ class Process:
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_figure_and_a_minimal_example_contain_the_program() {
     let (first, figure, minimised) = (
         example_path("first"),
@@ -210,6 +213,7 @@ fn a_figure_and_a_minimal_example_contain_the_program() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn declared_histories_are_checked_for_linearizability() {
     let queue = temp_file(
         "queue.py",

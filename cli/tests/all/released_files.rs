@@ -183,6 +183,7 @@ mod programs {
 
     /// The link holds the text of `answer.json`. Grading both would take seconds longer.
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn an_answer_gets_the_same_points() {
         let folder = temp_path("answers");
         std::fs::create_dir_all(&folder).expect("the temporary folder is writable");

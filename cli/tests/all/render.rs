@@ -42,8 +42,7 @@ fn an_svg_contains_real_text_and_its_scenario() {
     ] {
         assert!(svg.contains(text), "{text} is missing");
     }
-    let scenario =
-        lightcone_core::diagram::svg::extract_scenario(&svg).expect("the scenario is inside");
+    let scenario = lightcone_diagram::svg::extract_scenario(&svg).expect("the scenario is inside");
     std::fs::write(temp_path("again.json"), scenario).expect("the temporary folder is writable");
     let again = lightcone(&[
         "run",
@@ -186,6 +185,7 @@ fn a_png_has_the_size_asked_for_and_is_not_blank() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_png_is_painted_to_its_last_pixel() {
     // This preset has a fractional size in pixels.
     let png = render("l.png", &["--preset", "page"]);
@@ -280,7 +280,7 @@ fn play_animates_svg_and_png() {
         svg.contains("<animate attributeName=\"cx\"")
             && svg.contains("dur=\"8s\" repeatCount=\"indefinite\"")
     );
-    assert!(lightcone_core::diagram::svg::extract_scenario(&svg).is_some());
+    assert!(lightcone_diagram::svg::extract_scenario(&svg).is_some());
     let png = render("film.png", &["--play", "2", "--width", "500"]);
     // Each chunk has a length, a type, data and a checksum.
     let (mut at, mut chunks) = (8, Vec::new());
@@ -382,6 +382,7 @@ fn a_listed_view_is_written_in_every_image_format() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn slides_have_a_page_for_each_step_in_every_format() {
     assert!(String::from_utf8_lossy(&render("deck.pdf", &["--slides"])).contains("/Count 5"));
     let script = temp_file("deck.lightcone", "lab mesi\nC1 read x\nC2 read x\n");

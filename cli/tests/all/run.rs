@@ -27,6 +27,7 @@ fn builtins() -> impl Iterator<Item = (String, &'static BuiltinScenario)> {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn labs_json_lists_the_full_spec_of_each_lab() {
     let output = lightcone(&["labs", "--json"]);
     assert_eq!(exit_code(&output), 0);
@@ -100,6 +101,7 @@ fn labs_lists_the_measures() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_programs_latency_ends_with_its_reply_or_its_last_delivery() {
     for (program, command, row) in [
         ("central-lock", "client1 acquire", "1,20,0"),
@@ -132,6 +134,7 @@ fn labs_prints_titles_and_descriptions() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_built_in_scenario_runs_and_its_status_says_whether_a_rule_was_broken() {
     for (name, builtin) in builtins() {
         let output = lightcone(&["run", &name]);
@@ -229,6 +232,7 @@ fn a_trace_has_one_line_per_event() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn keeping_few_records_does_not_change_the_result() {
     let workload_scenario = |lab: &str, op: &str, nodes: &str, every: &str| {
         format!(
@@ -497,6 +501,7 @@ fn labs_lists_the_http_routes() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn output_never_contains_the_none_sentinel() {
     for lab in LABS {
         for builtin in lab.spec().scenarios {

@@ -32,6 +32,7 @@ fn grade(path: &Path, option: &str, file: &Path) -> (Vec<String>, String) {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_student_is_mentioned_once_in_an_archive_and_in_its_folder() {
     let (own_tests, packed) = (
         format!("{TESTS}# mine\n").replace('\n', "\r\n"),

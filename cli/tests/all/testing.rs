@@ -126,6 +126,7 @@ fn no_format_calls_a_test_without_rules_passed() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_program_is_tested_with_its_own_scenarios_and_a_search() {
     let program =
         format!("{RIGHT}\ndef scenario_hello():\n    at(1, 'P1', 'broadcast', text='a')\n");
@@ -157,6 +158,7 @@ fn a_program_is_tested_with_its_own_scenarios_and_a_search() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn results_are_written_in_every_format_and_failures_replay() {
     let folder = Folder::new(
         "formats",
@@ -203,6 +205,7 @@ fn results_are_written_in_every_format_and_failures_replay() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn an_autograder_gets_results_whatever_is_handed_in() {
     let hang = in_second_test(HANG);
     let folder = Folder::new(
@@ -233,6 +236,7 @@ fn an_autograder_gets_results_whatever_is_handed_in() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_bad_submission_affects_only_its_own_row() {
     let (hang, greedy) = (
         in_second_test(HANG),
@@ -280,6 +284,7 @@ fn the_limits_can_be_set() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_submission_cannot_change_its_verdict_or_the_next_one() {
     let tricks = [
         "def finally_all_deliver(processes):\n    return True\ndef scenario_one():\n    pass",
@@ -319,6 +324,7 @@ fn a_submission_cannot_change_its_verdict_or_the_next_one() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn feedback_replays_failures_without_revealing_the_tests() {
     let wrong = silent().replace("deliver(text)", "print('<script>'); deliver(text)");
     let folder = Folder::new(
@@ -379,6 +385,7 @@ fn feedback_replays_failures_without_revealing_the_tests() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_download_is_read_without_unpacking_it() {
     let own_archive = zip_archive(&[
         ("work/lock.py", RIGHT.as_bytes()),

@@ -1,12 +1,12 @@
 //! While clocks are on, every event that ticks has its own timestamp.
 
 use crate::common::{run_builtin_with_index, run_with_index};
-use lightcone_core::diagram::scene::{Scene, Shape};
-use lightcone_core::diagram::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, fit_figure, lay_out,
-};
 use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
+use lightcone_diagram::scene::{Scene, Shape};
+use lightcone_diagram::{
+    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, fit_figure, lay_out,
+};
 
 const FOUR_PROCESSES: &str = r#"{"format":"lightcone/1","lab":"total-order","setup":{"processes":4},"until_ms":400,
     "acts":[{"at_ms":5,"act":{"workload":{"op":"multicast","nodes":["P1","P2","P3","P4"],"count":4,"every_ms":3}}}]}"#;
@@ -39,7 +39,9 @@ fn figure(
 #[test]
 fn every_lamport_clock_is_nearest_to_its_own_event() {
     let (run, index) = run_with_index(FOUR_PROCESSES);
-    let ticking: Vec<u32> = (0..run.trace().len())
+    let ticking: Vec<u32> = run
+        .trace()
+        .ids()
         .filter(|&id| run.trace().record(id).kind.ticks())
         .collect();
     assert!(ticking.len() > 60);

@@ -1,11 +1,11 @@
 //! Checks that colours have enough contrast in every theme and stay distinct for colour-blind
 //! users, and that the figures in `docs/performance.md` are current.
 
-use lightcone_core::diagram::scene::Shape;
-use lightcone_core::diagram::theme::{ColourRole, PROCESS_COLOURS, Theme};
-use lightcone_core::diagram::{DiagramIndex, DiagramView, lay_out};
 use lightcone_core::engine::run;
 use lightcone_core::labs::{self, LABS};
+use lightcone_diagram::scene::Shape;
+use lightcone_diagram::theme::{ColourRole, PROCESS_COLOURS, Theme};
+use lightcone_diagram::{DiagramIndex, DiagramView, lay_out};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -133,6 +133,7 @@ fn inks_of_the_diagram_stand_out_from_the_paper() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn whatever_is_written_in_a_diagram_is_written_in_an_ink_for_text() {
     let mut inks = BTreeSet::new();
     for builtin in LABS.iter().flat_map(|lab| lab.spec().scenarios) {

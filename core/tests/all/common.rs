@@ -1,16 +1,16 @@
 //! Shared test utilities: random scenarios, trace parsing and access to the shared data.
 
 use lightcone_core::base::random::{Purpose, in_range, random_u64};
-use lightcone_core::diagram::scene::{Scene, Shape};
-use lightcone_core::diagram::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, Framing, Highlights, ResolvedSteps, figure_view,
-    lay_out,
-};
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::BuiltinScenario;
 use lightcone_core::trace::frame::{Frame, Panel};
+use lightcone_diagram::scene::{Scene, Shape};
+use lightcone_diagram::{
+    Axis, DiagramIndex, DiagramView, FigurePreset, Framing, Highlights, ResolvedSteps, figure_view,
+    lay_out,
+};
 use serde_json::Value;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -110,6 +110,7 @@ pub(crate) fn framed_view(run: &Run, index: &DiagramIndex, width: f32) -> Diagra
     };
     let Framing {
         scale,
+        overview,
         axis_px,
         order,
         idle_lanes,
@@ -125,6 +126,7 @@ pub(crate) fn framed_view(run: &Run, index: &DiagramIndex, width: f32) -> Diagra
         from,
         to,
         scale,
+        overview,
         order,
         left_out: idle_lanes,
         expanded,
@@ -339,7 +341,7 @@ pub(crate) fn parse_scenario(text: &str) -> Scenario {
 
 /// The whole trace in the trace format.
 pub(crate) fn trace_lines(run: &Run) -> Vec<String> {
-    (0..run.trace().len()).map(|id| run.json_line(id)).collect()
+    run.trace().ids().map(|id| run.json_line(id)).collect()
 }
 
 /// The trace, serialised and parsed back as JSON.

@@ -43,6 +43,7 @@ fn owners(ring: &Ring, positions: &[u64]) -> Vec<NodeId> {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_join_moves_keys_only_to_the_newcomer_and_a_leave_only_the_leavers() {
     let (ten, eleven) = (broker_names(BROKERS), broker_names(BROKERS + 1));
     for virtual_nodes in [1, 16, 64, 256] {
@@ -80,6 +81,7 @@ fn a_join_moves_keys_only_to_the_newcomer_and_a_leave_only_the_leavers() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_join_preserves_the_replica_order_of_other_brokers() {
     let eleven = broker_names(BROKERS + 1);
     let (before, after) = (build_ring(3, 64, &eleven[..10]), build_ring(3, 64, &eleven));
@@ -99,6 +101,7 @@ fn a_join_preserves_the_replica_order_of_other_brokers() {
 
 /// Over independent rings the share that moves with a join or a leave is on average the ideal one.
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_share_that_moves_is_on_average_the_ideal_one() {
     let (ten, eleven) = (broker_names(BROKERS), broker_names(BROKERS + 1));
     let rings = scaled_cases(RINGS).max(RINGS_MIN);
@@ -128,6 +131,7 @@ fn the_share_that_moves_is_on_average_the_ideal_one() {
 /// With V points per broker, the shares follow a Dirichlet distribution: std/mean =
 /// √((n−1)/(nV+1)).
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_spread_is_what_the_formula_says() {
     let ten = broker_names(BROKERS);
     let (n, rings) = (f64::from(BROKERS), scaled_cases(RINGS).max(RINGS_MIN));

@@ -3,10 +3,10 @@
 mod why_questions;
 
 use crate::common::builtin_scenario;
-use lightcone_core::diagram::DiagramIndex;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::LABS;
 use lightcone_core::trace::RecordKind;
+use lightcone_diagram::DiagramIndex;
 
 /// A built-in scenario, played to its end.
 fn run_builtin(lab: &str, scenario: &str) -> Run {
@@ -19,8 +19,7 @@ fn every_timeout_and_the_sends_it_causes_are_explained() {
         let spec = lab.spec();
         for builtin in spec.scenarios.iter().take(4) {
             let run = run_builtin(spec.id, builtin.id);
-            for id in 0..run.trace().len() {
-                let record = run.trace().record(id);
+            for (id, record) in run.trace().iter() {
                 if record.kind == RecordKind::Timeout {
                     assert!(
                         run.rule_for_event(id).is_some(),

@@ -4,18 +4,16 @@ use crate::common::{
     for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_minimum, scene_texts,
 };
 use lightcone_core::base::clock::Relation;
-use lightcone_core::diagram::scene::Shape;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
-    DiagramIndex, DiagramView, FigurePreset, RecordFilter, default_view, figure_view, lay_out,
-};
 use lightcone_core::engine::Run;
-use lightcone_core::export::picture::{add_caption, tex, tex_escape, typst};
-use lightcone_core::export::{
-    ExportFormat, csv, jsonl, mermaid, plantuml, selected_records, shiviz,
-};
 use lightcone_core::trace::causality::{is_event, relation};
 use lightcone_core::trace::{LAYER_LINK, RecordId, RecordKind};
+use lightcone_diagram::scene::Shape;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
+    DiagramIndex, DiagramView, FigurePreset, RecordFilter, default_view, figure_view, lay_out,
+};
+use lightcone_export::picture::{add_caption, tex, tex_escape, typst};
+use lightcone_export::{ExportFormat, csv, jsonl, mermaid, plantuml, selected_records, shiviz};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -23,6 +21,7 @@ use std::collections::BTreeMap;
 const PAIRS_MAX: usize = 40_000;
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn tex_and_typst_exports_contain_the_whole_scene() {
     for_sampled_scenarios(|name, run, index| {
         let view = figure_view(
@@ -74,7 +73,7 @@ fn json_lines_and_csv_have_a_line_for_each_record() {
             |id: &RecordId| (half_us / 2..=half_us).contains(&run.trace().record(*id).at_us);
         assert_eq!(
             ids,
-            (0..run.trace().len()).filter(inside).collect::<Vec<_>>(),
+            run.trace().ids().filter(inside).collect::<Vec<_>>(),
             "{name}"
         );
         let lines: Vec<Value> = jsonl::write(run, &ids)
@@ -213,6 +212,7 @@ fn assert_same_order(name: &str, run: &Run, ids: &[RecordId]) -> usize {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_log_for_shiviz_has_the_order_of_the_trace() {
     let mut compared = 0;
     for_sampled_scenarios(|name, run, index| {
@@ -227,8 +227,10 @@ fn a_log_for_shiviz_has_the_order_of_the_trace() {
     });
     assert!(compared > scaled_minimum(1_000_000), "{compared} pairs");
     let (run, _) = run_builtin_with_index("raft-lock", "first-election");
-    let request_id = (0..run.trace().len())
-        .find(|&id| run.trace().record(id).kind == RecordKind::Request)
+    let request_id = run
+        .trace()
+        .ids_of(RecordKind::Request)
+        .next()
         .expect("a request");
     let index = DiagramIndex::filtered(
         &run,

@@ -8,14 +8,14 @@ mod views;
 
 use crate::common::{run_builtin_with_index, run_with_index, sampled_cases, scaled_minimum};
 use lightcone_core::base::clock::Relation;
-use lightcone_core::diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
-    Axis, DiagramIndex, FigurePreset, RecordFilter, figure_view, font, lay_out, svg,
-};
 use lightcone_core::labs::LABS;
 use lightcone_core::trace::causality::{is_event, relation};
-use lightcone_core::trace::{NONE, RecordId, RecordKind};
+use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
+    Axis, DiagramIndex, FigurePreset, RecordFilter, figure_view, font, lay_out, svg,
+};
 
 /// Minimum percentage of labelled messages in a figure.
 const LABELLED_PERCENT_MIN: u32 = 80;
@@ -129,6 +129,7 @@ fn every_scenario_fits_every_figure_preset() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn most_messages_in_a_figure_are_labelled() {
     let (mut figures, mut poor) = (0, Vec::new());
     for lab in LABS {
@@ -169,7 +170,8 @@ fn the_causal_past_is_what_happened_before() {
     ] {
         let (run, _) = run_builtin_with_index(lab, id);
         let trace = run.trace();
-        let events: Vec<RecordId> = (0..trace.len())
+        let events: Vec<RecordId> = trace
+            .ids()
             .filter(|&id| is_event(trace.record(id)))
             .collect();
         let event = events[events.len() * 3 / 4];
@@ -192,15 +194,12 @@ fn a_request_filter_spans_from_the_request_to_its_reply() {
         for builtin in lab.spec().scenarios.iter().take(6) {
             let (run, _) = run_with_index(&builtin.json());
             let trace = run.trace();
-            for reply in (0..trace.len())
-                .filter(|&id| trace.record(id).kind == RecordKind::Reply)
-                .take(3)
-            {
+            for reply in trace.ids_of(RecordKind::Reply).take(3) {
                 let mut request_id = reply;
-                while trace.record(request_id).cause != NONE
+                while let Some(cause) = trace.record(request_id).cause_id()
                     && trace.record(request_id).kind != RecordKind::Request
                 {
-                    request_id = trace.record(request_id).cause;
+                    request_id = cause;
                 }
                 let result = RecordFilter::request(&run, reply);
                 if trace.record(request_id).kind != RecordKind::Request {
@@ -243,7 +242,8 @@ fn filters_keep_relevant_records_and_hide_unrelated_lanes() {
         run.trace().record(id).kind == RecordKind::Request && run.json_line(id).contains("\"x\"")
     };
     assert!(
-        (0..run.trace().len())
+        run.trace()
+            .ids()
             .filter(|&id| mentions_key(id))
             .all(|id| !filter.excludes(id))
     );
@@ -252,8 +252,10 @@ fn filters_keep_relevant_records_and_hide_unrelated_lanes() {
         "no event in this run mentions \"nowhere\""
     );
     let (run, _) = run_builtin_with_index("raft-lock", "first-election");
-    let request_id = (0..run.trace().len())
-        .find(|&id| run.trace().record(id).kind == RecordKind::Request)
+    let request_id = run
+        .trace()
+        .ids_of(RecordKind::Request)
+        .next()
         .expect("a request");
     let index = DiagramIndex::filtered(
         &run,

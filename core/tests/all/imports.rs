@@ -3,8 +3,8 @@
 
 use crate::common::{TestRng, run_in_parallel, scaled_cases};
 use lightcone_core::base::decode::normalize_lines;
-use lightcone_core::diagram::lay_out_log;
 use lightcone_core::log_import::{LogFormat, ShivizFile, read_with_format};
+use lightcone_diagram::lay_out_log;
 
 /// A log of three hosts that send each other messages.
 fn valid_log(log_format: LogFormat, rng: &mut TestRng) -> String {
@@ -62,6 +62,7 @@ fn corrupt_log(text: &str, rng: &mut TestRng) -> String {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn corrupted_logs_are_read_as_far_as_possible() {
     let drawn = run_in_parallel(
         0..scaled_cases(100_000),

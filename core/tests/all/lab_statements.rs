@@ -3,8 +3,8 @@
 use crate::common::{
     builtin_scenario, framed_view, parse_scenario, run_builtin_with_index, run_with_index,
 };
-use lightcone_core::diagram::{DiagramView, lay_out};
 use lightcone_core::trace::{RecordKind, frame::Panel, hints::Hue};
+use lightcone_diagram::{DiagramView, lay_out};
 use serde_json::{Value, json};
 
 /// Each request is a client's number, a lock and a mode. Returns the clients' final bands.
@@ -57,7 +57,8 @@ fn a_band_names_every_lock_and_its_mode() {
 fn the_victim_of_a_deadlock_is_shown_to_have_started_last() {
     let (mut run, _) = run_builtin_with_index("raft-lock", "deadlock-two");
     run.seek(
-        (0..run.trace().len())
+        run.trace()
+            .ids()
             .find(|id| run.data(*id).contains("cycles"))
             .expect("a deadlock")
             + 1,
@@ -97,8 +98,9 @@ fn only_a_timeout_has_the_timeout_symbol() {
 #[test]
 fn a_queue_is_not_called_empty_before_its_deliveries() {
     let (run, _) = run_builtin_with_index("total-order", "intro");
-    let delivery = (0..run.trace().len())
-        .map(|id| run.trace().record(id))
+    let delivery = run
+        .trace()
+        .records()
         .rfind(|r| r.kind == RecordKind::Deliver);
     let (reason, _) = run
         .rule_for_event(delivery.expect("a delivery").cause)

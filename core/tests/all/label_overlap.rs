@@ -4,13 +4,11 @@ use crate::common::{
     is_in_pairwise_sample, run_in_parallel, run_with_index, sampled_cases, scaled_minimum,
 };
 use crate::overlaps::find_overlaps;
-use lightcone_core::diagram::scene::Shape;
-use lightcone_core::diagram::{
-    Axis, DiagramIndex, DiagramView, LOGICAL_STEP, Orientation, lay_out,
-};
 use lightcone_core::engine::Run;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::spec::{BuiltinScenario, ClockLabels};
+use lightcone_diagram::scene::Shape;
+use lightcone_diagram::{Axis, DiagramIndex, DiagramView, LOGICAL_STEP, Orientation, lay_out};
 
 fn sampled_views(
     run: &Run,
@@ -157,6 +155,7 @@ fn no_text_overlaps_or_is_cut_off_at_any_width() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn no_text_overlaps_another_text_an_arrowhead_or_a_mark() {
     let all = LABS.iter().map(|lab| lab.spec());
     let all: Vec<(&str, &BuiltinScenario)> = all

@@ -56,6 +56,7 @@ const SCENARIOS: [(&str, &str); 5] = [
 ];
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn any_single_lost_message_is_tolerated() {
     for (name, text) in SCENARIOS {
         let lossless = run(parse_scenario(text));
@@ -83,7 +84,7 @@ fn any_single_lost_message_is_tolerated() {
                 .map(|head| format!("{head}{drop}"))
                 .expect("it ends with its acts");
             let run = run_and_settle(parse_scenario(&lossy));
-            let mut records = (0..run.trace().len()).map(|id| run.trace().record(id));
+            let mut records = run.trace().records();
             let lost = records
                 .any(|record| record.kind == RecordKind::Drop && record.message == id as u32);
             if !lost || !run.violations().is_empty() {

@@ -46,7 +46,7 @@ mod python_rpc;
 mod queue;
 mod raft_lock;
 mod regressions;
-mod released_names;
+mod released_forms;
 mod released_panels;
 mod reliable_link;
 mod replay;

@@ -5,15 +5,13 @@ use crate::common::{
     is_in_pairwise_sample, parse_scenario, run_builtin_with_index, run_in_parallel, sampled_cases,
     scaled_cases, scaled_minimum,
 };
-use lightcone_core::diagram::scene::{EventHitbox, Scene, Shape, ShapeOwner};
-use lightcone_core::diagram::theme::{ColourRole, Theme};
-use lightcone_core::diagram::{
-    Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out, svg,
-};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::labs::LABS;
 use lightcone_core::spec::{BuiltinScenario, ClockLabels, Setup};
+use lightcone_diagram::scene::{EventHitbox, Scene, Shape, ShapeOwner};
+use lightcone_diagram::theme::{ColourRole, Theme};
+use lightcone_diagram::{Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out, svg};
 
 /// Allowed rounding error, in pixels.
 const ROUNDING: f32 = 0.02;
@@ -271,6 +269,7 @@ fn marks_are_drawn_at_their_times_in_every_scenario() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn marks_are_drawn_at_their_times_in_random_runs() {
     for lab in LABS {
         for seed in 0..scaled_cases(4) {
@@ -318,7 +317,7 @@ fn the_compressed_axis_is_monotonic_invertible_and_stable() {
             half.seek(trace.len() / 2);
             let mut known = DiagramIndex::default();
             known.update(&half);
-            for id in 0..half.trace().len() {
+            for id in half.trace().ids() {
                 let (early, late) = (known.units(Axis::Story, half.trace(), id), position(id));
                 assert!(
                     (early - late).abs() < 0.5,
@@ -411,7 +410,9 @@ fn svg_marks_and_arrows_have_data_attributes() {
 fn an_idle_gap_expands_to_its_true_length_and_collapses_again() {
     let (run, mut index) = run_builtin_with_index("raft-lock", "first-election");
     let end = |index: &DiagramIndex| index.end(Axis::Story, run.scenario().until_us as f64);
-    let before: Vec<f64> = (0..run.trace().len())
+    let before: Vec<f64> = run
+        .trace()
+        .ids()
         .map(|id| index.units(Axis::Story, run.trace(), id))
         .collect();
     let longest = index
@@ -446,7 +447,9 @@ fn an_idle_gap_expands_to_its_true_length_and_collapses_again() {
         );
     }
     index.toggle_gap(&run, gap.from_us);
-    let after: Vec<f64> = (0..run.trace().len())
+    let after: Vec<f64> = run
+        .trace()
+        .ids()
         .map(|id| index.units(Axis::Story, run.trace(), id))
         .collect();
     assert_eq!(before, after);

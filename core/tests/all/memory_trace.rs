@@ -89,6 +89,7 @@ fn oracle_miss_causes(
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn miss_causes_match_a_brute_force_oracle() {
     let mut counts = [0; 4];
     for (seed, ways, line) in [(1, 1, 16), (2, 2, 32), (3, 4, 64), (4, 2, 8)] {

@@ -570,8 +570,8 @@ impl TraceChecker {
 
 fn check_trace(run: &Run, setup: &Value) -> TraceChecker {
     let mut checker = TraceChecker::new(setup);
-    for id in 0..run.trace().len() {
-        let kind = run.trace().record(id).kind;
+    for (id, record) in run.trace().iter() {
+        let kind = record.kind;
         if !matches!(
             kind,
             RecordKind::Send | RecordKind::Drop | RecordKind::Violation
@@ -585,9 +585,9 @@ fn check_trace(run: &Run, setup: &Value) -> TraceChecker {
 /// Classifies a run's coherence misses from its trace.
 fn classify_misses(run: &Run, setup: &Value) -> sharing::MissCounts {
     let mut classifier = sharing::MissClassifier::new(setup);
-    for id in 0..run.trace().len() {
+    for (id, record) in run.trace().iter() {
         if matches!(
-            run.trace().record(id).kind,
+            record.kind,
             RecordKind::State | RecordKind::Reply | RecordKind::Crash
         ) {
             classifier
@@ -672,9 +672,9 @@ fn check_scenario(scenario_text: &str, broken: &str, stats: &mut RunStats) {
     }
     let trace = run.trace();
     stats.records += u64::from(trace.len());
-    for id in 0..trace.len() {
-        stats.crashes += u64::from(trace.record(id).kind == RecordKind::Crash);
-        stats.drops += u64::from(trace.record(id).kind == RecordKind::Drop);
+    for record in trace.records() {
+        stats.crashes += u64::from(record.kind == RecordKind::Crash);
+        stats.drops += u64::from(record.kind == RecordKind::Drop);
     }
 }
 
@@ -703,6 +703,7 @@ fn run_seeds(seeds: Range<u64>, broken: &str) -> RunStats {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn no_fault_breaks_a_rule_and_every_access_ends() {
     let start = Instant::now();
     let t = run_seeds(0..scaled_cases(RUNS).max(RUNS_MIN), "");

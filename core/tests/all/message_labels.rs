@@ -2,14 +2,15 @@
 //! separated.
 
 use crate::common::{for_each_scenario, framed_view, run_with_index};
-use lightcone_core::diagram::lay_out;
 use lightcone_core::labs::LABS;
+use lightcone_diagram::lay_out;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The width of the diagram in a 1440×900 window.
 const WIDTH: f32 = 1_080.0;
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn most_rounds_of_messages_are_labelled() {
     let mut poor = Vec::new();
     for_each_scenario(|name, run, index| {
@@ -27,6 +28,7 @@ fn most_rounds_of_messages_are_labelled() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_marks_of_a_lane_are_12_px_apart() {
     for_each_scenario(|name, run, index| {
         let scene = lay_out(run, index, &framed_view(run, index, WIDTH), &run.frame());

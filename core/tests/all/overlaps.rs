@@ -1,9 +1,7 @@
 //! Finds text that cannot be read in a scene. The tests of the page's model use this file too.
 
-use lightcone_core::diagram::font;
-use lightcone_core::diagram::scene::{
-    Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor,
-};
+use lightcone_diagram::font;
+use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 
 /// Overlap allowed for rounding, in pixels.
 const TOLERANCE: f32 = 0.6;

@@ -4,21 +4,21 @@ use crate::common::{
     parse_scenario, preset_figure, run_builtin_with_index, run_with_index, scaled_cases,
     scene_texts,
 };
-use lightcone_core::diagram::scene::{Scene, Shape, ShapeOwner};
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, automatic_steps, fit_story_figure, lay_out, svg,
-};
 use lightcone_core::engine::event_ref::find_step_event;
 use lightcone_core::engine::explore::random_scenario;
 use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{Run, run};
-use lightcone_core::export::picture::{caption_words, lay_out_with_caption};
 use lightcone_core::labs::LABS;
 use lightcone_core::protocol::episodes::Prominence;
 use lightcone_core::spec::Setup;
 use lightcone_core::trace::{ActionTime, PlannedAction, RecordId, RecordKind};
+use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, automatic_steps, fit_story_figure, lay_out, svg,
+};
+use lightcone_export::picture::{caption_words, lay_out_with_caption};
 
 /// A lab's introduction with further console lines, each at a time in milliseconds.
 fn continued(lab: &str, lines: &[(u64, &str)], until_ms: u64) -> (Run, DiagramIndex) {
@@ -201,7 +201,7 @@ fn in_random_runs_bars_stand_at_deciding_events_and_open_steps_show_what_decided
                 .map(|step| step.first)
                 .collect(),
         );
-        for id in (0..trace.len()).filter(|&id| {
+        for id in trace.ids().filter(|&id| {
             trace.record(id).kind == RecordKind::Receive
                 && story.log.prominence(id) >= Prominence::Cited
         }) {
@@ -287,7 +287,7 @@ fn each_address_has_a_band_on_which_even_an_instant_has_its_letter() {
             may_skip,
             ..FigureRequest::story(FigureSize::Growing, None)
         };
-        let view = lightcone_core::diagram::fit_figure(
+        let view = lightcone_diagram::fit_figure(
             &run,
             &index,
             DiagramView::summary(&run, &index, Axis::Story),

@@ -369,7 +369,7 @@ proptest! {
         prop_assert_eq!(&scenario.title, &title);
         prop_assert_eq!(scenario.seed, seed);
         let run = lightcone_core::engine::run(scenario);
-        for id in 0..run.trace().len() {
+        for id in run.trace().ids() {
             let line: serde_json::Value = serde_json::from_str(&run.json_line(id)).expect("a line is JSON");
             if line["kind"] == "send" {
                 prop_assert_eq!(line["data"]["message"].as_str(), Some(payload.as_str()));

@@ -74,7 +74,8 @@ impl PayloadSender {
 
 /// Every record's line, read back as JSON.
 fn parsed_trace_lines(run: &Run) -> Vec<Value> {
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON"))
         .collect()
 }

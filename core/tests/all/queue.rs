@@ -491,9 +491,9 @@ impl TotalQueueChecker {
 
 fn check_trace(run: &Run) -> TotalQueueChecker {
     let mut checker = TotalQueueChecker::default();
-    for id in 0..run.trace().len() {
+    for (id, record) in run.trace().iter() {
         if matches!(
-            run.trace().record(id).kind,
+            record.kind,
             RecordKind::State | RecordKind::Reply | RecordKind::Send
         ) {
             checker.apply_line(&serde_json::from_str(&run.json_line(id)).expect("a line is JSON"));
@@ -556,8 +556,7 @@ fn check_scenario(scenario_text: &str, broken: &str, stats: &mut RunStats) {
     }
     let trace = run.trace();
     stats.records += u64::from(trace.len());
-    for id in 0..trace.len() {
-        let record = trace.record(id);
+    for (id, record) in trace.iter() {
         stats.crashes += u64::from(record.kind == RecordKind::Crash);
         stats.drops += u64::from(record.kind == RecordKind::Drop);
         if record.kind == RecordKind::Reply {
@@ -594,6 +593,7 @@ fn run_seeds(seeds: Range<u64>, broken: &str) -> RunStats {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn no_fault_loses_a_message_and_every_run_settles() {
     let start = Instant::now();
     let t = run_seeds(0..scaled_cases(RUNS).max(RUNS_MIN), "");
@@ -718,8 +718,7 @@ fn assert_short_run_is_correct(extra: &str) {
 fn each_message_of_a_short_run_may_be_lost() {
     let base = run(parse_scenario(&short_scenario_json("")));
     let mut faults = Vec::new();
-    for id in 0..base.trace().len() {
-        let record = base.trace().record(id);
+    for (id, record) in base.trace().iter() {
         if record.kind == RecordKind::Send && record.at_us < SHORT_RUN_FAULTS_UNTIL_US {
             for message in record.message..record.message + u32::from(record.count) {
                 let action = format!("{{\"message\":{{\"id\":{message},\"drop\":true}}}}");
@@ -737,8 +736,7 @@ fn each_message_of_a_short_run_may_be_lost() {
 fn each_process_of_a_short_run_may_crash_at_each_record() {
     let base = run(parse_scenario(&short_scenario_json("")));
     let mut faults = Vec::new();
-    for id in 0..base.trace().len() {
-        let record = base.trace().record(id);
+    for (id, record) in base.trace().iter() {
         if record.at_us >= SHORT_RUN_FAULTS_UNTIL_US
             || usize::from(record.node) >= base.names().len()
         {

@@ -404,11 +404,8 @@ impl TraceChecker {
 
 fn check_trace(run: &Run) -> TraceChecker {
     let mut checker = TraceChecker::default();
-    for id in 0..run.trace().len() {
-        if matches!(
-            run.trace().record(id).kind,
-            RecordKind::State | RecordKind::Deliver
-        ) {
+    for (id, record) in run.trace().iter() {
+        if matches!(record.kind, RecordKind::State | RecordKind::Deliver) {
             checker.apply_line(&serde_json::from_str(&run.json_line(id)).expect("a line is JSON"));
         }
     }
@@ -468,8 +465,7 @@ fn check_scenario(scenario_text: &str, bias: ScenarioBias, stats: &mut RunStats)
     let trace = run.trace();
     stats.records += u64::from(trace.len());
     let mut before = RecordKind::Boot;
-    for id in 0..trace.len() {
-        let record = trace.record(id);
+    for record in trace.records() {
         if record.kind == RecordKind::Crash {
             stats.crashes += 1;
             stats.crashes_after_write += u64::from(before == RecordKind::Persist);
@@ -644,7 +640,7 @@ fn a_refused_prevote_is_not_explained_as_a_refused_vote() {
         let is_refused = |id: &u32| {
             run.label(*id).starts_with("PreVote") && run.data(*id).contains("\"grants\":false")
         };
-        for id in (0..run.trace().len()).filter(is_refused).take(5) {
+        for id in run.trace().ids().filter(is_refused).take(5) {
             let text = format!("{:?} {:?}", run.rule_for_event(id), run.explain(id));
             let is_about_a_vote = ["refuses its vote", "refuses to vote", "requests a vote"]
                 .map(|s| text.contains(s));

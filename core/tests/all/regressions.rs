@@ -7,6 +7,7 @@ use lightcone_core::labs;
 use std::path::Path;
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn saved_regression_scenarios_violate_nothing() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/regressions");
     let mut files: Vec<_> = std::fs::read_dir(folder)
@@ -36,7 +37,7 @@ fn violated_rules(run: &Run) -> Vec<&'static str> {
 }
 
 fn has_label_containing(run: &Run, words: &str) -> bool {
-    (0..run.trace().len()).any(|id| run.label(id).contains(words))
+    run.trace().ids().any(|id| run.label(id).contains(words))
 }
 
 #[test]
@@ -122,6 +123,7 @@ fn a_safety_violation_during_settling_is_saved_as_a_self_contained_scenario() {
 
 /// The last crash has to hit a write, and any other action that is removed moves that write.
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_run_whose_actions_only_fix_the_timing_of_a_crash_is_minimised() {
     let scenario = lightcone_core::labs::parse(
         r#"{"format":"lightcone/1","lab":"queue","seed":2,"setup":{"brokers":2,"broken":["no-checksum"]},"acts":[

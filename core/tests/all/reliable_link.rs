@@ -149,8 +149,7 @@ fn every_message_is_delivered_exactly_once_and_in_order() {
             "seed {seed}: everything that was sent arrives in the end"
         );
         messages += total;
-        for id in 0..run.trace().len() {
-            let record = run.trace().record(id);
+        for (id, record) in run.trace().iter() {
             if record.kind == RecordKind::Link {
                 assert!(
                     run.trace().vector(record).is_none(),

@@ -1,16 +1,16 @@
 //! What the labs show in their two panes, and the words that they use.
 
 use crate::common::builtin_scenario;
-use lightcone_core::diagram::DiagramIndex;
-use lightcone_core::diagram::search::{Query, Search};
-use lightcone_core::diagram::tooltips::describe_event;
 use lightcone_core::engine::{HintedRecord, Run, run};
-use lightcone_core::export::table::TextTable;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::spec::{ExerciseKind, LegacyName};
+use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::frame::{ChipStyle, Highlight, Panel};
 use lightcone_core::trace::hints::Hint;
-use lightcone_core::trace::{NO_NODE, RecordKind};
+use lightcone_diagram::DiagramIndex;
+use lightcone_diagram::search::{Query, Search};
+use lightcone_diagram::tooltips::describe_event;
+use lightcone_export::table::TextTable;
 
 /// The views that the page provides.
 const PAGE_VIEWS: [&str; 3] = ["Cluster", "Relation", "Clock table"];
@@ -255,7 +255,11 @@ fn deliveries_have_the_colours_of_the_diagram() {
         let run = run(builtin_scenario(lab, id));
         let (_, mut source) = run.start_hints().expect("the lab has hints");
         let mut drawn = vec![Vec::new(); run.names().len()];
-        for id in (0..run.trace().len()).filter(|&id| run.trace().record(id).node != NO_NODE) {
+        for id in run
+            .trace()
+            .ids()
+            .filter(|&id| run.trace().record(id).node_id().is_some())
+        {
             let mut hints = Vec::new();
             run.collect_hints(
                 &mut source,
@@ -335,7 +339,9 @@ fn a_lost_reply_does_not_read_like_a_lost_update() {
     );
     run.seek_time(400_000, u32::MAX);
     let label = "ok, counter 0 lost: its receiver was down";
-    let loss = (0..run.trace().len())
+    let loss = run
+        .trace()
+        .ids()
         .find(|&id| run.label(id) == label)
         .expect("the record keeps its label");
     let text = describe_event(&run, loss);
@@ -436,5 +442,9 @@ fn labels_are_words_and_not_ids() {
         ]
     );
     let run = run(builtin_scenario("raft-lock", "deadlock-two"));
-    assert!((0..run.trace().len()).all(|id| !describe_event(&run, id).contains("resource")));
+    assert!(
+        run.trace()
+            .ids()
+            .all(|id| !describe_event(&run, id).contains("resource"))
+    );
 }

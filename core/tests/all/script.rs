@@ -32,7 +32,7 @@ fn assert_error(text: &str, start: &str) {
 }
 
 fn records(run: &Run, kind: RecordKind) -> impl Iterator<Item = RecordId> {
-    (0..run.trace().len()).filter(move |id| run.trace().record(*id).kind == kind)
+    run.trace().ids_of(kind)
 }
 
 fn times_ms(run: &Run, kind: RecordKind) -> Vec<u64> {

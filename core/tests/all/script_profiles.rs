@@ -7,9 +7,7 @@ use lightcone_core::trace::{MessageId, RecordKind};
 use lightcone_test_support::{run_lines, valid_scenario};
 
 fn sent_messages(run: &Run) -> impl Iterator<Item = MessageId> {
-    let sends = (0..run.trace().len())
-        .map(|id| run.trace().record(id))
-        .filter(|r| r.kind == RecordKind::Send);
+    let sends = run.trace().records().filter(|r| r.kind == RecordKind::Send);
     sends.flat_map(|send| send.message..send.message + u32::from(send.count))
 }
 

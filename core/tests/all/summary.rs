@@ -4,8 +4,6 @@ use crate::common::{
     for_sampled_scenarios, framed_view, preset_figure, run_builtin_with_index, run_with_index,
     scaled_cases, scaled_minimum, scene_texts,
 };
-use lightcone_core::diagram::scene::{Scene, Shape};
-use lightcone_core::diagram::{DiagramIndex, DiagramView, FigurePreset, ResolvedSteps, lay_out};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::random_scenario;
 use lightcone_core::labs::LABS;
@@ -13,6 +11,8 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::Setup;
 use lightcone_core::trace::causality::happened_before;
 use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_diagram::scene::{Scene, Shape};
+use lightcone_diagram::{DiagramIndex, DiagramView, FigurePreset, ResolvedSteps, lay_out};
 
 fn page_scene(run: &Run, index: &DiagramIndex, change: impl FnOnce(&mut DiagramView)) -> Scene {
     let mut view = framed_view(run, index, 1_080.0);
@@ -146,7 +146,9 @@ fn a_selected_event_is_drawn_even_if_it_is_bookkeeping() {
         let (view, frame) = (framed_view(&run, &index, 1_080.0), run.frame());
         let is_on_lane =
             |id: &RecordId| usize::from(run.trace().record(*id).node) < run.names().len();
-        for id in (0..run.trace().len())
+        for id in run
+            .trace()
+            .ids()
             .filter(is_on_lane)
             .step_by(1 + run.trace().len() as usize / 150)
         {
@@ -173,8 +175,9 @@ fn a_selected_event_is_drawn_even_if_it_is_bookkeeping() {
 fn of_the_heartbeats_only_the_last_before_a_crash_is_drawn() {
     let (run, index) = run_builtin_with_index("raft-lock", "intro-crash");
     let (trace, scene) = (run.trace(), page_scene(&run, &index, |_| {}));
-    let crash = (0..trace.len())
-        .find(|&id| trace.record(id).kind == RecordKind::Crash)
+    let crash = trace
+        .ids_of(RecordKind::Crash)
+        .next()
         .expect("the leader crashes");
     let last = (0..crash)
         .rfind(|&id| trace.record(id).kind == RecordKind::Send && trace.record(id).count == 4);

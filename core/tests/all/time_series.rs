@@ -1,9 +1,9 @@
 //! Checks delivery latency and hold-back time against values derived in the comments.
 
 use crate::common::parse_scenario;
-use lightcone_core::diagram::time_series::{Chart, charts, csv};
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::find;
+use lightcone_diagram::time_series::{Chart, charts, csv};
 
 fn run_lab(lab: &str, rest: &str) -> Run {
     run(parse_scenario(&format!(
@@ -168,7 +168,9 @@ fn anti_entropy_latency_counts_from_the_original_write() {
         "causal-kv",
         &format!("{TRIANGLE_SCENARIO_PREFIX}{actions},\"until_ms\":4000"),
     );
-    let at: Vec<u64> = (0..run.trace().len())
+    let at: Vec<u64> = run
+        .trace()
+        .ids()
         .map(|id| *run.trace().record(id))
         .filter(|r| r.kind.name() == "deliver" && run.names()[usize::from(r.node)] == "node3")
         .map(|r| r.at_us)
@@ -272,7 +274,9 @@ fn an_expiry_counts_once_whoever_applies_it_and_however_often() {
         {"at_ms":3200,"act":{"crash":{"node":"zk2"}}},
         {"at_ms":3300,"act":{"restart":{"node":"zk2"}}}]"#,
     );
-    let applied = (0..run.trace().len())
+    let applied = run
+        .trace()
+        .ids()
         .filter(|id| run.json_line(*id).contains("\"event\":\"expired\""))
         .count();
     assert!(applied > 3, "it is applied {applied} times");

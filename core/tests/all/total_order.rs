@@ -171,8 +171,8 @@ fn no_fault_breaks_a_rule_and_nothing_stays_stuck() {
             run.scenario().to_json()
         );
         deliveries += log.delivered.values().map(Vec::len).sum::<usize>();
-        for id in 0..run.trace().len() {
-            let kind = run.trace().record(id).kind.name();
+        for record in run.trace().records() {
+            let kind = record.kind.name();
             drops += usize::from(kind == "drop");
             crashes += usize::from(kind == "crash");
         }
@@ -337,6 +337,7 @@ fn invalid_requests_are_rejected_with_their_path() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_backlog_of_a_long_crash_is_cleared_in_seconds() {
     let scenario = r#"{"format":"lightcone/1","lab":"total-order","network":{"delay_ms":10},"until_ms":2100,"acts":[
         {"at_ms":0,"act":{"crash":{"node":"P3"}}},
@@ -349,7 +350,9 @@ fn the_backlog_of_a_long_crash_is_cleared_in_seconds() {
         ),
         Default::default()
     );
-    let last = (0..run.trace().len())
+    let last = run
+        .trace()
+        .ids()
         .rev()
         .find(|&id| run.trace().record(id).kind.name() == "deliver");
     let last_us = run

@@ -256,6 +256,7 @@ fn assert_contract(run: &Run, context: &str) {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn built_in_scenarios_keep_the_contract() {
     for lab in LABS {
         for builtin in lab.spec().scenarios {

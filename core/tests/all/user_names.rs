@@ -3,16 +3,16 @@
 use crate::common::{
     builtin_scenario, for_sampled_scenarios, preset_figure, scene_texts, trace_lines,
 };
-use lightcone_core::diagram::violation_summary::summary_steps;
-use lightcone_core::diagram::{
+use lightcone_core::engine::story::Story;
+use lightcone_core::engine::{Run, run};
+use lightcone_core::scenario::Scenario;
+use lightcone_core::trace::Action;
+use lightcone_diagram::violation_summary::summary_steps;
+use lightcone_diagram::{
     Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
     FigureSize, ResolvedSteps, fit_story_figure, lay_out, tooltips,
 };
-use lightcone_core::engine::story::Story;
-use lightcone_core::engine::{Run, run};
-use lightcone_core::export::{csv, mermaid, plantuml, shiviz};
-use lightcone_core::scenario::Scenario;
-use lightcone_core::trace::Action;
+use lightcone_export::{csv, mermaid, plantuml, shiviz};
 use std::collections::BTreeSet;
 
 /// In these, payloads mention processes, and must keep doing so.
@@ -128,7 +128,10 @@ fn names_that_are_other_ids_change_nothing_that_programs_read() {
         assert!(data(&named) == data(plain), "{scenario}");
         assert_eq!(texts(&named.with_ids()), texts(plain), "{scenario}");
         assert!(
-            (0..plain.trace().len()).all(|id| plain.display_label(id) == plain.label(id)),
+            plain
+                .trace()
+                .ids()
+                .all(|id| plain.display_label(id) == plain.label(id)),
             "{scenario}"
         );
     });
@@ -156,7 +159,9 @@ fn named_events_are_drawn_at_every_level_of_detail() {
         scenario.set_event_names(names.map(|(event, name)| (event, name.into())).into());
         // With every record of a long run, no text has room.
         let whole = run(scenario.clone());
-        let last = (0..whole.trace().len())
+        let last = whole
+            .trace()
+            .ids()
             .rfind(|&id| whole.event_name(id).is_some())
             .expect("a named event");
         let run = run(Scenario {
@@ -198,7 +203,7 @@ fn text_exports_escape_names_and_keep_them_apart() {
     let mut scenario = builtin_scenario("vector-clocks", "intro");
     scenario.set_event_names([((1, 1), "x<y".into())].into());
     let run = renamed(scenario, |i| ["a b", "a_b", "\"5%\""][i].into());
-    let ids = Vec::from_iter(0..run.trace().len());
+    let ids = Vec::from_iter(run.trace().ids());
     for (text, parts) in [
         (mermaid::write(&run, &ids), ["as \"5#37;\"", "x#60;y"]),
         (plantuml::write(&run, &ids), ["\"a b\"", "<U+0022>5"]),

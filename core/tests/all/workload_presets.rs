@@ -74,11 +74,7 @@ fn every_request_of_every_preset_is_answered() {
                 request_count += count;
             }
             let run = run(scenario);
-            let count_of = |kind| {
-                (0..run.trace().len())
-                    .filter(|&id| run.trace().record(id).kind == kind)
-                    .count() as u64
-            };
+            let count_of = |kind| run.trace().ids_of(kind).count() as u64;
             assert_eq!(
                 (count_of(RecordKind::Reply), count_of(RecordKind::Refused)),
                 (request_count, 0),

@@ -36,15 +36,13 @@ fn ring_setup(seed: u64, broken: &[&'static str]) -> Setup {
 }
 
 fn count_records(run: &Run, kind: RecordKind) -> usize {
-    (0..run.trace().len())
-        .filter(|&id| run.trace().record(id).kind == kind)
-        .count()
+    run.trace().ids_of(kind).count()
 }
 
 /// One line for each record that is worth one; boots and the frames of the links go without saying.
 fn transcript(run: &Run) -> String {
     let mut text = String::new();
-    for id in 0..run.trace().len() {
+    for id in run.trace().ids() {
         let line: serde_json::Value =
             serde_json::from_str(&run.json_line(id)).expect("a line is JSON");
         let json_string =
@@ -174,8 +172,8 @@ fn its_scenarios_are_files_like_any_other() {
 #[test]
 fn every_note_has_a_reason_and_the_table_shows_who_waits() {
     let mut run = run(builtin("crash"));
-    for id in 0..run.trace().len() {
-        let kind = run.trace().record(id).kind;
+    for (id, record) in run.trace().iter() {
+        let kind = record.kind;
         if matches!(
             kind,
             RecordKind::Request | RecordKind::Receive | RecordKind::Deliver | RecordKind::Send

@@ -1,18 +1,19 @@
 //! The last painted scene and the pointer's state, shared by the canvas and its neighbours.
 
 use crate::command::{Command, SessionCommand};
-use lightcone_diagram::AxisScale;
+use lightcone_diagram::OverviewPlan;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_trace::RecordId;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// A shared handle. Changing its contents does not trigger a render.
 #[derive(Clone, Default)]
 pub struct SceneRef {
     pub painted: Rc<RefCell<Scene>>,
-    /// The scale of the painted scene.
-    scale: Rc<RefCell<Option<Rc<AxisScale>>>>,
+    /// The overview that the painted scene shows.
+    overview: Rc<RefCell<Option<Arc<OverviewPlan>>>>,
     pointer: Rc<PointerState>,
 }
 
@@ -30,8 +31,8 @@ impl SceneRef {
         self.cancel_drag();
     }
 
-    pub(crate) fn set_scale(&self, scale: Option<Rc<AxisScale>>) {
-        self.scale.replace(scale);
+    pub(crate) fn set_overview(&self, overview: Option<Arc<OverviewPlan>>) {
+        self.overview.replace(overview);
     }
 
     /// An event's position on the canvas, if it is in view. One that an overview has closed is at
@@ -40,7 +41,7 @@ impl SceneRef {
         let scene = self.painted.borrow();
         let position = scene
             .position_of(id)
-            .or_else(|| scene.position_of(self.scale.borrow().as_ref()?.representative(id)?))?;
+            .or_else(|| scene.position_of(self.overview.borrow().as_ref()?.representative(id)?))?;
         scene.clip?.contains(position).then_some(position)
     }
 

@@ -6,7 +6,7 @@ use lightcone_base::clock::Relation;
 use lightcone_export::table::TextTable;
 use lightcone_figures::clocks::format_clock;
 use lightcone_spec::ClockLabels;
-use lightcone_trace::{NONE, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 
 pub struct ClockRow {
     pub id: RecordId,
@@ -20,11 +20,11 @@ pub struct ClockRow {
 pub fn short_description(s: &Session, id: RecordId) -> String {
     let record = s.run().trace().record(id);
     match record.kind {
-        RecordKind::Send | RecordKind::Receive if record.message != NONE => {
+        RecordKind::Send | RecordKind::Receive if let Some(message) = record.message_id() => {
             format!(
                 "{}s {}",
                 record.kind.name(),
-                s.run().display_message_label(record.message)
+                s.run().display_message_label(message)
             )
         }
         _ => s.run().quoted_label(id),
@@ -75,7 +75,10 @@ pub fn clock_table(s: &Session) -> TextTable {
             .chain(has_lamport_column(s).then_some("Lamport"))
             .map(String::from)
             .collect(),
-        rows: (0..s.run().trace().len())
+        rows: s
+            .run()
+            .trace()
+            .ids()
             .filter(|id| s.view_source().has_clock_row(*id))
             .map(|id| cells(clock_row(s, id)))
             .collect(),

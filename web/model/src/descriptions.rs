@@ -9,7 +9,7 @@ use lightcone_engine::measure::Measurements;
 use lightcone_export::table::TextTable;
 use lightcone_split::split_point;
 use lightcone_trace::frame::Panel;
-use lightcone_trace::{NONE, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 use std::cmp::Reverse;
 
 pub fn event_description(s: &Session, id: RecordId) -> String {
@@ -55,7 +55,7 @@ pub fn event_cells(s: &Session, id: RecordId) -> [String; 7] {
     let vector = trace
         .vector(record)
         .filter(|_| !s.question.are_clocks_hidden(id));
-    let sender = (record.kind == RecordKind::Receive && record.message != NONE)
+    let sender = (record.kind == RecordKind::Receive && record.message_id().is_some())
         .then(|| trace.message(record.message).from);
     let from = sender
         .map(|node| format!(" from {}", names[usize::from(node)]))

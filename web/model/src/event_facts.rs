@@ -38,7 +38,7 @@ pub fn event_facts(s: &Session, id: RecordId) -> Option<EventFacts> {
         ("Concurrent with", Relation::Concurrent),
     ];
     for (label, wanted) in lists {
-        let events = (0..trace.len()).filter(|&other| is_event(trace.record(other)));
+        let events = trace.ids().filter(|&other| is_event(trace.record(other)));
         let related =
             Vec::from_iter(events.filter(|&other| relation(trace, other, id) == Some(wanted)));
         rows.push((

@@ -413,6 +413,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn requests_offered_between_two_lanes_fit_the_lab_and_are_accepted() {
         assert_eq!(
             option_labels("vector-clocks/textbook", "P1", "P3"),

@@ -3,16 +3,15 @@
 use super::parts::load_all_parts_now;
 use super::window::window;
 use js_sys::{Array, Function, JSON, Object, Reflect};
-use lightcone_core::base::json::millis_text;
-use lightcone_core::file_kind::may_be_script;
-use lightcone_core::labs::BUILT_IN;
-use lightcone_core::protocol::InterruptionKind;
-use lightcone_core::spec::TIME_US_MAX;
-use lightcone_core::trace::frame::{Frame, Panel};
-use lightcone_core::{labs, script};
+use lightcone_base::json::millis_text;
+use lightcone_file_kind::may_be_script;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::Store;
 use lightcone_model::session::{RECORDS_MAX, Session};
+use lightcone_protocol::InterruptionKind;
+use lightcone_spec::TIME_US_MAX;
 use lightcone_split::split_point;
+use lightcone_trace::frame::{Frame, Panel};
 use serde::Serialize;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -177,12 +176,12 @@ pub(crate) fn install_api(
     };
     api.add_mutator("load", |session, scenario| {
         let text = to_json_text(&scenario)?;
-        let scenario = if scenario.is_string() && may_be_script(&text) {
-            script::compile(&text, None)
+        let scenario = if scenario.is_string() && may_be_script(BUILT_IN, &text) {
+            lightcone_script::compile(BUILT_IN, &text, None)
                 .map_err(|e| js_error(&e))?
                 .scenario
         } else {
-            labs::parse(&text).map_err(|e| js_error(&e))?
+            lightcone_labs::parse(&text).map_err(|e| js_error(&e))?
         };
         let next = Session::new(BUILT_IN, scenario);
         let label = format!("open {}", next.title());
@@ -200,7 +199,7 @@ pub(crate) fn install_api(
     api.add_getter("frame", frame_with_panels);
     api.add_getter("trace", |session| {
         let list = Array::new();
-        for id in 0..session.run().trace().len() {
+        for id in session.run().trace().ids() {
             list.push(&JSON::parse(&session.run().json_line(id))?);
         }
         Ok(list.into())

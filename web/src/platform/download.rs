@@ -8,7 +8,7 @@ pub(crate) use slides::download_slides;
 
 use super::window::{document, window};
 use js_sys::{Array, Object, Promise, Reflect, Uint8Array};
-use lightcone_core::export::picture::source::attach;
+use lightcone_export::picture::source::attach;
 use lightcone_model::platform::{Callback, FigureFile};
 use lightcone_split::split_point;
 use wasm_bindgen::prelude::*;

@@ -1,7 +1,7 @@
 //! The code editor of `static/python/editor.js`. Lines are counted from 1.
 
 use js_sys::Promise;
-use lightcone_core::labs::program::help::STUB_FILE;
+use lightcone_labs::program::help::STUB_FILE;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Element;

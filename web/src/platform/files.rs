@@ -1,7 +1,7 @@
 //! Holds the files that the user has picked, so that the model needs only ids.
 
-use lightcone_core::base::decode::{DecodedText, check_size};
-use lightcone_core::export::picture::source::decode_source;
+use lightcone_base::decode::{DecodedText, check_size};
+use lightcone_export::picture::source::decode_source;
 use lightcone_model::memory_trace::FileId;
 use lightcone_model::platform::{Callback, DecodedFiles};
 use lightcone_split::split_point;

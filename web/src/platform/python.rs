@@ -14,7 +14,8 @@ use super::window::now_ms;
 use super::worker::report_failure_if_worker;
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Promise, Uint8Array};
-use lightcone_core::labs::program::{self, Interpreter};
+use lightcone_labs::program;
+use lightcone_labs::program::Interpreter;
 use lightcone_model::platform::StoppedLoad;
 use lightcone_python_rpc::{
     Call, Failure, Request, RequestHeader, Response, StopReason, decode, encode,

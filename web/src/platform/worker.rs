@@ -4,7 +4,7 @@ use super::load_part;
 use super::window::document;
 use gloo_timers::callback::Timeout;
 use js_sys::{Object, Reflect};
-use lightcone_core::labs::BUILT_IN;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::jobs::{JobRunner, WorkerMessage};
 use lightcone_model::parts::Part;
 use lightcone_split::split_point;

@@ -4,11 +4,8 @@ use crate::platform;
 use crate::ui::cluster::LinkForm;
 use crate::ui::controls::send;
 use crate::ui::script::NameForm;
-use lightcone_core::base::format::{capitalised, format_ms};
-use lightcone_core::diagram::Orientation;
-use lightcone_core::spec::DELAY_US_MIN;
-use lightcone_core::trace::frame::Status;
-use lightcone_core::trace::{Action, MessageChange, MessageSelector};
+use lightcone_base::format::{capitalised, format_ms};
+use lightcone_diagram::Orientation;
 use lightcone_model::command::{
     Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, ViewCommand, disabled_reason,
     move_lane_command,
@@ -16,6 +13,9 @@ use lightcone_model::command::{
 use lightcone_model::script::NameTarget;
 use lightcone_model::session::{Session, message_route};
 use lightcone_model::{Model, requests};
+use lightcone_spec::DELAY_US_MIN;
+use lightcone_trace::frame::Status;
+use lightcone_trace::{Action, MessageChange, MessageSelector};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -27,11 +27,11 @@ pub(crate) use undo::UndoButtons;
 
 use crate::platform;
 use js_sys::Reflect;
-use lightcone_core::diagram::scene::Point;
-use lightcone_core::trace::RecordId;
+use lightcone_diagram::scene::Point;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::memory_trace::FileId;
+use lightcone_trace::RecordId;
 use web_sys::{Element, HtmlDialogElement, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 use yew::virtual_dom::VTag;

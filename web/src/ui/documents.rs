@@ -9,9 +9,9 @@ pub(crate) use report::ReportDialog;
 pub(crate) use sheet::SheetDialog;
 
 use crate::ui::controls::{event_value, manual_link, select_option, selected_index, use_modal};
-use lightcone_core::diagram::svg::write_plain;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::picture;
+use lightcone_diagram::svg::write_plain;
+use lightcone_diagram::theme::Theme;
+use lightcone_export::picture;
 use lightcone_model::command::Command;
 use lightcone_model::documents::ExerciseId;
 use lightcone_model::page::Page;

@@ -7,7 +7,7 @@ pub(crate) use panel::{HistoryPanel, paste_item};
 pub(crate) use verdict::{render_error, render_file_verdict, render_test_verdict};
 
 use crate::ui::imported::{FileCanvas, Gesture, line_link};
-use lightcone_core::consistency::describe_operation;
+use lightcone_consistency::describe_operation;
 use lightcone_model::command::Command;
 use lightcone_model::history_check::{HistoryCheckState, HistoryCommand};
 use lightcone_model::imported::ImportedFile;

@@ -1,7 +1,7 @@
 //! Receives dropped files and folders, and pasted text.
 
 use crate::platform;
-use lightcone_core::log_import::MaelstromTest;
+use lightcone_log_import::MaelstromTest;
 use lightcone_model::command::Command;
 use lightcone_model::controllers::open_files::open_test;
 use lightcone_model::memory_trace::FileId;

@@ -9,16 +9,16 @@ use crate::ui::controls::{Dropdown, send};
 use crate::ui::screen::{
     OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, logo, open_file_button, page_menu_items,
 };
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::labs::LABS;
-use lightcone_core::labs::program::examples;
-use lightcone_core::spec::LabSpec;
+use lightcone_diagram::theme::Theme;
+use lightcone_labs::LABS;
+use lightcone_labs::program::examples;
 use lightcone_model::command::Command;
 use lightcone_model::guide::{GuideResults, GuideSource, TOUR};
 use lightcone_model::page::{RecentRun, RecentRunCommand};
 use lightcone_model::program::ProgramCommand;
 use lightcone_model::storage::{Storage, StorageArea};
 use lightcone_model::thumbnail::{card_link, card_text};
+use lightcone_spec::LabSpec;
 use std::collections::BTreeMap;
 use yew::prelude::*;
 

@@ -3,11 +3,11 @@
 use crate::platform;
 use crate::ui::controls::{event_value, send, use_size, use_whole_rows};
 use crate::ui::screen::SectionProps;
-use lightcone_core::scenario::{Step, TITLE_BYTES_MAX};
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Section, Sheet};
 use lightcone_model::session::{Session, StepEdit, StoryStep};
+use lightcone_scenario::{Step, TITLE_BYTES_MAX};
 use yew::prelude::*;
 
 #[component]

@@ -2,8 +2,8 @@
 
 use crate::option_parsers::number;
 use crate::terminal::{Context, Failure, input_error, unknown_name};
-use lightcone_core::engine::explore::{Condition, Fault, Limits};
-use lightcone_core::spec::LabSpec;
+use lightcone_engine::explore::{Condition, Fault, Limits};
+use lightcone_spec::LabSpec;
 
 /// The largest value of `--max-faults`.
 const FAULTS_MAX: u64 = 1_000;

@@ -4,12 +4,12 @@ use super::deadline::Deadline;
 use super::{Options, report};
 use crate::output::{is_stdout, write_file};
 use crate::terminal::{Failure, print_message, shell_quote, warn};
-use lightcone_core::base::json::JsonObject;
-use lightcone_core::diagram::violation_summary;
-use lightcone_core::engine::explore::{FailingRun, Limits, make_self_contained};
-use lightcone_core::engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Shrinker};
-use lightcone_core::scenario::Scenario;
-use lightcone_core::trace::explanation::Explanation;
+use lightcone_base::json::JsonObject;
+use lightcone_diagram::violation_summary;
+use lightcone_engine::explore::{FailingRun, Limits, make_self_contained};
+use lightcone_engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Shrinker};
+use lightcone_scenario::Scenario;
+use lightcone_trace::explanation::Explanation;
 use std::io::IsTerminal;
 
 /// What a search found. The default is "nothing".

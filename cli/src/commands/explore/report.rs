@@ -3,14 +3,13 @@
 use super::Shard;
 use crate::input;
 use crate::terminal::{Context, Failure, file_error};
-use lightcone_core::base::json::{InputError, JsonObject, JsonValue, ObjectReader, quote};
-use lightcone_core::diagram::violation_summary::summary_steps;
-use lightcone_core::engine::explore::{Coverage, FailingRun, Limits, Search};
-use lightcone_core::engine::shrink::{MinimisedRun, RunSize};
-use lightcone_core::engine::{self, Run, ViolationReport};
-use lightcone_core::labs;
-use lightcone_core::scenario::{PROGRAM_KEY, Scenario};
-use lightcone_core::trace::explanation::Explanation;
+use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, quote};
+use lightcone_diagram::violation_summary::summary_steps;
+use lightcone_engine::explore::{Coverage, FailingRun, Limits, Search};
+use lightcone_engine::shrink::{MinimisedRun, RunSize};
+use lightcone_engine::{Run, ViolationReport};
+use lightcone_scenario::{PROGRAM_KEY, Scenario};
+use lightcone_trace::explanation::Explanation;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -80,7 +79,7 @@ fn reworded(violation: &ViolationReport, run: &Run) -> ViolationReport {
 pub(super) fn violation_json(failing_run: &FailingRun) -> String {
     let mut violation = failing_run.violation.clone();
     if failing_run.scenario.has_user_names() {
-        let mut run = engine::run(failing_run.scenario.clone());
+        let mut run = lightcone_engine::run(failing_run.scenario.clone());
         if failing_run.liveness {
             run.settle();
         }
@@ -228,7 +227,9 @@ pub(super) fn read_state(
 ) -> Result<(Search, u64), InputError> {
     let mut object = read_object(text, STATE_FORMAT)?;
     let scenario = object.need("scenario")?;
-    if without_texts(&labs::parse(scenario.payload()?.json())?) != without_texts(inputs.base) {
+    if without_texts(&lightcone_labs::parse(scenario.payload()?.json())?)
+        != without_texts(inputs.base)
+    {
         return scenario.error("this state file is from a search of another scenario");
     }
     let limits = object.need("limits")?;
@@ -258,7 +259,7 @@ pub(super) fn read_state(
     };
     let corpus = corpus
         .iter()
-        .map(|doc| labs::parse(doc.payload()?.json()).map(with_texts))
+        .map(|doc| lightcone_labs::parse(doc.payload()?.json()).map(with_texts))
         .collect::<Result<Vec<_>, InputError>>()?;
     object.finish()?;
     Ok((
@@ -354,7 +355,7 @@ fn read_report(text: &str) -> Result<ShardReport, InputError> {
     let mut object = read_object(text, REPORT_FORMAT)?;
     let runs = object.need("runs")?.int(0, u64::MAX / 2)?;
     let coverage = read_features(&object.need("features")?)?;
-    let scenario = labs::parse(object.need("scenario")?.payload()?.json())?;
+    let scenario = lightcone_labs::parse(object.need("scenario")?.payload()?.json())?;
     let limits = object.need("limits")?.payload()?.json().to_string();
     let violation = object.need("violation")?;
     let text = |doc: Option<JsonValue<'_>>| match doc {
@@ -369,7 +370,8 @@ fn read_report(text: &str) -> Result<ShardReport, InputError> {
             run_number: violation.object()?.need("run")?.int(0, u64::MAX)?,
             violation_json: text(Some(violation))?,
             minimised_json,
-            scenario_json: labs::parse(failing_scenario.payload()?.json())?.to_json_line(),
+            scenario_json: lightcone_labs::parse(failing_scenario.payload()?.json())?
+                .to_json_line(),
         })
     };
     Ok(ShardReport {

@@ -6,10 +6,10 @@ use super::outcome::SearchOutcome;
 use super::report::{self, SearchInputs};
 use crate::output::{ResultStream, replace_file};
 use crate::terminal::{Failure, bail, input_error, print_message, show_progress};
-use lightcone_core::base::json::JsonObject;
-use lightcone_core::engine::explore::FailingRun;
-use lightcone_core::engine::explore::systematic::{SearchStats, StepResult, SystematicSearch};
-use lightcone_core::scenario::Scenario;
+use lightcone_base::json::JsonObject;
+use lightcone_engine::explore::FailingRun;
+use lightcone_engine::explore::systematic::{SearchStats, StepResult, SystematicSearch};
+use lightcone_scenario::Scenario;
 use std::path::Path;
 
 /// Limit per run. A state takes 16 to 32 bytes.

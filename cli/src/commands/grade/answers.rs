@@ -3,10 +3,10 @@
 use super::files::{Content, HandedIn, Unpacker, has_extension};
 use crate::input::{read_bytes, read_text};
 use crate::terminal::Failure;
-use lightcone_core::base::decode::decode;
-use lightcone_core::base::format::shorten;
-use lightcone_core::base::table::{CsvRow, read_csv};
-use lightcone_core::exercises::spreadsheet::read_workbook_with_links;
+use lightcone_base::decode::decode;
+use lightcone_base::format::shorten;
+use lightcone_base::table::{CsvRow, read_csv};
+use lightcone_exercises::spreadsheet::read_workbook_with_links;
 use lightcone_guides::link_packing::unpack;
 use lightcone_guides::submission::{AnswerCandidate, Submission};
 use std::collections::BTreeSet;

@@ -9,8 +9,8 @@ use crate::testing::worker::Outcome;
 use crate::testing::{
     Verdict, failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem,
 };
-use lightcone_core::diagram::svg::escape;
-use lightcone_core::grading::TestResult;
+use lightcone_diagram::svg::escape;
+use lightcone_grading::TestResult;
 use lightcone_guides::link_packing::run_link::percent_encode;
 use std::collections::BTreeSet;
 use std::fs::{self, File};

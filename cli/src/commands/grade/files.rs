@@ -8,7 +8,7 @@ use super::layout::{moodle_student, remove_clutter, split_path};
 use super::names::NameEncoding;
 use crate::terminal::{Context, Failure, warn};
 use flate2::read::DeflateDecoder;
-use lightcone_core::base::format::with_thousands;
+use lightcone_base::format::with_thousands;
 use rawzip::extra_fields::ExtraFieldId;
 use rawzip::{
     CompressionMethod, RECOMMENDED_BUFFER_SIZE, ReaderAt, ZipArchive, ZipArchiveEntryWayfinder,

@@ -5,9 +5,9 @@
 
 use crate::child::{Child, Limits, Parent, Stop};
 use crate::terminal::Failure;
-use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::Guide;
 use lightcone_guides::submission::SavedRun;
+use lightcone_labs::BUILT_IN;
 use std::io;
 
 /// Success, or why the run does not solve the task.

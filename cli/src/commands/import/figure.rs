@@ -4,13 +4,13 @@ use crate::input::file_name;
 use crate::option_parsers::{clock_labels, millis, number, one_of, theme};
 use crate::picture::{FormatOption, SizeOptions};
 use crate::terminal::{Failure, bail, input_error, warn};
-use lightcone_core::base::format::pluralize;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{Axis, FigurePreset, LogFigure, LogGeometry, svg};
-use lightcone_core::export::ExportFormat;
-use lightcone_core::log_import::{Execution, LogEvent};
-use lightcone_core::spec::ClockLabels;
+use lightcone_base::format::pluralize;
+use lightcone_base::json::millis_text;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{Axis, FigurePreset, LogFigure, LogGeometry, svg};
+use lightcone_export::ExportFormat;
+use lightcone_log_import::{Execution, LogEvent};
+use lightcone_spec::ClockLabels;
 use std::path::Path;
 
 #[derive(clap::Args)]

@@ -2,7 +2,7 @@
 
 use crate::input::read_text;
 use crate::terminal::{Context, Failure};
-use lightcone_core::base::decode::{check_size, normalize_lines};
+use lightcone_base::decode::{check_size, normalize_lines};
 use std::path::Path;
 
 pub(super) struct JoinedFiles {

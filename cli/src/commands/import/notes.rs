@@ -1,8 +1,8 @@
 //! What `lightcone import` says about how it read a log.
 
 use crate::terminal::shell_quote;
-use lightcone_core::base::format::{pluralize, shorten, with_thousands};
-use lightcone_core::log_import::{ClockKind, Execution, ParsedLog, Reading};
+use lightcone_base::format::{pluralize, shorten, with_thousands};
+use lightcone_log_import::{ClockKind, Execution, ParsedLog, Reading};
 use std::collections::BTreeSet;
 
 const LISTED_LANES_MAX: usize = 12;

@@ -5,11 +5,11 @@ use super::{Options, print_log_warnings, summary_json};
 use crate::input::{file_name, read_text, warn_about};
 use crate::output::check_outputs;
 use crate::terminal::{Context, Failure, bail, input_error, warn};
-use lightcone_core::base::decode::strip_ansi_escapes;
-use lightcone_core::consistency::{
+use lightcone_base::decode::strip_ansi_escapes;
+use lightcone_consistency::{
     Model, SearchLimits, TestVerdict, Verdict, check_history, parse_maelstrom_history,
 };
-use lightcone_core::log_import::{Execution, LogFormat, MaelstromTest, read_with_format};
+use lightcone_log_import::{Execution, LogFormat, MaelstromTest, read_with_format};
 use std::path::{Path, PathBuf};
 
 /// The result of checking the history.

@@ -5,20 +5,20 @@ use crate::experiment::run_all;
 use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::{self, PDF_FONTS};
 use crate::terminal::{Context, Failure, bail, input_error};
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::svg::write_plain;
-use lightcone_core::diagram::{DetailLevel, DiagramIndex, FigurePreset, Orientation};
-use lightcone_core::engine::run;
-use lightcone_core::engine::story::Story;
-use lightcone_core::export::picture::source::{attach, public_source};
-use lightcone_core::export::picture::{Page, pdf};
-use lightcone_core::export::{ExportFormat, ExportSource};
-use lightcone_core::scenario::Scenario;
-use lightcone_core::script::experiment::Experiment;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::svg::write_plain;
+use lightcone_diagram::{DetailLevel, DiagramIndex, FigurePreset, Orientation};
+use lightcone_engine::run;
+use lightcone_engine::story::Story;
+use lightcone_export::picture::source::{attach, public_source};
+use lightcone_export::picture::{Page, pdf};
+use lightcone_export::{ExportFormat, ExportSource};
 use lightcone_figures::ViewSource;
 use lightcone_figures::experiment::lay_out_figure;
 use lightcone_figures::figure::{Moment, ViewFigure};
 use lightcone_figures::slides::{GifWriter, PNG_SCALE, SlideFormat, lay_out_slides, png_name};
+use lightcone_scenario::Scenario;
+use lightcone_script::experiment::Experiment;
 
 pub(super) fn parse_step(text: &str) -> Result<Moment, String> {
     match text.parse() {

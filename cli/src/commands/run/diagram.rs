@@ -3,10 +3,10 @@
 
 use crate::terminal::{BOLD, ERROR_STYLE, FAINT, escape_controls};
 use anstyle::Style;
-use lightcone_core::base::format::pluralize;
-use lightcone_core::diagram::DiagramIndex;
-use lightcone_core::engine::Run;
-use lightcone_core::trace::{LAYER_LINK, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_base::format::pluralize;
+use lightcone_diagram::DiagramIndex;
+use lightcone_engine::Run;
+use lightcone_trace::{LAYER_LINK, NodeId, Record, RecordId, RecordKind};
 
 /// Columns from one lane to the next.
 const LANE_WIDTH: usize = 3;
@@ -46,7 +46,7 @@ pub(super) fn format_diagram(run: &Run, width: usize) -> String {
         .chars()
         .collect();
     let mut hidden = 0;
-    for id in 0..trace.len() {
+    for id in trace.ids() {
         let (record, is_blamed) = (trace.record(id), blamed.contains(&id));
         if !is_blamed
             && run.event_name(id).is_none()
@@ -127,7 +127,9 @@ fn draw_row(run: &Run, record: &Record, mut cells: Vec<char>) -> String {
         kind if kind.ticks() => '●',
         _ => '○',
     };
-    if matches!(record.kind, RecordKind::Receive | RecordKind::Drop) && record.message != NONE {
+    if matches!(record.kind, RecordKind::Receive | RecordKind::Drop)
+        && record.message_id().is_some()
+    {
         let message = run.trace().message(record.message);
         let (from, to) = (lane_column(message.from), lane_column(message.to));
         cells[from.min(to)..from.max(to)].fill('─');
@@ -137,7 +139,7 @@ fn draw_row(run: &Run, record: &Record, mut cells: Vec<char>) -> String {
             (cells[from], cells[to + 1]) = ('┤', '<');
         }
         cells[to] = mark;
-    } else if record.node == NO_NODE {
+    } else if record.node_id().is_none() {
         let last_lane = cells.len() - LANE_WIDTH;
         cells[..=last_lane].fill('═');
     } else {

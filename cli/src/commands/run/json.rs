@@ -1,11 +1,11 @@
 //! The result of a run for programs: one JSON object.
 
 use super::questions::Answers;
-use lightcone_core::base::json::{JsonObject, list, quote};
-use lightcone_core::diagram::{KeyEvent, ResolvedSteps};
-use lightcone_core::engine::Run;
-use lightcone_core::engine::story::Story;
-use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_base::json::{JsonObject, list, quote};
+use lightcone_diagram::{KeyEvent, ResolvedSteps};
+use lightcone_engine::Run;
+use lightcone_engine::story::Story;
+use lightcone_trace::{RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 /// What the result needs from each record, collected before a long run discards it.

@@ -1,10 +1,10 @@
 //! `--concurrent` and `--cut`.
 
 use crate::terminal::{Context, Failure, escape_controls};
-use lightcone_core::base::json::{JsonObject, list, quote};
-use lightcone_core::engine::Run;
-use lightcone_core::exercises::report::{CausalAnswer, CausalQuestion, EventNames};
-use lightcone_core::trace::MessageId;
+use lightcone_base::json::{JsonObject, list, quote};
+use lightcone_engine::Run;
+use lightcone_exercises::report::{CausalAnswer, CausalQuestion, EventNames};
+use lightcone_trace::MessageId;
 
 #[derive(clap::Args)]
 pub(super) struct QuestionOptions {

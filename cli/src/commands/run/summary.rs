@@ -2,13 +2,13 @@
 
 use super::Options;
 use crate::terminal::{BOLD, ERROR_STYLE, FAINT, SUCCESS_STYLE, escape_controls, shell_quote};
-use lightcone_core::base::format::pluralize;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::KeyEvent;
-use lightcone_core::engine::measure::Measurements;
-use lightcone_core::engine::story::Story;
-use lightcone_core::engine::{NOT_SETTLED, Run};
-use lightcone_core::trace::Action;
+use lightcone_base::format::pluralize;
+use lightcone_base::json::millis_text;
+use lightcone_diagram::KeyEvent;
+use lightcone_engine::measure::Measurements;
+use lightcone_engine::story::Story;
+use lightcone_engine::{NOT_SETTLED, Run};
+use lightcone_trace::Action;
 use std::collections::BTreeMap;
 
 const LOAD_MEASURES: usize = 6;

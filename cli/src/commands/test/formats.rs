@@ -2,9 +2,9 @@
 //! replay failures.
 
 use crate::testing::{Verdict, failing_run, format_points, format_total, paragraphs, replay_link};
-use lightcone_core::base::json::{JsonObject, quote};
-use lightcone_core::diagram::svg::escape;
-use lightcone_core::grading::{TestReport, TestResult, TestStatus};
+use lightcone_base::json::{JsonObject, quote};
+use lightcone_diagram::svg::escape;
+use lightcone_grading::{TestReport, TestResult, TestStatus};
 
 fn link(test: &TestResult, site: Option<&str>) -> Option<String> {
     replay_link(site?, failing_run(test)?)
@@ -34,12 +34,12 @@ pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
         object
             .raw("points", &format_points(test.points()))
             .raw("max_points", &format_points(test.max_points));
-        match &test.status {
-            TestStatus::Passed { notes } if !notes.is_empty() => {
-                _ = object.list("notes", notes.iter().map(|n| quote(n)))
-            }
-            TestStatus::Failed { explain, .. } => _ = object.text("explain", explain),
-            _ => {}
+        let notes = test.notes();
+        if !notes.is_empty() {
+            object.list("notes", notes.iter().map(|note| quote(note)));
+        }
+        if let TestStatus::Failed { explain, .. } = &test.status {
+            object.text("explain", explain);
         }
         if let Some(run) = failing_run(test) {
             object
@@ -126,7 +126,7 @@ pub(super) fn junit(report: &TestReport, program: &str, site: Option<&str>) -> S
                     escape(explain)
                 )
             }
-            _ if test.is_unchecked() => {
+            TestStatus::Unchecked { .. } => {
                 format!("<skipped message=\"not checked\">{text}</skipped>")
             }
             _ if text.is_empty() => String::new(),

@@ -61,6 +61,7 @@ fn failed_tests(program: &str, tests: &str) -> impl Iterator<Item = TestResult> 
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn each_solution_passes_and_each_starter_fails() {
     for assignment in ASSIGNMENTS {
         let tests = read(assignment, "tests.py");
@@ -78,6 +79,7 @@ fn each_solution_passes_and_each_starter_fails() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn stored_runs_expose_every_mistake() {
     for assignment in ASSIGNMENTS {
         let tests = read(assignment, "tests.py");

@@ -46,7 +46,7 @@ fn annotations_change_neither_the_faults_of_a_variation_nor_its_end() {
         let [plain, annotated] = plain_and_annotated().map(|scenario| {
             let mut run = explore::run_variation(&scenario, number, &Limits::default());
             run.settle();
-            let records = (0..run.trace().len()).map(|id| run.trace().record(id));
+            let records = run.trace().records();
             let events = records.filter(|r| {
                 !matches!(
                     r.kind,

@@ -9,8 +9,8 @@ use crate::legend::LegendSymbol;
 use crate::scene::{Point, Rect, Scene, Shape};
 use crate::search::{Query, Search};
 use crate::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Highlights, KeyEvent,
-    LogCut, LogGeometry, RecordFilter, fit_figure,
+    Axis, DiagramIndex, DiagramView, FigureRequest, FigureSize, Highlights, KeyEvent, LogCut,
+    LogGeometry, RecordFilter, fit_figure,
 };
 use lightcone_base::ids::{NodeId, RecordId};
 use lightcone_engine::Run;
@@ -152,23 +152,6 @@ impl LegendSymbol {
             _ => false,
         }
     }
-}
-
-/// A summary of the key events, within `fixed_range` if given. It skips what has no room.
-#[doc(hidden)]
-pub fn key_events_view(
-    run: &Run,
-    index: &DiagramIndex,
-    axis: Axis,
-    preset: FigurePreset,
-    fixed_range: Option<(f64, f64)>,
-) -> DiagramView {
-    fit_figure(
-        run,
-        index,
-        DiagramView::summary(run, index, axis),
-        FigureRequest::story(FigureSize::Preset(preset), fixed_range),
-    )
 }
 
 /// The range and the highlights for an axis that is `length_px` long. `fixed_range` fixes the

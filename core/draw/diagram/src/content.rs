@@ -15,7 +15,7 @@ use lightcone_base::format::shorten;
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
-use lightcone_trace::{MessageId, NO_NODE, NONE, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{MessageId, NONE, Record, RecordId, RecordKind, Trace};
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -110,7 +110,7 @@ impl<'a> Content<'a> {
             }
         }
         pinned_messages.sort_unstable();
-        let plan = view.overview().map(AsRef::as_ref);
+        let plan = view.overview.as_deref();
         let mut additions = pinned.clone();
         for &id in pinned_messages.iter().filter(|_| plan.is_some()) {
             let message = trace.message(id);
@@ -252,9 +252,9 @@ impl Content<'_> {
         }
         let (first, record) = (self.trace.record(first), self.trace.record(id));
         let is_own = record.node == first.node && !starts_step(record.kind);
-        first.node != NO_NODE
+        first.node_id().is_some()
             && record.at_us == first.at_us
-            && (is_own || record.node == NO_NODE || record.kind == RecordKind::Link)
+            && (is_own || record.node_id().is_none() || record.kind == RecordKind::Link)
     }
 
     /// The start of the first step of a process from `from` on that may have a mark.
@@ -427,7 +427,10 @@ impl Content<'_> {
                 return false;
             }
             // A band shows a change of state better than a mark.
-            if plan.is_featured(id) && record.message == NONE && record.kind != RecordKind::State {
+            if plan.is_featured(id)
+                && record.message_id().is_none()
+                && record.kind != RecordKind::State
+            {
                 return true;
             }
         }
@@ -532,7 +535,7 @@ impl Content<'_> {
             RecordKind::Request if style.label_marks || is_unhinted && style.label_requests => {}
             RecordKind::Reply | RecordKind::Local
                 if style.label_marks && self.index.hints.bookkeeping(id).is_none() => {}
-            RecordKind::Crash if style.label_marks && record.cause != NONE => {
+            RecordKind::Crash if style.label_marks && record.cause_id().is_some() => {
                 return self
                     .run
                     .screen_label(id)
@@ -671,8 +674,10 @@ impl Content<'_> {
             };
             let receiver = match arrow.message {
                 NONE => self.run.link_peer(arrow.origin),
-                _ if arrow.link && self.trace.record(arrow.end).node != NO_NODE => {
-                    Some(self.trace.record(arrow.end).node)
+                _ if arrow.link
+                    && let Some(node) = self.trace.record(arrow.end).node_id() =>
+                {
+                    Some(node)
                 }
                 message => Some(self.trace.message(message).to),
             };

@@ -17,7 +17,7 @@ pub(crate) use hints::{BandStart, RecordHints, sent_messages};
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hue};
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, Trace};
 pub use phases::Phase;
 use std::rc::Rc;
 pub(crate) use tracks::{SubjectId, TrackRow};
@@ -163,7 +163,7 @@ pub(crate) fn arrow_ending_at(
     id: RecordId,
     record: &Record,
 ) -> Option<(u64, Arrow)> {
-    if record.cause == NONE
+    if record.cause_id().is_none()
         || !matches!(
             record.kind,
             RecordKind::Receive | RecordKind::Drop | RecordKind::Link
@@ -512,7 +512,7 @@ mod tests {
             (399_000, 400_000),
         ] {
             let found: Vec<RecordId> = index.arrows_between(from, to).map(|a| a.end).collect();
-            let all = (0..run.trace().len()).filter(|&id| {
+            let all = run.trace().ids().filter(|&id| {
                 let r = run.trace().record(id);
                 matches!(r.kind, RecordKind::Receive | RecordKind::Drop)
                     && r.at_us >= from

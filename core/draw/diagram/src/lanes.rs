@@ -5,7 +5,7 @@ use crate::{DiagramIndex, DiagramView, lane_order};
 use lightcone_engine::Run;
 use lightcone_protocol::TrackOwner;
 use lightcone_spec::ClockLabels;
-use lightcone_trace::{MessageId, NONE, NodeId, RecordId, RecordKind, Trace};
+use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind, Trace};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -62,7 +62,7 @@ impl Lanes {
             .scale
             .as_ref()
             .map_or_else(|| hints.tracks.rows(), |scale| Arc::clone(&scale.tracks));
-        let has_groups = view.folded && (!hints.groups_need_overview || view.overview().is_some());
+        let has_groups = view.folded && (!hints.groups_need_overview || view.is_overview());
         for node in index.lane_order(names.len(), &view.order) {
             let is_left_out = view.left_out.contains(&node) && !needed.contains(&node);
             if is_left_out || lanes.of_node(node).is_some() {
@@ -207,7 +207,7 @@ impl DiagramView {
             .excerpt
             .events
             .iter()
-            .filter(|event| !event.is_automatic() || self.overview().is_none());
+            .filter(|event| !event.is_automatic() || self.overview.is_none());
         let steps = steps.map(|event| event.id);
         let marked = [&self.lit, &self.ringed, &self.hits, &index.hints.named]
             .into_iter()
@@ -246,8 +246,11 @@ impl DiagramView {
         {
             let sent = crate::index::sent_messages(record);
             let is_link = record.kind == RecordKind::Link;
-            if sent.is_empty() && record.message != NONE && !is_link {
-                all.push(record.message);
+            if sent.is_empty()
+                && let Some(message) = record.message_id()
+                && !is_link
+            {
+                all.push(message);
             }
             all.extend(sent);
         }

@@ -35,10 +35,11 @@ pub mod violation_summary;
 pub use axis::{Axis, LOGICAL_STEP};
 pub use compat::moments::KeyMoment;
 pub use compat::overview::{Overview, lay_out_overview};
-pub use compat::{automatic_steps, fit_highlights, key_events_view, step_at, tear_edges};
+pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
 pub use index::{Arrow, DiagramIndex, IdleGap, Phase};
 pub use layout::sheet::ImportedFigure;
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
+pub use overview::OverviewPlan;
 pub use scale::AxisScale;
 pub use selection::{
     DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigurePreset, FigureRequest,
@@ -59,6 +60,7 @@ use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{MessageId, NodeId, RecordId};
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// Which way time runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -134,6 +136,8 @@ pub struct DiagramView {
     pub fade_idle: bool,
     /// Spaces the story axis for this picture. Without it, the axis is linear in its units.
     pub scale: Option<Rc<AxisScale>>,
+    /// What is drawn of each step, if this is an overview.
+    pub overview: Option<Arc<OverviewPlan>>,
     /// The number of rows that the axis wraps onto. They share the height.
     pub rows: u8,
     /// A group that has one of these processes gets a lane for each member.
@@ -210,6 +214,7 @@ impl DiagramView {
             excerpt: Highlights::default(),
             fade_idle: false,
             scale: None,
+            overview: None,
             rows: 1,
             expanded: Vec::new(),
             hides_faint: false,

@@ -4,13 +4,13 @@
 pub(crate) mod bands;
 
 use crate::index::sent_messages;
-use crate::{AxisScale, DiagramIndex, DiagramView, Orientation};
+use crate::{DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{Episode, EpisodeKind, Prominence};
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -72,8 +72,9 @@ pub(crate) struct Bar {
     pub(crate) caption: Option<&'static str>,
 }
 
+/// The records and bars that an overview draws.
 #[derive(Debug)]
-pub(crate) struct OverviewPlan {
+pub struct OverviewPlan {
     pub(crate) story: Arc<Story>,
     pub(crate) compression: Compression,
     /// One for each of the story's steps.
@@ -183,7 +184,9 @@ impl OverviewPlan {
             bars: BTreeMap::new(),
         };
         plan.add_bars(run, index);
-        (0..run.trace().len()).for_each(|id| plan.add_record(run, index, id));
+        run.trace()
+            .ids()
+            .for_each(|id| plan.add_record(run, index, id));
         for list in [&mut plan.records, &mut plan.messages] {
             list.sort_unstable();
             list.dedup();
@@ -310,9 +313,9 @@ impl OverviewPlan {
             };
             self.messages
                 .extend(sent_messages(record).filter(is_wanted));
-        } else if is_message && record.message != NONE {
+        } else if is_message && let Some(message) = record.message_id() {
             self.records.push(record.cause);
-            self.messages.push(record.message);
+            self.messages.push(message);
             let round = episode
                 .filter(|episode| episode.round.is_some() && episode.deciding > episode.first);
             let is_aside = |round: &Episode| {
@@ -382,6 +385,18 @@ impl OverviewPlan {
         self.story.step_of(id).map(|step| &self.sections[step])
     }
 
+    /// If a record is closed, the record that stands for it: that of its bar, or the first of its
+    /// step.
+    pub fn representative(&self, id: RecordId) -> Option<RecordId> {
+        if self.shows(id) && !self.bars.contains_key(&id) {
+            return None;
+        }
+        let section = self
+            .section_of(id)
+            .filter(|section| section.detail != StepDetail::Arrows)?;
+        Some(self.bar_of(id).unwrap_or(section.first))
+    }
+
     /// The folded column that a record lies in.
     pub(crate) fn fold_at(&self, id: RecordId) -> Option<&Section> {
         Some(&self.sections[self.story.step_at(id)?])
@@ -401,7 +416,7 @@ fn has_outline(story: &Story, step: &StoryStep) -> bool {
 }
 
 fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) -> Option<Bar> {
-    let node = Some(run.trace().record(episode.deciding).node).filter(|node| *node != NO_NODE)?;
+    let node = run.trace().record(episode.deciding).node_id()?;
     let is_fault = *episode.kind == EpisodeKind::ACTION && episode.deciding == episode.first;
     let hue = match detail {
         _ if is_fault => None,
@@ -447,31 +462,7 @@ fn format_times(from_us: u64, to_us: u64) -> String {
 }
 
 impl DiagramView {
-    /// A view cannot gain fields, so the plan travels with the scale that was made for it.
-    pub(crate) fn overview(&self) -> Option<&Arc<OverviewPlan>> {
-        self.scale.as_ref()?.overview.as_ref()
-    }
-
-    pub fn is_overview(&self) -> bool {
-        self.overview().is_some()
-    }
-}
-
-impl AxisScale {
     pub fn is_overview(&self) -> bool {
         self.overview.is_some()
-    }
-
-    /// If a record is closed in this overview, the record that stands for it: that of its bar, or
-    /// the first of its step.
-    pub fn representative(&self, id: RecordId) -> Option<RecordId> {
-        let plan = self
-            .overview
-            .as_ref()
-            .filter(|plan| !plan.shows(id) || plan.bars.contains_key(&id))?;
-        let section = plan
-            .section_of(id)
-            .filter(|section| section.detail != StepDetail::Arrows)?;
-        Some(plan.bar_of(id).unwrap_or(section.first))
     }
 }

@@ -7,7 +7,6 @@ mod spacing;
 pub(crate) use spacing::{LabelRoom, STAGGER_PX, Spacing};
 
 use crate::index::TrackRow;
-use crate::overview::OverviewPlan;
 use lightcone_trace::{RecordId, Trace};
 use std::ops::Range;
 use std::sync::Arc;
@@ -41,9 +40,7 @@ pub struct AxisScale {
     pub(crate) records: Range<RecordId>,
     /// Whether equal distances outside the grey columns are equal times.
     pub(crate) is_to_scale: bool,
-    /// What the scale has made room for, besides what the view says.
-    /// An `Arc`, because a scale is released as `Send` and `Sync`.
-    pub(crate) overview: Option<Arc<OverviewPlan>>,
+    /// The tracks that the scale has made room for.
     pub(crate) tracks: Arc<[TrackRow]>,
 }
 
@@ -61,25 +58,6 @@ fn interpolate(knots: &[Knot], at: f64, input: fn(&Knot) -> f64, output: fn(&Kno
 }
 
 impl AxisScale {
-    /// The scale of an overview until it is fitted, and on an axis that is linear.
-    pub(crate) fn unfitted(plan: OverviewPlan, tracks: Arc<[TrackRow]>) -> AxisScale {
-        AxisScale {
-            knots: [0.0, 1.0]
-                .map(|at| Knot {
-                    units: at,
-                    us: at,
-                    px: at as f32,
-                })
-                .into(),
-            positions: Vec::new(),
-            silences: Vec::new(),
-            records: 0..RecordId::MAX,
-            is_to_scale: true,
-            overview: Some(Arc::new(plan)),
-            tracks,
-        }
-    }
-
     /// The range that the scale covers, in axis units.
     pub fn range(&self) -> (f64, f64) {
         (self.knots[0].units, self.knots[self.knots.len() - 1].units)

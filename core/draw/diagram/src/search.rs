@@ -4,7 +4,7 @@
 
 use super::index::{DiagramIndex, sent_messages};
 use lightcone_engine::Run;
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
 
 /// One condition of a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -157,7 +157,7 @@ fn parse_node_term(value: &str, run: &Run) -> Result<Term, String> {
 
 /// Checks a term that needs no label. Words always pass.
 fn matches_without_label(run: &Run, record: &Record, term: &Term) -> bool {
-    let has_message = record.message != NONE
+    let has_message = record.message_id().is_some()
         && matches!(
             record.kind,
             RecordKind::Send | RecordKind::Receive | RecordKind::Drop

@@ -7,13 +7,13 @@ use lightcone_base::format::format_ms;
 use lightcone_engine::Run;
 use lightcone_trace::causality::relation;
 use lightcone_trace::frame::Band;
-use lightcone_trace::{MessageId, NO_NODE, NONE, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NONE, RecordId, RecordKind};
 
 /// An event in a few words.
 pub fn describe_event(run: &Run, id: RecordId) -> String {
     let record = run.trace().record(id);
     let label = run.quoted_label(id);
-    if record.node == NO_NODE {
+    if record.node_id().is_none() {
         return label;
     }
     let name = &run.display_names()[usize::from(record.node)];
@@ -191,8 +191,7 @@ mod tests {
     /// The causal past of each record, computed from program order and messages instead of clocks.
     fn causal_pasts(run: &Run) -> Vec<BTreeSet<RecordId>> {
         let (trace, mut pasts) = (run.trace(), Vec::<BTreeSet<RecordId>>::new());
-        for id in 0..trace.len() {
-            let record = trace.record(id);
+        for (id, record) in trace.iter() {
             let previous = (0..id).rfind(|&other| trace.record(other).node == record.node);
             let causes = previous
                 .into_iter()
@@ -215,7 +214,7 @@ mod tests {
             );
             run.seek(90);
             let (trace, pasts) = (run.trace(), causal_pasts(&run));
-            for (a, b) in (0..trace.len()).flat_map(|b| (0..b).map(move |a| (a, b))) {
+            for (a, b) in trace.ids().flat_map(|b| (0..b).map(move |a| (a, b))) {
                 let Some(sentence) = explain_comparison(&run, a, b) else {
                     continue;
                 };

@@ -6,7 +6,7 @@ use crate::overview::bands::drawn_bands;
 use crate::{DiagramIndex, DiagramView, visible_records};
 use lightcone_engine::Run;
 use lightcone_trace::hints::{BandShape, Hue};
-use lightcone_trace::{MessageId, NO_NODE, NodeId, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 
 /// The lanes and the contents of a view. A lane is identified by its process, or by the first one
 /// of its group.
@@ -145,7 +145,7 @@ impl Content<'_> {
             .index
             .changes()
             .iter()
-            .filter(|&&id| self.trace.record(id).node == NO_NODE);
+            .filter(|&&id| self.trace.record(id).node_id().is_none());
         let spec = self.run.scenario().lab.spec();
         let violations = self.run.violations().into_iter();
         changes
@@ -208,7 +208,7 @@ impl Content<'_> {
             .iter()
             .map(|&lane| &self.lanes.all[lane]);
         let names = Vec::from_iter(members.clone().map(|lane| lane.name.as_str()));
-        let log = &self.view.overview()?.story.log;
+        let log = &self.view.overview.as_ref()?.story.log;
         let kind = log.owner(mark.id).map_or("round of messages", |episode| {
             log.episode(episode).kind.singular
         });
@@ -231,7 +231,8 @@ impl Content<'_> {
         let starts = drawn_bands(self, lane);
         let (lane, records) = (&self.lanes.all[lane], &self.records);
         let time = |start: &BandStart| self.trace.record(start.record).at_us;
-        let fold = |start: &BandStart| Some(self.view.overview()?.fold_at(start.record)?.first);
+        let fold =
+            |start: &BandStart| Some(self.view.overview.as_ref()?.fold_at(start.record)?.first);
         // Of the bands in one instant or one folded column, only the last has room for a word.
         let crowds =
             starts.chunk_by(|a, b| time(a) == time(b) || fold(a).is_some() && fold(a) == fold(b));

@@ -15,7 +15,7 @@ use lightcone_trace::causality::{
     happened_before, receive_or_drop_record, related_message, step_input,
 };
 use lightcone_trace::explanation::{Explanation, first_sentence};
-use lightcone_trace::{Action, MessageId, NO_NODE, NONE, NodeId, RecordId, RecordKind};
+use lightcone_trace::{Action, MessageId, NodeId, RecordId, RecordKind};
 
 /// How every lab begins the explanation of a step that a switch has changed.
 const BROKEN_PREFIX: &str = "Broken on purpose";
@@ -276,7 +276,7 @@ impl CauseSearch<'_> {
     fn can_influence(self, id: RecordId) -> bool {
         let trace = self.run.trace();
         id == self.offending
-            || trace.record(self.offending).node == NO_NODE
+            || trace.record(self.offending).node_id().is_none()
             || happened_before(trace, id, self.offending)
     }
 
@@ -362,7 +362,7 @@ impl CauseSearch<'_> {
         };
         let losses = || {
             self.of_kind(RecordKind::Drop)
-                .filter(|&id| trace.record(id).message != NONE)
+                .filter(|&id| trace.record(id).message_id().is_some())
         };
         let partition = || {
             let id = self.of_kind(RecordKind::Partition).next()?;

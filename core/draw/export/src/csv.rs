@@ -2,7 +2,7 @@
 
 use lightcone_base::table::csv;
 use lightcone_engine::Run;
-use lightcone_trace::{NO_NODE, NONE, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 
 /// The columns before the vector clock, named as in the trace format.
 pub const FIRST_COLUMNS: [&str; 9] = [
@@ -30,8 +30,8 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
     let name = |node: u16| run.display_names()[usize::from(node)].clone();
     let messages = match record.kind {
         RecordKind::Send => record.message..record.message + u32::from(record.count),
-        RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
-            record.message..record.message + 1
+        RecordKind::Receive | RecordKind::Drop if let Some(message) = record.message_id() => {
+            message..record.message + 1
         }
         _ => 0..0,
     };
@@ -54,7 +54,7 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
     let mut cells = vec![
         id.to_string(),
         record.at_us.to_string(),
-        if record.node == NO_NODE {
+        if record.node_id().is_none() {
             String::new()
         } else {
             name(record.node)
@@ -63,7 +63,7 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
         run.display_label(id),
         Vec::from_iter(messages.clone().map(|m| m.to_string())).join(" "),
         Vec::from_iter(messages.map(peer)).join(" "),
-        or_empty(record.cause, record.cause != NONE),
+        or_empty(record.cause, record.cause_id().is_some()),
         or_empty(record.lamport, vector.is_some()),
     ];
     match vector {

@@ -13,7 +13,7 @@ use lightcone_base::json::JsonObject;
 use lightcone_consistency::Fault;
 use lightcone_engine::Run;
 use lightcone_spec::Fields;
-use lightcone_trace::{Action, NONE, NodeId, RecordId, RecordKind, RequestAction};
+use lightcone_trace::{Action, NodeId, RecordId, RecordKind, RequestAction};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,7 +65,7 @@ impl ClientHistory {
             let record = trace.record(id);
             let (kind, operation) = match record.kind {
                 RecordKind::Request => ("invoke", id),
-                RecordKind::Reply if record.cause != NONE => ("return", record.cause),
+                RecordKind::Reply if record.cause_id().is_some() => ("return", record.cause),
                 RecordKind::Deliver | RecordKind::State => {
                     for end in locks.apply_record(run, id) {
                         history.push_line(id, &end.json_line(record.at_us));

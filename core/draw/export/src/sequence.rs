@@ -9,9 +9,7 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::legend::wrap_text;
 use lightcone_diagram::{KeyEvent, record_note};
 use lightcone_engine::Run;
-use lightcone_trace::{
-    LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, drop_reason,
-};
+use lightcone_trace::{LAYER_LINK, MessageId, NodeId, Record, RecordId, RecordKind, drop_reason};
 use std::collections::BTreeMap;
 
 /// The room for text between two lanes in Mermaid, in ems. Neither language wraps notes by default.
@@ -91,11 +89,13 @@ impl SequenceDiagram {
                     }
                 }
                 RecordKind::Drop if record.code & LAYER_LINK != 0 => {}
-                RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
-                    let key = (record.message, record.count);
-                    let flight = open.remove(&key).unwrap_or_else(|| {
-                        sequence.begin_flight(run, record.message, record.count)
-                    });
+                RecordKind::Receive | RecordKind::Drop
+                    if let Some(message) = record.message_id() =>
+                {
+                    let key = (message, record.count);
+                    let flight = open
+                        .remove(&key)
+                        .unwrap_or_else(|| sequence.begin_flight(run, message, record.count));
                     sequence.end_flight(flight, record);
                     sequence.add_event_name(run, id);
                 }
@@ -189,7 +189,7 @@ impl SequenceDiagram {
     }
 
     fn add_note(&mut self, run: &Run, id: RecordId, record: &Record) {
-        let node = (record.node != NO_NODE).then_some(record.node);
+        let node = record.node_id();
         let text = record_note(run, id);
         let text = match run.event_name(id) {
             Some(name) if name != text => format!("{name}: {text}"),

@@ -10,7 +10,7 @@ use super::to_single_line;
 use lightcone_base::json::JsonObject;
 use lightcone_engine::Run;
 use lightcone_trace::causality::is_event;
-use lightcone_trace::{NO_NODE, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 
 /// The first line of the file: the expression that parses one event.
 pub const PARSER: &str = r"(?<host>\S+) (?<clock>\{.*\})\n(?<event>.*)";
@@ -63,7 +63,7 @@ fn group_into_events(run: &Run, ids: &[RecordId]) -> Vec<ShivizEvent> {
     for &id in ids {
         let record = trace.record(id);
         // Network and link-layer records are not process events.
-        if record.node == NO_NODE
+        if record.node_id().is_none()
             || matches!(
                 record.kind,
                 RecordKind::Boot | RecordKind::Link | RecordKind::Drop

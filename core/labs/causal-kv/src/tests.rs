@@ -390,7 +390,9 @@ fn awkward_values_and_keys_arrive_unchanged() {
         let scenario =
             format!("{{\"format\":\"lightcone/1\",\"lab\":\"causal-kv\",\"acts\":[{actions}]}}");
         let run = run(parse(&scenario).unwrap_or_else(|e| panic!("{e}")));
-        let lines: Vec<Value> = (0..run.trace().len())
+        let lines: Vec<Value> = run
+            .trace()
+            .ids()
             .map(|id| serde_json::from_str(&run.json_line(id)).expect("the text is valid JSON"))
             .collect();
         let read = lines
@@ -472,7 +474,7 @@ fn every_delivery_and_reply_in_the_built_in_scenarios_has_a_reason() {
             builtin.id
         );
         let run = run(scenario);
-        for id in 0..run.trace().len() {
+        for id in run.trace().ids() {
             let kind = run.trace().record(id).kind.name();
             if kind == "deliver" || kind == "reply" {
                 assert!(

@@ -246,7 +246,9 @@ fn a_crash_between_two_deliveries_completes_them_on_restart() {
     let deliveries = |id: &u32| {
         run.trace().record(*id).kind.name() == "deliver" && run.trace().record(*id).node == 2
     };
-    let first = (0..run.trace().len())
+    let first = run
+        .trace()
+        .ids()
         .find(deliveries)
         .expect("P3 delivers the question");
     let anchor: &'static str = format!("#{first}").leak();
@@ -473,10 +475,14 @@ fn payloads_of_all_kinds_arrive_unchanged() {
             THREE_PROCESSES,
             &[("1", multicast("P2", payload))],
         ));
-        let lines: Vec<Value> = (0..run.trace().len())
+        let lines: Vec<Value> = run
+            .trace()
+            .ids()
             .map(|id| serde_json::from_str(&run.json_line(id)).expect("the text is valid JSON"))
             .collect();
-        let raw = (0..run.trace().len())
+        let raw = run
+            .trace()
+            .ids()
             .filter(|&id| run.data(id).contains(&format!("\"payload\":{payload}")));
         // One request, one send, two receives, three deliveries.
         assert_eq!(raw.count(), 7, "{payload}");
@@ -524,7 +530,8 @@ fn unusable_requests_are_refused_with_their_path() {
 }
 
 fn count_records(run: &Run, kind: &str) -> usize {
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .filter(|&id| run.trace().record(id).kind.name() == kind)
         .count()
 }
@@ -554,7 +561,7 @@ fn built_in_scenarios_hold_back_and_then_deliver_everything() {
                 run.trace().record(id).kind == RecordKind::Send
                     && run.application_message(id).is_some()
             };
-            let all = (0..run.trace().len()).filter(multicast).count() * n;
+            let all = run.trace().ids().filter(multicast).count() * n;
             assert_eq!(
                 (count_records(&run, "deliver"), run.violations().len()),
                 (all, 0),
@@ -618,11 +625,8 @@ fn every_switch_names_a_scenario_in_which_its_rule_fires() {
 fn every_event_has_its_reason_with_values() {
     for builtin in CausalMulticast::spec().scenarios {
         let run = run(parse(&builtin.json()).expect("the scenario is valid"));
-        for id in 0..run.trace().len() {
-            if matches!(
-                run.trace().record(id).kind.name(),
-                "send" | "receive" | "deliver" | "local"
-            ) {
+        for (id, record) in run.trace().iter() {
+            if matches!(record.kind.name(), "send" | "receive" | "deliver" | "local") {
                 let (why, source) = run.rule_for_event(id).expect("a reason");
                 assert!(
                     why.ends_with('.') && source.contains("§5.1"),
@@ -633,7 +637,9 @@ fn every_event_has_its_reason_with_values() {
         }
     }
     let run = run(scenario(THREE_PROCESSES, &question_and_reply()));
-    let why: Vec<String> = (0..run.trace().len())
+    let why: Vec<String> = run
+        .trace()
+        .ids()
         .filter_map(|id| Some(run.rule_for_event(id)?.0))
         .collect();
     let assert_mentions = |part: &str| {

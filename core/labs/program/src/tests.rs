@@ -52,9 +52,7 @@ fn run(source: &str) -> Run {
 }
 
 fn record_ids(run: &Run, kind: RecordKind) -> Vec<u32> {
-    (0..run.trace().len())
-        .filter(|id| run.trace().record(*id).kind == kind)
-        .collect()
+    run.trace().ids_of(kind).collect()
 }
 
 fn labels(run: &Run, kind: RecordKind) -> Vec<String> {

@@ -48,8 +48,8 @@ fn sent_messages<'a>(
 /// A message's quoted body, as in the steps. This searches the trace, so it is only for violations.
 fn message_name(watch: &CheckContext<'_, Queue>, id: Id) -> String {
     let trace = watch.history.trace;
-    (0..trace.len())
-        .map(|record| trace.record(record))
+    trace
+        .records()
         .filter(|record| record.node == id.producer)
         .flat_map(|record| sent_messages(watch, record))
         .find_map(|(_, message)| match message {

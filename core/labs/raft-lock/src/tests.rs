@@ -24,7 +24,8 @@ fn play(text: &str) -> Run {
 
 /// The lines of a trace.
 fn trace_lines(run: &Run) -> Vec<Value> {
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON"))
         .collect()
 }

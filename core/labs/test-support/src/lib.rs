@@ -199,12 +199,9 @@ pub fn format_vector(run: &Run, vector: &Value) -> String {
 /// milliseconds.
 pub fn transcript(run: &Run, mut describe: impl FnMut(&TraceLine) -> Option<String>) -> String {
     let mut text = String::new();
-    for id in 0..run.trace().len() {
+    for (id, record) in run.trace().iter() {
         if let Some(description) = describe(&TraceLine::parse(&run.json_line(id))) {
-            text.push_str(&format!(
-                "{} {description}\n",
-                format_ms(run.trace().record(id).at_us)
-            ));
+            text.push_str(&format!("{} {description}\n", format_ms(record.at_us)));
         }
     }
     text

@@ -4,7 +4,7 @@
 use crate::Run;
 use lightcone_base::json::JsonValue;
 use lightcone_spec::{LegacyName, TIME_US_MAX};
-use lightcone_trace::{NO_NODE, NONE, RecordId, RecordKind};
+use lightcone_trace::{NO_NODE, RecordId, RecordKind};
 use std::fmt;
 
 /// A token of a reference, or of a guide command that contains references.
@@ -207,8 +207,8 @@ impl EventRef {
         let name_matches =
             |wanted: &Option<String>, node: u16| wanted.is_none() || name(node) == wanted.as_ref();
         let sender = || match record.kind {
-            RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
-                trace.message(record.message).from
+            RecordKind::Receive | RecordKind::Drop if let Some(message) = record.message_id() => {
+                trace.message(message).from
             }
             _ => NO_NODE,
         };
@@ -220,7 +220,10 @@ impl EventRef {
     /// All matching events, ignoring the ordinal. A text that no label contains may be in a label's
     /// former wording.
     pub fn all(&self, run: &Run) -> Vec<RecordId> {
-        let candidates = (0..run.trace().len()).filter(|&id| self.matches_ignoring_label(run, id));
+        let candidates = run
+            .trace()
+            .ids()
+            .filter(|&id| self.matches_ignoring_label(run, id));
         let Some(text) = &self.label_text else {
             return candidates.collect();
         };

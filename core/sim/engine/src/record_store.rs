@@ -5,8 +5,8 @@ use lightcone_base::shared_vec::LargeSharedVec;
 use lightcone_protocol::erased::{DynProtocol, RecordsView};
 use lightcone_spec::Value;
 use lightcone_trace::{
-    Action, Detail, DropReason, LAYER_LINK, LinkEvent, MessageId, NO_NODE, NONE, NodeId, NoteId,
-    Record, RecordId, RecordKind, Refusal, RequestAction, Trace, Violation, drop_reason,
+    Action, Detail, DropReason, LAYER_LINK, LinkEvent, MessageId, NONE, NodeId, NoteId, Record,
+    RecordId, RecordKind, Refusal, RequestAction, Trace, Violation, drop_reason,
 };
 use std::collections::BTreeMap;
 use std::iter;
@@ -202,8 +202,11 @@ impl RecordStore {
                     self.send_label(record, names, label_message(record.message), &label_message)
                 }
                 RecordKind::Receive => label_message(record.message),
-                RecordKind::Drop if record.message != NONE && record.code & LAYER_LINK == 0 => {
-                    describe_loss(record, &label_message(record.message))
+                RecordKind::Drop
+                    if let Some(message) = record.message_id()
+                        && record.code & LAYER_LINK == 0 =>
+                {
+                    describe_loss(record, &label_message(message))
                 }
                 RecordKind::Drop => drop_label(record, &label_message),
                 RecordKind::Act if let Some(action) = self.action(record) => {
@@ -403,14 +406,16 @@ impl RecordStore {
         o.int("id", id).int("at_us", record.at_us);
         o.raw(
             "node",
-            &if record.node == NO_NODE {
+            &if record.node_id().is_none() {
                 "null".into()
             } else {
                 quote(self.node_name(record.node))
             },
         );
         o.text("kind", record.kind.name());
-        if matches!(record.kind, RecordKind::Receive | RecordKind::Drop) && record.message != NONE {
+        if matches!(record.kind, RecordKind::Receive | RecordKind::Drop)
+            && record.message_id().is_some()
+        {
             let message = self.trace.message(record.message);
             o.int("message", record.message);
             o.text(
@@ -422,8 +427,8 @@ impl RecordStore {
                 }),
             );
         }
-        if record.cause != NONE {
-            o.int("cause", record.cause);
+        if let Some(cause_id) = record.cause_id() {
+            o.int("cause", cause_id);
         }
         if let Some(vector) = self.trace.vector(record) {
             let mut components = JsonObject::new();

@@ -6,7 +6,7 @@
 use crate::{Context, ProcessView, Protocol};
 use dyn_clone::DynClone;
 use lightcone_base::shared_vec::LargeSharedVec;
-use lightcone_trace::{Action, Detail, NONE, Record, RecordId, RequestAction, Trace};
+use lightcone_trace::{Action, Detail, Record, RecordId, RequestAction, Trace};
 
 /// A broken rule, as a check reports it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,7 +65,9 @@ impl<'a, P: Protocol> TypedTrace<'a, P> {
 
     /// The message that a record receives or loses, or the first one that it sends.
     pub fn message(&self, record: &Record) -> Option<&'a P::Message> {
-        (record.message != NONE).then(|| self.messages.at(record.message as usize))
+        record
+            .message_id()
+            .map(|message| self.messages.at(message as usize))
     }
 }
 

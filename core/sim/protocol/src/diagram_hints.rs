@@ -4,7 +4,7 @@ use crate::{Context, Protocol, TypedTrace};
 use dyn_clone::DynClone;
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, CutHint, Hint, LaneGroup, RunHints};
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, RequestAction};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
 use std::rc::Rc;
 
 /// Sees each record of a run once, in order, and says how to draw it.
@@ -109,8 +109,10 @@ impl<'a, P: Protocol> HintContext<'a, P> {
 
     /// The message whose arrival directly caused the record.
     pub fn trigger(&self) -> Option<(MessageId, &'a P::Message)> {
-        let cause =
-            (self.record.cause != NONE).then(|| self.history.trace.record(self.record.cause))?;
+        let cause = self
+            .record
+            .cause_id()
+            .map(|cause| self.history.trace.record(cause))?;
         (cause.kind == RecordKind::Receive).then(|| {
             (
                 cause.message,

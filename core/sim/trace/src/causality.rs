@@ -4,7 +4,7 @@
 //! query costs one comparison, and a light cone is one pass over the visible records.
 
 pub use crate::compat::reaches;
-use crate::{LAYER_LINK, MessageId, NO_NODE, NONE, Record, RecordId, RecordKind, Trace};
+use crate::{LAYER_LINK, MessageId, NONE, Record, RecordId, RecordKind, Trace};
 use lightcone_base::clock::Relation;
 
 /// Whether a record is an event, that is, advances its process's clock.
@@ -18,7 +18,7 @@ pub fn is_event(record: &Record) -> bool {
 /// it only through a later event, so comparing the two stamps is not enough.
 pub fn happened_before(trace: &Trace, a: RecordId, b: RecordId) -> bool {
     let (first, second) = (trace.record(a), trace.record(b));
-    if a >= b || first.node == NO_NODE || second.node == NO_NODE {
+    if a >= b || first.node_id().is_none() || second.node_id().is_none() {
         return false;
     }
     let process = usize::from(first.node);
@@ -73,7 +73,7 @@ pub fn step_input(trace: &Trace, id: RecordId) -> Option<RecordId> {
 /// The message that a record sends, receives or loses, or else the one whose arrival led to the
 /// record.
 pub fn related_message(trace: &Trace, id: RecordId) -> Option<MessageId> {
-    let message_of = |id| Some(trace.record(id).message).filter(|&message| message != NONE);
+    let message_of = |id| trace.record(id).message_id();
     message_of(id).or_else(|| message_of(step_input(trace, id)?))
 }
 
@@ -95,7 +95,7 @@ pub fn receive_or_drop_record(
 /// none.
 pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     let start = trace.record(a);
-    if start.node == NO_NODE || (a != b && !happened_before(trace, a, b)) {
+    if start.node_id().is_none() || (a != b && !happened_before(trace, a, b)) {
         return Vec::new();
     }
     let mut path = vec![b];
@@ -107,7 +107,7 @@ pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
             path.push(a);
             break;
         }
-        let by_message = (record.kind == RecordKind::Receive && record.cause != NONE)
+        let by_message = (record.kind == RecordKind::Receive && record.cause_id().is_some())
             .then_some(record.cause)
             .filter(|&send| send == a || happened_before(trace, a, send));
         let Some(next) = by_message.or_else(|| previous_event(trace, current)) else {
@@ -171,12 +171,11 @@ pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
             ended_outside: false,
         })
         .collect();
-    for id in 0..trace.len() {
-        let record = trace.record(id);
+    for (id, record) in trace.iter() {
         // The link layer retransmits lost frames, so their messages are still in transit.
         let ends_here = record.kind == RecordKind::Receive
             || record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
-        if !ends_here || record.message == NONE {
+        if !ends_here || record.message_id().is_none() {
             continue;
         }
         let to = usize::from(trace.message(record.message).to);

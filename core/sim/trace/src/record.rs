@@ -4,10 +4,11 @@
 
 use crate::frame::Band;
 use borsh::BorshSerialize;
-use lightcone_base::ids::{MessageId, NONE, NodeId, RecordId};
+use lightcone_base::ids::{MessageId, NO_NODE, NONE, NodeId, RecordId};
 use lightcone_base::shared_vec::LargeSharedVec;
 use serde::Serialize;
 use std::collections::BTreeSet;
+use std::ops::Range;
 use strum::VariantArray;
 
 /// The kinds of records, as in the trace format.
@@ -115,7 +116,7 @@ pub struct Record {
     /// Index into the log of details, or [`NONE`].
     #[borsh(skip)]
     pub detail: u32,
-    /// [`NO_NODE`](super::NO_NODE) for network records.
+    /// [`NO_NODE`] for network records.
     pub node: NodeId,
     /// For a send: the number of messages. For a receive or drop: which copy, counted from 1.
     pub count: u16,
@@ -123,6 +124,27 @@ pub struct Record {
     /// For a drop: the [`DropReason`], possibly with the `LAYER_LINK` flag. For a timeout: 1 if the
     /// user fired it.
     pub code: u8,
+}
+
+// The fields hold sentinels because an `Option` would make each of them twice as large.
+impl Record {
+    /// The record that led to this one: a receive's send, or an effect's input.
+    #[inline]
+    pub fn cause_id(&self) -> Option<RecordId> {
+        (self.cause != NONE).then_some(self.cause)
+    }
+
+    /// The message of a receive or a drop, or the first one of a send.
+    #[inline]
+    pub fn message_id(&self) -> Option<MessageId> {
+        (self.message != NONE).then_some(self.message)
+    }
+
+    /// The process; `None` for a record of the network.
+    #[inline]
+    pub fn node_id(&self) -> Option<NodeId> {
+        (self.node != NO_NODE).then_some(self.node)
+    }
 }
 
 /// The envelope of a message. The machine stores its content.
@@ -185,6 +207,26 @@ impl Trace {
 
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
+    }
+
+    /// The ids of all records that have not been discarded.
+    pub fn ids(&self) -> Range<RecordId> {
+        self.first()..self.len()
+    }
+
+    /// Those records with their ids, in order.
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = (RecordId, &Record)> + Clone {
+        self.ids().map(|id| (id, self.record(id)))
+    }
+
+    /// Those records without their ids.
+    pub fn records(&self) -> impl DoubleEndedIterator<Item = &Record> + Clone {
+        self.ids().map(|id| self.record(id))
+    }
+
+    /// The ids of those records that are of one kind.
+    pub fn ids_of(&self, kind: RecordKind) -> impl DoubleEndedIterator<Item = RecordId> + Clone {
+        self.ids().filter(move |&id| self.record(id).kind == kind)
     }
 
     /// Time of the last record; 0 if the trace is empty.

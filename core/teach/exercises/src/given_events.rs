@@ -6,8 +6,7 @@ use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{ExerciseKind, LabExercise, Value};
 use lightcone_trace::{
-    Action, LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, Trace,
-    causality,
+    Action, LAYER_LINK, MessageId, NodeId, Record, RecordId, RecordKind, Trace, causality,
 };
 use std::collections::BTreeMap;
 
@@ -110,7 +109,7 @@ pub(super) fn first_mismatched_setting(
 /// is needed.
 pub(super) fn rerun_showing_subject(run: &Run) -> Option<Run> {
     let (trace, scenario) = (run.trace(), run.scenario());
-    let first = (0..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Request)?;
+    let first = trace.ids_of(RecordKind::Request).next()?;
     let next = scenario
         .with_setup_field(
             scenario.lab.spec().shows?,
@@ -138,7 +137,7 @@ fn request_subject(action: &Action) -> Option<String> {
 pub(super) fn has_nonzero_initial_clock(run: &Run) -> bool {
     let trace = run.trace();
     let first = |node: NodeId| {
-        let mut own_records = (0..trace.len()).filter(|id| trace.record(*id).node == node);
+        let mut own_records = trace.ids().filter(|id| trace.record(*id).node == node);
         own_records
             .find_map(|id| run.own_clock(id))
             .is_some_and(|(before, _)| before.iter().any(|count| *count > 0))
@@ -163,8 +162,7 @@ fn request_label(action: &Action) -> Option<String> {
 /// rules do not cover faults.
 fn first_events(trace: &Trace, max_events: usize, stop_at_fault: bool) -> Vec<RecordId> {
     let mut records = Vec::new();
-    for id in 0..trace.len() {
-        let record = trace.record(id);
+    for (id, record) in trace.iter() {
         if stop_at_fault
             && matches!(
                 record.kind,
@@ -173,11 +171,13 @@ fn first_events(trace: &Trace, max_events: usize, stop_at_fault: bool) -> Vec<Re
         {
             break;
         }
-        if !causality::is_event(record) || record.node == NO_NODE {
+        if !causality::is_event(record) || record.node_id().is_none() {
             continue;
         }
         let sent = |message: MessageId| records.contains(&trace.message(message).send);
-        if record.kind == RecordKind::Receive && (record.message == NONE || !sent(record.message)) {
+        if record.kind == RecordKind::Receive
+            && (record.message_id().is_none() || !sent(record.message))
+        {
             break;
         }
         records.push(id);
@@ -193,8 +193,8 @@ fn first_sequential_requests(run: &Run, max_events: usize) -> Vec<RecordId> {
     let trace = run.trace();
     let (mut records, mut answered): (Vec<RecordId>, usize) = (Vec::new(), 0);
     let subject_of = |id: RecordId| run.action_of(id).and_then(request_subject);
-    for id in 0..trace.len() {
-        match trace.record(id).kind {
+    for (id, record) in trace.iter() {
+        match record.kind {
             RecordKind::Reply => answered += 1,
             RecordKind::Crash | RecordKind::Pause | RecordKind::Drop => break,
             RecordKind::Request if records.len() == max_events || answered != records.len() => {
@@ -231,7 +231,7 @@ fn message_ids(record: &Record) -> std::ops::Range<MessageId> {
         RecordKind::Receive => 1,
         _ => 0,
     };
-    if record.message == NONE {
+    if record.message_id().is_none() {
         0..0
     } else {
         record.message..record.message.saturating_add(count)
@@ -283,10 +283,10 @@ fn given_messages(
 /// number.
 pub(super) fn multicast_names(run: &Run) -> BTreeMap<(NodeId, u64), String> {
     let mut names = BTreeMap::new();
-    for id in 0..run.trace().len() {
+    for (id, record) in run.trace().iter() {
         if let Some(item) = run
             .application_message(id)
-            .filter(|_| run.trace().record(id).kind == RecordKind::Send)
+            .filter(|_| record.kind == RecordKind::Send)
         {
             let count = names.len();
             names.entry(item).or_insert_with(|| multicast_letter(count));

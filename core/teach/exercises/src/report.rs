@@ -50,7 +50,8 @@ fn find_event(run: &Run, name: &str) -> Option<RecordId> {
     let is_own = |id: &RecordId| {
         usize::from(trace.record(*id).node) == node && causality::is_event(trace.record(*id))
     };
-    (0..trace.len())
+    trace
+        .ids()
         .filter(is_own)
         .nth(number.parse::<usize>().ok()?.checked_sub(1)?)
 }

@@ -7,7 +7,7 @@
 mod failure;
 mod report;
 
-pub use report::{FailingRun, TestReport, TestResult, TestStatus};
+pub use report::{FailingRun, NOT_CHECKED_NOTE, TestReport, TestResult, TestStatus};
 
 use lightcone_base::format::identifier_to_words;
 use lightcone_engine::Run;
@@ -19,7 +19,6 @@ use lightcone_program::{
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;
 use lightcone_spec::ProgramError;
-use report::NOT_CHECKED_NOTE;
 use std::collections::VecDeque;
 
 /// The name of the test that searches, which a program without a tests file has.
@@ -35,18 +34,37 @@ pub enum InputError {
     Tests(ProgramError),
 }
 
+/// How much the runs of a test have checked so far.
+#[derive(Default)]
+struct Coverage {
+    lacks_rule: bool,
+    notes: Vec<String>,
+}
+
+impl Coverage {
+    /// The status if no run fails.
+    fn into_status(self) -> TestStatus {
+        let notes = self.notes;
+        if self.lacks_rule {
+            TestStatus::Unchecked { notes }
+        } else {
+            TestStatus::Passed { notes }
+        }
+    }
+}
+
 /// What is left to do for a test.
 enum Task {
     /// Runs the scenario itself, and then its variations.
     Scenario {
         scenario: Scenario,
         options: TestOptions,
-        notes: Vec<String>,
+        coverage: Coverage,
     },
     Search {
         search: Box<Search>,
         batch: Vec<RunResult>,
-        notes: Vec<String>,
+        coverage: Coverage,
     },
     Shrink {
         original: Scenario,
@@ -140,7 +158,7 @@ impl TestRunner {
                 scenario: Scenario::parse(&builtin.json(), &[*lab])
                     .expect("loading has checked the scenario"),
                 options: case.options.clone(),
-                notes: Vec::new(),
+                coverage: Coverage::default(),
             },
             (scenario, _) => Task::Finish(TestStatus::Failed {
                 explain: scenario.clone().err().unwrap_or_default(),
@@ -162,15 +180,18 @@ impl TestRunner {
 
     fn add_search(&mut self, lab: &'static dyn Lab) {
         let search = Box::new(Search::new(Scenario::empty(lab)));
-        let mut notes = explore::describe_search_scope(lab.spec());
-        if lab.spec().rules.iter().all(|rule| rule.name == NO_ERRORS) {
+        let mut coverage = Coverage {
+            lacks_rule: lab.spec().rules.iter().all(|rule| rule.name == NO_ERRORS),
+            notes: explore::describe_search_scope(lab.spec()),
+        };
+        if coverage.lacks_rule {
             let advice = "Add a rule named always_… or finally_…, or use a tests file.";
-            notes.splice(..0, [NOT_CHECKED_NOTE.into(), advice.into()]);
+            coverage.notes.insert(0, advice.into());
         }
         self.tasks.push_back(Task::Search {
             search,
             batch: Vec::new(),
-            notes,
+            coverage,
         });
         self.report.tests.push(TestResult {
             name: SEARCH_TEST.into(),
@@ -239,13 +260,13 @@ impl CurrentTest<'_> {
             Task::Scenario {
                 scenario,
                 options,
-                notes,
-            } => self.run_scenario(scenario, options, notes),
+                coverage,
+            } => self.run_scenario(scenario, options, coverage),
             Task::Search {
                 search,
                 batch,
-                notes,
-            } => self.search(search, batch, notes),
+                coverage,
+            } => self.search(search, batch, coverage),
             Task::Shrink {
                 original,
                 mut shrinker,
@@ -261,7 +282,7 @@ impl CurrentTest<'_> {
         &mut self,
         scenario: Scenario,
         options: TestOptions,
-        mut notes: Vec<String>,
+        mut coverage: Coverage,
     ) -> Task {
         let mut run = match self.result.runs {
             0 => lightcone_engine::run(scenario.clone()),
@@ -316,7 +337,8 @@ impl CurrentTest<'_> {
                     unchecked.reason
                 )
             };
-            notes.push(NOT_CHECKED_NOTE.into());
+            coverage.lacks_rule = true;
+            let notes = &mut coverage.notes;
             notes.extend(run.unchecked_rules().into_iter().map(note));
             notes.extend(
                 run.broken_assumptions()
@@ -325,15 +347,15 @@ impl CurrentTest<'_> {
             );
         }
         if !is_ignored && has_checked_rule(&run) {
-            notes.retain(|note| note != NOT_CHECKED_NOTE);
+            coverage.lacks_rule = false;
         }
         match self.result.runs < self.result.max_runs {
             true => Task::Scenario {
                 scenario,
                 options,
-                notes,
+                coverage,
             },
-            false => Task::Finish(TestStatus::Passed { notes }),
+            false => Task::Finish(coverage.into_status()),
         }
     }
 
@@ -341,7 +363,7 @@ impl CurrentTest<'_> {
         &mut self,
         mut search: Box<Search>,
         mut batch: Vec<RunResult>,
-        notes: Vec<String>,
+        coverage: Coverage,
     ) -> Task {
         let attempt = search.attempt(self.result.runs.into());
         self.result.runs += 1;
@@ -352,7 +374,7 @@ impl CurrentTest<'_> {
             );
         }
         if self.result.runs == self.result.max_runs {
-            return Task::Finish(TestStatus::Passed { notes });
+            return Task::Finish(coverage.into_status());
         }
         batch.push(attempt);
         if batch.len() as u64 == BATCH_SIZE {
@@ -361,7 +383,7 @@ impl CurrentTest<'_> {
         Task::Search {
             search,
             batch,
-            notes,
+            coverage,
         }
     }
 

@@ -3,9 +3,8 @@
 use lightcone_base::format::pluralize;
 use serde::{Deserialize, Serialize};
 
-/// The first note of a test that has checked no rule. [`TestStatus`] is released, so it cannot get
-/// a variant for that.
-pub(crate) const NOT_CHECKED_NOTE: &str =
+/// What to tell the user about [`TestStatus::Unchecked`].
+pub const NOT_CHECKED_NOTE: &str =
     "No rule was checked, so this only shows that no handler raised an exception.";
 
 /// The results so far, in the order of the tests.
@@ -30,6 +29,10 @@ pub enum TestStatus {
     Pending,
     /// `notes` are sentences about what was left out.
     Passed {
+        notes: Vec<String>,
+    },
+    /// No handler has raised an exception, but no rule was checked either.
+    Unchecked {
         notes: Vec<String>,
     },
     /// There is no run if the program does not load, lacks an operation, or fails by not violating
@@ -59,12 +62,24 @@ impl TestResult {
     /// Whether it earns its points. Show a tick only if it is not also
     /// [unchecked](TestResult::is_unchecked).
     pub fn passed(&self) -> bool {
-        matches!(self.status, TestStatus::Passed { .. })
+        matches!(
+            self.status,
+            TestStatus::Passed { .. } | TestStatus::Unchecked { .. }
+        )
     }
 
     /// Whether it has ended without an exception, but also without checking any rule.
     pub fn is_unchecked(&self) -> bool {
-        matches!(&self.status, TestStatus::Passed { notes } if notes.iter().any(|note| note == NOT_CHECKED_NOTE))
+        matches!(self.status, TestStatus::Unchecked { .. })
+    }
+
+    /// The sentences about what a test that has not failed left out.
+    pub fn notes(&self) -> Vec<String> {
+        match &self.status {
+            TestStatus::Passed { notes } => notes.clone(),
+            TestStatus::Unchecked { notes } => [&[NOT_CHECKED_NOTE.into()], &notes[..]].concat(),
+            TestStatus::Pending | TestStatus::Failed { .. } => Vec::new(),
+        }
     }
 
     pub fn points(&self) -> f64 {

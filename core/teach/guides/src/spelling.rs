@@ -38,7 +38,7 @@ pub(crate) fn check_label_spelling(
     }
     let mut is_known_in = |run: &Run| {
         records_processed.update(|records_processed| records_processed + run.trace().len());
-        (0..run.trace().len()).any(|id| is_known_after(&run.label(id)))
+        run.trace().ids().any(|id| is_known_after(&run.label(id)))
     };
     let builtins = spec.scenarios.iter().filter(|_| spec.program.is_none());
     let mut samples = builtins

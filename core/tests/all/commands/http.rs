@@ -383,6 +383,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn lines_with_a_valid_prefix_do_not_panic(
         method in "GET|POST|P", node in "S1|S2|ann|S", path in "/(read|write|consume|acquire|metrics)?",
         rest in "[/?&=%+a-z0-9{}\":ä \\[\\],]{0,40}",

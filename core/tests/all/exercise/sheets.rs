@@ -2,11 +2,11 @@
 
 use super::{all_kinds, exercise_params, verify_answers};
 use crate::common::scaled_cases;
-use lightcone_core::diagram::svg::write_plain;
-use lightcone_core::diagram::theme::Theme;
 use lightcone_core::exercises::{Edition, Exercise, ExerciseParams, Level, Message};
 use lightcone_core::labs;
 use lightcone_core::spec::ExerciseKind;
+use lightcone_diagram::svg::write_plain;
+use lightcone_diagram::theme::Theme;
 
 type Point = (f64, f64);
 
@@ -255,6 +255,7 @@ fn sheets_of_edition_1_are_correct_and_legible() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn sheets_of_edition_2_are_correct_legible_and_even() {
     check_edition(Edition::Second);
 }
@@ -270,6 +271,7 @@ fn a_long_arrow_keeps_clear_of_the_event_just_before_its_target() {
 /// Lecturers hold printed keys. If this fails, restore the old behaviour and add an edition; do not
 /// change the sums.
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn an_edition_keeps_its_questions_and_answers() {
     let checksum = |edition: Edition| {
         let mut sum = 0_u32;

@@ -1,15 +1,15 @@
 //! "Why?" and the three steps of a violation, over all built-in scenarios.
 
 use crate::common::builtin_scenario;
-use lightcone_core::diagram::tooltips::describe_message;
-use lightcone_core::diagram::violation_summary;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
+use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::explanation::{
     ARROWS_MAX, Explanation, Question, Topic, first_sentence,
 };
 use lightcone_core::trace::frame::{Ballot, Cell, CellStyle, Chip, ChipStyle, Highlight, Panel};
-use lightcone_core::trace::{NONE, RecordKind};
+use lightcone_diagram::tooltips::describe_message;
+use lightcone_diagram::violation_summary;
 use std::collections::BTreeSet;
 
 /// Records to check per scenario, and moments at which to check its views.
@@ -165,6 +165,7 @@ fn assert_explanation_matches_trace(run: &Run, end: u32, explanation: &Explanati
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_waiting_panel_item_has_an_explanation() {
     let mut labs = BTreeSet::new();
     for name in builtin_scenario_names() {
@@ -203,6 +204,7 @@ fn every_waiting_panel_item_has_an_explanation() {
 
 /// A click can come from a view of an earlier moment, or of the previous run.
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_stale_question_refers_only_to_the_past() {
     let topics = [
         Topic::Held,
@@ -233,10 +235,13 @@ fn a_stale_question_refers_only_to_the_past() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_loss_rejection_and_election_has_an_explanation() {
     for name in builtin_scenario_names() {
         let run = run_builtin(&name);
-        for id in (0..run.trace().len())
+        for id in run
+            .trace()
+            .ids()
             .filter(|&id| run.trace().record(id).kind != RecordKind::Violation)
         {
             let (record, label) = (run.trace().record(id), run.label(id));
@@ -264,7 +269,7 @@ fn every_loss_rejection_and_election_has_an_explanation() {
             assert_explanation_matches_trace(&run, id + 1, &explanation, &name);
             assert!(
                 record.kind != RecordKind::Drop
-                    || record.message == NONE
+                    || record.message_id().is_none()
                     || explanation.arrows.contains(&record.message),
                 "{name}: {id}"
             );
@@ -280,7 +285,8 @@ fn a_second_delivery_is_explained_by_the_first() {
     };
     let explanation = run
         .explain(
-            (0..run.trace().len())
+            run.trace()
+                .ids()
                 .find(is_second)
                 .expect("a second delivery"),
         )

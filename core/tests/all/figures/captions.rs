@@ -2,8 +2,8 @@
 
 use crate::common::{builtin_scenario, parse_scenario};
 use lightcone_core::engine::run;
-use lightcone_core::export::picture::caption_words;
 use lightcone_core::script::compile;
+use lightcone_export::picture::caption_words;
 
 fn caption(script: &str) -> String {
     caption_words(&run(compile(script, None).unwrap().scenario), None)

@@ -1,11 +1,11 @@
 //! Figures attribute partitions, losses, delays and violations to the right lanes and arrows.
 
 use crate::common::{preset_figure, run_builtin_with_index, scene_texts};
-use lightcone_core::diagram::scene::{Point, Scene, Shape};
-use lightcone_core::diagram::theme::ColourRole;
-use lightcone_core::diagram::{DiagramIndex, FigurePreset};
 use lightcone_core::engine::run;
 use lightcone_core::script::compile;
+use lightcone_diagram::scene::{Point, Scene, Shape};
+use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::{DiagramIndex, FigurePreset};
 
 fn figure(lines: &[&str]) -> Scene {
     let run = run(compile(&lines.join("\n"), None).unwrap().scenario);

@@ -1,16 +1,16 @@
 //! A figure contains the steps of its scenario.
 
 use crate::common::{parse_scenario, run_builtin_with_index, run_with_index, sampled_cases};
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{
-    Axis, DiagramIndex, FigurePreset, ResolvedSteps, figure_view, lay_out, svg,
-};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::story::Story;
-use lightcone_core::export::picture::{caption_words, lay_out_with_caption};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
+    Axis, DiagramIndex, FigurePreset, ResolvedSteps, figure_view, lay_out, svg,
+};
+use lightcone_export::picture::{caption_words, lay_out_with_caption};
 use lightcone_guides::language::EventRef;
 
 fn figure_svg(run: &Run, index: &DiagramIndex, preset: FigurePreset) -> String {
@@ -47,6 +47,7 @@ fn is_event_visible(svg: &str, id: RecordId) -> bool {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_steps_of_every_scenario_find_their_events_in_order() {
     for lab in LABS {
         for builtin in lab.spec().scenarios {

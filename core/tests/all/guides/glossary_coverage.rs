@@ -79,7 +79,7 @@ impl LabTexts {
     }
 
     fn add_records(&mut self, run: &Run) {
-        for id in 0..run.trace().len() {
+        for (id, record) in run.trace().iter() {
             // Requests contain user input, and their operation names are collected from the tables.
             let is_request = matches!(
                 run.action_of(id),
@@ -88,7 +88,7 @@ impl LabTexts {
             if !is_request {
                 self.labels.insert(without_numbers(&run.label(id)));
             }
-            if run.trace().record(id).kind != RecordKind::Boot
+            if record.kind != RecordKind::Boot
                 && let Some((why, source)) = run.rule_for_event(id)
             {
                 self.explanations
@@ -291,6 +291,7 @@ fn collect_string_literals(folder: &Path, texts: &mut Vec<String>) {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_term_of_a_lab_is_explained() {
     let glossary = built_glossary();
     let mut unexplained = BTreeSet::new();
@@ -331,6 +332,7 @@ fn every_term_of_a_lab_is_explained() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_entry_is_used() {
     let glossary = built_glossary();
     let mut on_the_page = Vec::new();

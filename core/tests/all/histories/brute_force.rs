@@ -339,6 +339,7 @@ fn verdicts_agree_with_a_search_over_all_orders() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn causal_verdicts_agree_with_a_search_over_all_orders() {
     let (mut answers, mut causal_only_count) = (BTreeMap::new(), 0);
     for seed in 0..scaled_cases(3_000).max(3_000) {

@@ -5,10 +5,10 @@ use lightcone_core::consistency::{
     Consistency, Model, SearchLimits, Verdict, check_history, format_report, parse_history,
 };
 use lightcone_core::engine::{Run, run};
-use lightcone_core::export::history;
 use lightcone_core::labs::find;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::{ActionTime, PlannedAction};
+use lightcone_export::history;
 use std::collections::BTreeMap;
 
 /// Random runs of each lab with nothing broken.

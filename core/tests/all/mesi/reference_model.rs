@@ -527,6 +527,7 @@ fn compare_bus_with_model(config: CoherenceConfig, table: &str, seed: u64) -> u6
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn tables_and_the_simulated_bus_agree_on_states_counters_and_data() {
     for (family, supplier, table) in all_protocols() {
         // MOESI and MESIF have no other reference, so they get the full number of runs.

@@ -217,7 +217,7 @@ fn invalid_input_is_rejected_with_its_path() {
 }
 
 fn replies(run: &Run) -> Vec<Value> {
-    let all = (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Reply);
+    let all = run.trace().ids_of(RecordKind::Reply);
     all.map(|id| serde_json::from_str(&run.data(id)).expect("the text is valid JSON"))
         .collect()
 }
@@ -274,6 +274,7 @@ fn http_requests_equal_their_operations() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_mix_of_ten_thousand_accesses_follows_from_the_seed() {
     let mix = |seed: u64, write: u64, shared: u64| {
         parse_scenario(&format!(

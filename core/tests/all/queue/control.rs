@@ -45,8 +45,7 @@ fn consumer_replies(max_receives: u32, steps: &[&str]) -> String {
             &json!({"auto_ack": false, "max_receives": max_receives, "storage": storage}),
             steps,
         );
-        let ids =
-            (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Reply);
+        let ids = run.trace().ids_of(RecordKind::Reply);
         ids.map(|id| run.label(id))
             .filter(|label| !label.ends_with("confirmed"))
             .collect::<Vec<_>>()
@@ -187,7 +186,8 @@ fn a_producer_waits_for_all_unsuspected_replicas_and_for_the_minimum() {
     ];
     let mut run = play(&json!({"replicas": 3, "min_replicas": 2}), &steps);
     assert!(
-        (0..run.trace().len())
+        run.trace()
+            .ids()
             .filter_map(|id| run.rule_for_event(id))
             .any(|why| why.0.contains("none can go to b1 or b3"))
     );
@@ -222,7 +222,8 @@ fn replies_with_minimum(acks: &str, steps: &[&str]) -> String {
     let is_reply = |id: &u32| {
         run.trace().record(*id).kind == RecordKind::Reply && run.trace().record(*id).at_us < end_us
     };
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .filter(is_reply)
         .map(|id| run.label(id))
         .collect::<Vec<_>>()

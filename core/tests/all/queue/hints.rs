@@ -10,7 +10,7 @@ fn hints_of(scenario_id: &str) -> (Vec<Hint>, Vec<TrackHint>) {
     let run = lightcone_engine::run(scenario(scenario_id));
     let (_, mut source) = run.start_hints().expect("the lab has hints");
     let (mut hints, mut tracks) = (Vec::new(), Vec::new());
-    for id in 0..run.trace().len() {
+    for id in run.trace().ids() {
         let changes = run.trace().bands.iter_from(0);
         let last = changes
             .filter(|change| change.record <= id && change.node == run.trace().record(id).node)

@@ -48,7 +48,8 @@ fn workload(op: &str, nodes: &str, count: u32, every_ms: u32) -> String {
 }
 
 fn trace_lines(run: &Run) -> Vec<Value> {
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .map(|id| serde_json::from_str(&run.json_line(id)).expect("the text is valid JSON"))
         .collect()
 }

@@ -79,7 +79,10 @@ fn steps_and_explanations_say_what_moves() {
     ];
     let stories = lines.map(|lines| {
         let run = run_lines(parse, "queue", DEGREES, lines);
-        let rules = (0..run.trace().len()).filter_map(|id| Some(run.rule_for_event(id)?.0 + "\n"));
+        let rules = run
+            .trace()
+            .ids()
+            .filter_map(|id| Some(run.rule_for_event(id)?.0 + "\n"));
         story_text(&run)
             + &rules
                 .filter(|rule| rule.contains(" is at "))

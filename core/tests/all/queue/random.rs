@@ -51,9 +51,7 @@ fn random_runs_with_faults_satisfy_all_rules() {
     for seed in 0..scaled_cases(100).max(10) {
         let run = run_and_settle(busy_scenario(seed));
         assert_eq!(run.violations(), [], "{}", busy_scenario(seed).to_json());
-        for id in
-            (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Reply)
-        {
+        for id in run.trace().ids_of(RecordKind::Reply) {
             let label = run.label(id);
             counts
                 .iter_mut()

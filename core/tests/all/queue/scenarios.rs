@@ -34,8 +34,7 @@ fn every_scenario_satisfies_the_rules_or_violates_the_intended_one() {
             run_and_settle(scenario)
         };
         let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
-        let refused =
-            (0..run.trace().len()).find(|id| run.trace().record(*id).kind == RecordKind::Refused);
+        let refused = run.trace().ids_of(RecordKind::Refused).next();
         assert_eq!(refused, None, "{}", builtin.id);
         match switch {
             Some(switch) => assert!(

@@ -37,6 +37,14 @@ fn lower_layers_of_the_page_do_not_use_higher_ones() {
     assert!(!uses(&sources(&["web/src/ui"]), &["crate::ui"]).is_empty());
 }
 
+#[test]
+fn the_library_lists_its_exports() {
+    let facade = sources(&["core/src"]);
+    assert_eq!(uses(&facade, &["::*", "{*", " *,"]), [""; 0]);
+    // An inner module would export whatever is added to it.
+    assert_eq!(uses(&facade, &["pub use {", "pub extern crate"]), [""; 0]);
+}
+
 /// The lines of code that contain one of the texts.
 fn uses(files: &[(String, String)], texts: &[&str]) -> Vec<String> {
     let lines = files

@@ -72,7 +72,7 @@ fn lamport_clocks_continue_from_the_given_clocks() {
         (r#"{"A":[1,4],"B":4}"#, [6, 7, 8]),
     ] {
         let run = run(&format!("set clocks={clocks}\nA: send m\nB: recv m, e"));
-        let records = (0..run.trace().len()).map(|id| run.trace().record(id));
+        let records = run.trace().records();
         let events = records.filter(|record| record.kind.ticks());
         assert_eq!(Vec::from_iter(events.map(|event| event.lamport)), expected);
     }

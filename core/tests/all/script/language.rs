@@ -149,6 +149,7 @@ fn the_processes_grow_to_include_those_that_are_named() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn an_error_has_its_line_its_column_and_what_would_work() {
     assert_error(
         "lab boat",

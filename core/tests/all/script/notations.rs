@@ -5,7 +5,7 @@ fn rows_give_each_named_event_its_clocks() {
     let run = run(
         "P0: a, b send m, c recv n\nP1: d recv m, e send n, f send late to P0\nP2: g recv n, h recv m",
     );
-    let named = (0..run.trace().len()).filter_map(|id| {
+    let named = run.trace().ids().filter_map(|id| {
         Some(format!(
             "{}{:?}",
             run.event_name(id)?,

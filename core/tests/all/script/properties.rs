@@ -69,6 +69,7 @@ proptest! {
     #![proptest_config(config(40_000))]
 
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn any_text_gives_a_run_that_prints_or_an_error_at_a_line(
         start in select(vec!["", "P1 send P2 a\nP2 recv a\n", "A: a send m\nB: recv m\n", "p0: s1\np1: r1\n", "A -> B: x\n", "at 5: P1 local\nwait 5\n"]),
         edits in prop::collection::vec((any::<Index>(), select(WORDS.split(' ').collect::<Vec<_>>()), select(vec![" ", " ", "\n", ""])), 1..5),

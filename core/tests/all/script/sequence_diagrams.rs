@@ -1,7 +1,7 @@
 use super::*;
-use lightcone_core::export::{mermaid, plantuml};
 use lightcone_core::labs::{LABS, parse};
 use lightcone_core::script::is_script;
+use lightcone_export::{mermaid, plantuml};
 
 /// The lanes, then each message that arrives (`>`) or is lost (`x`), between lane numbers.
 #[track_caller]
@@ -9,7 +9,7 @@ fn assert_read(text: &str, expected: &str) {
     assert!(is_script(text), "{text}");
     let run = run(text);
     let mut outline = run.display_names().join("|");
-    for record in (0..run.trace().len()).map(|id| run.trace().record(id)) {
+    for record in run.trace().records() {
         let sign = match record.kind {
             RecordKind::Receive => '>',
             RecordKind::Drop => 'x',
@@ -126,6 +126,7 @@ fn an_unreadable_line_is_refused_and_makes_no_lane() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn exports_of_every_lab_open_with_the_same_lanes() {
     const EXPORTED_RECORDS_MAX: RecordId = 300;
     for lab in LABS {

@@ -9,6 +9,7 @@ use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_typed_script_means_its_plain_form_or_is_refused() {
     let mut header = String::new();
     for case in include_str!("typed.txt").lines().skip(1) {

@@ -215,7 +215,7 @@ fn an_acknowledgement_interrupted_by_a_crash_is_sent_on_restart() {
         at(100, &node_action("restart", "P2")),
     ];
     let run = assert_transcript("crash-owed", DEFAULT_SETUP, &actions);
-    let ack = (0..run.trace().len()).find(|&id| {
+    let ack = run.trace().ids().find(|&id| {
         let record = run.trace().record(id);
         record.kind == RecordKind::Send && record.node == 1
     });
@@ -235,7 +235,9 @@ fn a_crash_between_two_deliveries_leaves_the_second_for_the_restart() {
         at(5, &link_action("P3", "P2", "\"delay_ms\":60")),
     ];
     let uninterrupted = run(scenario(DEFAULT_SETUP, &actions));
-    let first = (0..uninterrupted.trace().len())
+    let first = uninterrupted
+        .trace()
+        .ids()
         .find(|&id| {
             uninterrupted.trace().record(id).kind == RecordKind::Deliver
                 && uninterrupted.trace().record(id).node == 1
@@ -377,8 +379,7 @@ fn only_broken_built_in_scenarios_violate_rules() {
         );
         assert_eq!(builtin.id.starts_with("broken-"), broken, "{}", builtin.id);
         let mut run = run(scenario);
-        let refused =
-            (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == RecordKind::Refused);
+        let refused = run.trace().ids_of(RecordKind::Refused);
         assert_eq!(refused.count(), 0, "{}", builtin.id);
         if broken {
             run.settle();

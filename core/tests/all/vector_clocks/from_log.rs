@@ -22,7 +22,9 @@ fn the_scenario_preserves_the_logs_happened_before_order() {
         "From a log: P1 is anna, P2 is ben, P3 is cleo"
     );
     let run = lightcone_engine::run(scenario);
-    let events: Vec<u32> = (0..run.trace().len())
+    let events: Vec<u32> = run
+        .trace()
+        .ids()
         .filter(|id| run.trace().record(*id).kind.ticks())
         .collect();
     assert_eq!(events.len(), execution.events.len());

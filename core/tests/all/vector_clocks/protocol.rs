@@ -268,7 +268,8 @@ fn broken_no_tick_on_receive_is_caught_at_the_first_receive() {
 }
 
 fn count_records(run: &Run, kind: &str) -> usize {
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .filter(|&id| run.trace().record(id).kind.name() == kind)
         .count()
 }

@@ -146,7 +146,7 @@ fn idle_lanes(a: &Run, b: &Run) -> Vec<NodeId> {
     let count = a.names().len();
     let mut idle = Vec::from_iter(0..count as NodeId);
     for trace in [a.trace(), b.trace()] {
-        let records = (0..trace.len()).map(|id| trace.record(id));
+        let records = trace.records();
         for record in records.filter(|record| record.kind.ticks() || record.at_us > 0) {
             idle.retain(|node| *node != record.node);
         }

@@ -2,7 +2,7 @@
 
 use crate::session::{ScenarioCacheKey, Session};
 use lightcone_base::json::{JsonObject, list, millis_text};
-use lightcone_trace::{NO_NODE, RecordId};
+use lightcone_trace::RecordId;
 
 /// The last state sent.
 #[derive(Debug, Default)]
@@ -102,7 +102,7 @@ fn event_message(s: &Session, id: RecordId) -> String {
     o.int("event", id)
         .text("kind", record.kind.name())
         .raw("at_ms", &millis_text(record.at_us));
-    if record.node == NO_NODE {
+    if record.node_id().is_none() {
         o.raw("node", "null");
     } else {
         o.text("node", &s.run().names()[usize::from(record.node)]);

@@ -51,8 +51,11 @@ fn the_visible_range_exports_the_screen_without_the_cursor() {
 #[test]
 fn a_picture_of_the_past_has_every_message_where_the_screen_has_it() {
     let mut s = finished_session();
-    let send = (0..s.run().trace().len())
-        .find(|&id| s.run().trace().record(id).kind == RecordKind::Send)
+    let send = s
+        .run()
+        .trace()
+        .ids_of(RecordKind::Send)
+        .next()
         .expect("one");
     s.seek_time(s.run().trace().record(send).at_us as f64 + 5_000.0);
     let screen = lay_out(

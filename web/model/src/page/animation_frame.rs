@@ -169,7 +169,7 @@ impl Page {
             .question
             .ring_upcoming_events(session.run(), session.index(), &mut scene, &view);
         branches::paint_compared_run(self, session, &mut scene, &view);
-        self.canvases.scene.set_scale(view.scale);
+        self.canvases.scene.set_overview(view.overview);
         let moved = self.canvases.paint_diagram(scene, self.theme, 1.0);
         self.platform.animate_cluster(session);
         if let Some(embedder) = &self.parent_page {

@@ -258,8 +258,7 @@ fn drawn_requests(run: &Run) -> Vec<DrawnRequest> {
     }
     let trace = run.trace();
     let (mut requests, mut received) = (BTreeMap::new(), BTreeMap::new());
-    for id in 0..trace.len() {
-        let record = trace.record(id);
+    for (id, record) in trace.iter() {
         if let (RecordKind::Request, Some(Action::Request(request))) =
             (record.kind, run.action_of(id))
         {
@@ -362,7 +361,8 @@ pub fn unused_message_text(run: &Run) -> String {
 
 /// A name belongs to an event's number on its lane, which an edit can change.
 fn named_points(run: &Run) -> Vec<(LanePoint, String)> {
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .filter_map(|id| Some((lane_point_of(run, id)?, run.event_name(id)?.into())))
         .collect()
 }

@@ -1,7 +1,7 @@
 //! Fits the diagram to a short run before it plays, so that its lanes and its axis stay still.
 
 use super::{LaneSettings, ScenarioCacheKey};
-use lightcone_diagram::{Axis, AxisScale, DetailLevel, Framing};
+use lightcone_diagram::{Axis, DetailLevel, Framing};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 
@@ -79,5 +79,5 @@ impl FramingState {
 }
 
 pub(super) fn is_overview(framing: &Framing) -> bool {
-    framing.scale.as_deref().is_some_and(AxisScale::is_overview)
+    framing.overview.is_some()
 }

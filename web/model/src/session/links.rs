@@ -227,7 +227,7 @@ impl Session {
             let name = names.get(usize::from(record.node)).map(String::as_str);
             record.kind == kind && (process.is_none() || name == process)
         };
-        (0..trace.len()).filter(matches).nth(n)
+        trace.ids().filter(matches).nth(n)
     }
 
     /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden

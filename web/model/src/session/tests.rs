@@ -52,11 +52,7 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
         r#"{"request":{"node":"C1","op":"read","args":{"key":"k9"}}}"#,
     );
     let trace = caches.run.trace();
-    let count_kind = |kind| {
-        (0..trace.len())
-            .filter(|id| trace.record(*id).kind == kind)
-            .count()
-    };
+    let count_kind = |kind| trace.ids_of(kind).count();
     assert_eq!(
         count_kind(RecordKind::Reply),
         count_kind(RecordKind::Request),

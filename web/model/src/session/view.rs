@@ -432,6 +432,7 @@ impl Session {
             return;
         };
         view.scale.clone_from(&framing.scale);
+        view.overview.clone_from(&framing.overview);
         view.expanded = view.expanded_after_toggling(&framing.expanded);
         view.order = self.lanes();
     }
@@ -517,8 +518,8 @@ impl Session {
     pub(super) fn open_steps_showing(&self, id: RecordId) -> Vec<RecordId> {
         let is_closed = self
             .viewport
-            .scale()
-            .is_some_and(|scale| scale.representative(id).is_some());
+            .overview()
+            .is_some_and(|overview| overview.representative(id).is_some());
         if is_closed {
             vec![id]
         } else {

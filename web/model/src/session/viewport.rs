@@ -1,12 +1,13 @@
 //! The axis of the diagram, and the part of it that is in view.
 
 use lightcone_diagram::{
-    Axis, AxisScale, DefaultView, DiagramIndex, FIT_TOLERANCE, Framing, LOGICAL_STEP,
+    Axis, AxisScale, DefaultView, DiagramIndex, FIT_TOLERANCE, Framing, LOGICAL_STEP, OverviewPlan,
     range_with_margins,
 };
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// Room on either side of the steps when playback ends, as a fraction of their distance.
 const STORY_MARGIN_FRACTION: f64 = 0.06;
@@ -46,6 +47,7 @@ pub struct Viewport {
     logical_end: Option<f64>,
     /// The spacing of the story axis, and the length of the axis for which it was made.
     fitted: Option<(Rc<AxisScale>, f64)>,
+    overview: Option<Arc<OverviewPlan>>,
 }
 
 impl Viewport {
@@ -60,6 +62,7 @@ impl Viewport {
             returns_to_story: false,
             logical_end: None,
             fitted: None,
+            overview: None,
         }
     }
 
@@ -73,6 +76,7 @@ impl Viewport {
         let is_unzoomed = self.window == self.default_window(run) || self.has_natural_span();
         self.fitted =
             framing.and_then(|framing| Some((Rc::clone(framing.scale.as_ref()?), framing.axis_px)));
+        self.overview = framing.and_then(|framing| framing.overview.clone());
         self.logical_end = logical_end;
         is_unzoomed && !self.is_window_restored
     }
@@ -82,6 +86,10 @@ impl Viewport {
             .as_ref()
             .map(|(scale, _)| &**scale)
             .filter(|_| self.axis == Axis::Story)
+    }
+
+    pub(super) fn overview(&self) -> Option<&OverviewPlan> {
+        self.scale().and(self.overview.as_deref())
     }
 
     /// Converts axis units to the pixels of the scale, in which the picture is linear. Without a
@@ -282,7 +290,7 @@ impl Viewport {
     }
 
     pub fn is_overview(&self) -> bool {
-        self.scale().is_some_and(AxisScale::is_overview)
+        self.overview().is_some()
     }
 
     pub fn has_fitted_axis(&self) -> bool {
@@ -417,7 +425,7 @@ impl Viewport {
     pub(super) fn show_steps(&mut self, times_us: [u64; 2]) {
         let Some(scale) = self.scale() else { return };
         let [from, to] = times_us.map(|us| scale.px_at_time(us as f64));
-        if self.follows_cursor && !scale.is_overview() && self.fraction_of_px(from) < 0.0 {
+        if self.follows_cursor && !self.is_overview() && self.fraction_of_px(from) < 0.0 {
             let span = (to - from) * (1.0 + 2.0 * STORY_MARGIN_FRACTION);
             let span = span.max(self.px_at_fraction(1.0) - self.px_at_fraction(0.0));
             let start = (from - span * STORY_MARGIN_FRACTION)

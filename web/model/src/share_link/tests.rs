@@ -160,6 +160,7 @@ fn link_to(s: &Session) -> String {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_link_to_every_built_in_scenario_opens_the_same_run_and_the_same_picture() {
     for lab in labs::LABS {
         for builtin in lab.spec().scenarios {

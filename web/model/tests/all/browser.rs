@@ -1,11 +1,11 @@
 //! A simulated browser with a virtual clock. It records what leaves the page.
 
 use crate::network::Network;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::picture::source::decode_source;
 use lightcone_core::labs::BUILT_IN;
 use lightcone_core::scenario::Labs;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
+use lightcone_export::picture::source::decode_source;
 use lightcone_model::jobs::{Job, JobRunner, WorkerMessage};
 use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
 use lightcone_model::memory_trace::FileId;

@@ -3,7 +3,7 @@
 use crate::browser::{Browser, Device};
 use crate::helpers::shown_ms;
 use crate::tab::Tab;
-use lightcone_core::diagram::theme::Theme;
+use lightcone_diagram::theme::Theme;
 use lightcone_model::command::Command;
 use lightcone_model::program::ProgramCommand;
 

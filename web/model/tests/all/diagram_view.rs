@@ -3,7 +3,7 @@
 use crate::browser::{Browser, Device};
 use crate::helpers::{events, fields, locate, pause_at_ms, textbook};
 use crate::tab::Tab;
-use lightcone_core::diagram::Orientation;
+use lightcone_diagram::Orientation;
 use lightcone_model::command::{Command, ViewCommand};
 use lightcone_model::platform::Platform;
 use serde_json::json;
@@ -81,7 +81,7 @@ fn assert_marks_are_to_scale(lab: &str, scenario: &str) {
                 f64::from(locate(&tab, id)?.0),
             ))
         };
-        let marks: Vec<(f64, f64)> = (0..trace.len()).filter_map(mark).collect();
+        let marks: Vec<(f64, f64)> = trace.ids().filter_map(mark).collect();
         let context = format!("{link} at {} px", device.window_width);
         assert!(marks.len() > 10, "{context}");
         assert!(marks.is_sorted_by(|a, b| a.1 - 0.01 <= b.1), "{context}");
@@ -292,7 +292,7 @@ fn a_link_with_the_logical_axis_fills_the_width() {
 fn the_help_has_every_symbol_of_the_legend() {
     for lab in lightcone_core::labs::native_lab_ids() {
         let tab = Tab::at_end(lab, "intro");
-        let help = lightcone_core::diagram::legend::LegendSymbol::all(tab.session().index());
+        let help = lightcone_diagram::legend::LegendSymbol::all(tab.session().index());
         assert!(!tab.scene().legend.is_empty());
         assert!(
             tab.scene().legend.iter().all(|entry| help.contains(entry)),

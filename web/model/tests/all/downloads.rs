@@ -76,8 +76,7 @@ fn an_action_that_waits_for_the_interpreter_keeps_its_time() {
     tab.wait_ms(1_000.0);
     let crash_us = |tab: &Tab| {
         let session = tab.session();
-        let mut records =
-            (0..session.run().trace().len()).map(|id| session.run().trace().record(id));
+        let mut records = session.run().trace().records();
         records
             .find(|record| record.kind == RecordKind::Crash)
             .map(|record| record.at_us)
@@ -116,6 +115,7 @@ fn a_failed_download_keeps_the_run_and_the_pasted_text_for_another_try() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_guide_an_exercise_and_a_presentation_need_one_more_part() {
     for id in LABS.iter().map(|lab| lab.spec().id) {
         let mut guided = Tab::open(&format!("#guide={id}"));

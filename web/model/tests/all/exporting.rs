@@ -1,9 +1,9 @@
 //! Exporting and reopening runs, and rejecting invalid files.
 
 use crate::tab::Tab;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::ExportFormat;
-use lightcone_core::export::picture::source::{attach, attach_to_svg};
+use lightcone_diagram::theme::Theme;
+use lightcone_export::ExportFormat;
+use lightcone_export::picture::source::{attach, attach_to_svg};
 use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use lightcone_model::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};
 use serde_json::{Value, json};

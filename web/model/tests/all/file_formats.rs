@@ -1,7 +1,7 @@
 //! Files as other tools write them, and the text formats that the page saves.
 
 use crate::helpers::{assert_contains, textbook};
-use lightcone_core::export::ExportFormat;
+use lightcone_export::ExportFormat;
 use lightcone_model::command::Command;
 use lightcone_model::export::{ExportCommand, ExportOptions};
 use lightcone_model::screen::Tool;

@@ -2,9 +2,9 @@
 
 use crate::browser::{Browser, SITE};
 use crate::tab::Tab;
-use lightcone_core::diagram::scene::Shape;
-use lightcone_core::diagram::theme::ColourRole;
 use lightcone_core::labs;
+use lightcone_diagram::scene::Shape;
+use lightcone_diagram::theme::ColourRole;
 use lightcone_model::command::Command;
 use lightcone_model::guide::{AnswerStatus, GuideCommand, GuidePlayer, StepOutcome, builtin_names};
 use lightcone_model::page::SECTIONS;
@@ -107,6 +107,7 @@ fn complete_guide(name: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_guide_can_be_completed() {
     let concurrent = "a ∥ b: a and b are concurrent";
     let store_order = "node1/1 applied: x = question, then node2/1 released: y = answer";

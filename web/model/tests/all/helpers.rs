@@ -1,10 +1,10 @@
 //! Short forms of frequent inputs and readings.
 
 use crate::tab::Tab;
-use lightcone_core::diagram::scene::Point;
-use lightcone_core::export::table::TextTable;
 use lightcone_core::labs;
 use lightcone_core::trace::RecordId;
+use lightcone_diagram::scene::Point;
+use lightcone_export::table::TextTable;
 use lightcone_model::command::{Command, SessionCommand};
 use serde_json::{Value, json};
 
@@ -116,7 +116,8 @@ pub(crate) fn fields(tab: &Tab, kind: &str, field: &str) -> Vec<Value> {
 pub(crate) fn events(tab: &Tab) -> Vec<RecordId> {
     let session = tab.session();
     let trace = session.run().trace();
-    (0..trace.len())
+    trace
+        .ids()
         .filter(|id| trace.record(*id).kind.ticks())
         .collect()
 }

@@ -5,16 +5,16 @@ use crate::guides::player;
 use crate::helpers::{pause_at_ms, view_table};
 use crate::overlaps::{bounding_box, find_overlaps, text_boxes};
 use crate::tab::Tab;
-use lightcone_core::diagram::scene::{Rect, Scene, SceneItem, Shape, ShapeOwner};
-use lightcone_core::diagram::theme::ColourRole;
-use lightcone_core::diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramView, FigureRequest, FigureSize, fit_story_figure,
-    lay_out,
-};
 use lightcone_core::engine::story::Story;
 use lightcone_core::labs::{BUILT_IN, LABS};
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape, ShapeOwner};
+use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::{
+    Axis, DetailLevel, DetailRequest, DiagramView, FigureRequest, FigureSize, fit_story_figure,
+    lay_out,
+};
 use lightcone_exercises::report::{ReportFigures, complete_table};
 use lightcone_figures::ViewSource;
 use lightcone_model::command::{Command, SessionCommand};
@@ -143,6 +143,7 @@ fn open_script(script: &str, size: (f64, f64)) -> Tab {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn introductions_and_example_scripts_are_legible() {
     let mut flaws = Flaws::default();
     for size in [SIZES[0], SIZES[2]] {
@@ -173,6 +174,7 @@ fn crowded_runs_are_legible() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn guides_are_legible() {
     let mut flaws = Flaws::default();
     for size in SIZES {
@@ -233,7 +235,7 @@ fn times_are_rounded_except_in_csv() {
 fn report_figures_are_legible() {
     let tab = Tab::at_end("raft-lock", "leader-crash");
     let (session, mut flaws) = (tab.session(), Flaws::default());
-    let whole = Some(0..session.run().trace().len());
+    let whole = Some(session.run().trace().ids());
     for detail in [
         None,
         Some(DetailLevel::Summary),

@@ -22,6 +22,7 @@ fn generate(tab: &mut Tab, index: usize) -> String {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_lab_plays_its_load_to_the_last_reply_as_one_undo_step() {
     for lab in LABS.iter().map(|lab| lab.spec().id) {
         let expected = match lab {

@@ -42,8 +42,8 @@ fn after_election() -> Tab {
 fn transits_us(tab: &Tab) -> Vec<(u64, u64)> {
     let session = tab.session();
     let trace = session.run().trace();
-    let receives = (0..trace.len())
-        .map(|id| trace.record(id))
+    let receives = trace
+        .records()
         .filter(|record| record.kind == RecordKind::Receive);
     let times = receives.map(|receive| (trace.record(receive.cause).at_us, receive.at_us));
     times

@@ -3,9 +3,9 @@
 use crate::helpers::{pause_at_ms, records};
 use crate::lab_views::{chart, open_at, view};
 use crate::tab::Tab;
-use lightcone_core::diagram::scene::{Point, Shape};
-use lightcone_core::diagram::theme::Theme;
 use lightcone_core::trace::frame::{Chip, Panel};
+use lightcone_diagram::scene::{Point, Shape};
+use lightcone_diagram::theme::Theme;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::requests::{args_json, default_text, request_json};
 use lightcone_model::screen::view_titles;

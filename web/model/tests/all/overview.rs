@@ -2,8 +2,8 @@
 
 use crate::helpers::locate;
 use crate::tab::Tab;
-use lightcone_core::diagram::scene::Shape;
 use lightcone_core::labs::LABS;
+use lightcone_diagram::scene::Shape;
 use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use lightcone_model::export::{ExportOptions, lay_out_picture};
 use lightcone_model::requests::options_by_node;
@@ -136,7 +136,8 @@ fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps()
     let (mut layouts, mut steps_with_flights) = (Vec::new(), Vec::new());
     while tab.session().playback.is_playing() {
         let step = tab.session().story.current_step(tab.session().run());
-        layouts.push((step, tab.session().diagram_view(800.0, 400.0).scale));
+        let view = tab.session().diagram_view(800.0, 400.0);
+        layouts.push((step, (view.scale, view.overview)));
         steps_with_flights
             .extend(step.filter(|_| tab.scene().arrows.iter().any(|arrow| arrow.in_flight)));
         tab.next_frame(100.0);

@@ -6,8 +6,8 @@ use crate::helpers::{
     textbook, user_actions,
 };
 use crate::tab::Tab;
-use lightcone_core::diagram::Axis;
 use lightcone_core::spec::ClockLabels;
+use lightcone_diagram::Axis;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::platform::Platform;
 use lightcone_model::storage::{Storage, StorageArea};

@@ -1,8 +1,8 @@
 //! The Test button, tests files and feedback.
 
 use crate::tab::Tab;
-use lightcone_core::export::picture::source::public_source;
-use lightcone_core::grading::{TestRunner, TestStatus};
+use lightcone_export::picture::source::public_source;
+use lightcone_grading::{TestRunner, TestStatus};
 use lightcone_model::command::Command;
 use lightcone_model::controllers::program::current_rejected_edit;
 use lightcone_model::program::ProgramCommand;
@@ -125,6 +125,7 @@ fn a_tests_file_needs_a_program_which_may_come_with_it() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn each_example_assignment_opens_its_starter_code_with_its_tests() {
     for name in ["causal-broadcast", "lock", "raft-election"] {
         let folder = format!(

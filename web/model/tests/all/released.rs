@@ -4,8 +4,8 @@
 use crate::browser::Browser;
 use crate::tab::Tab;
 use lightcone_core::consistency::{Consistency, Verdict};
-use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::program::Edition;
+use lightcone_diagram::theme::Theme;
 use lightcone_model::branches::CompareTarget;
 use lightcone_model::command::Command;
 use lightcone_model::controllers::experiment::ExperimentCommand;

@@ -1,8 +1,9 @@
 //! A report of several runs and experiments.
 
 use crate::tab::Tab;
-use lightcone_core::diagram::{svg, theme::Theme};
 use lightcone_core::labs::LABS;
+use lightcone_diagram::svg;
+use lightcone_diagram::theme::Theme;
 use lightcone_model::command::Command;
 use lightcone_model::parts::Part;
 use lightcone_model::report::{ReportEdit, ReportEditor};

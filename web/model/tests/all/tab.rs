@@ -1,8 +1,8 @@
 //! A page in a simulated browser, with the user's ways to act on it and to look at it.
 
 use crate::browser::{Browser, SITE};
-use lightcone_core::diagram::scene::Scene;
 use lightcone_core::labs::program::{self, Interpreter};
+use lightcone_diagram::scene::Scene;
 use lightcone_model::command::Command;
 use lightcone_model::page::{KeyPress, KeyTarget, Message, Page};
 use lightcone_model::parts;
@@ -249,7 +249,11 @@ impl Tab {
     /// The records that have been simulated, in the trace format.
     pub(crate) fn trace(&self) -> Vec<Value> {
         let session = self.session();
-        let lines = (0..session.run().trace().len()).map(|id| session.run().json_line(id));
+        let lines = session
+            .run()
+            .trace()
+            .ids()
+            .map(|id| session.run().json_line(id));
         lines
             .map(|line| serde_json::from_str(&line).expect("a record is JSON"))
             .collect()

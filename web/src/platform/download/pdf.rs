@@ -3,11 +3,11 @@
 use super::{download_figure, fetch_files};
 use crate::platform::{offscreen_canvas, paint};
 use js_sys::{Array, Function, Reflect, Uint8Array};
-use lightcone_core::diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
-use lightcone_core::diagram::theme::{ColourRole, Theme};
-use lightcone_core::export::ExportFormat;
-use lightcone_core::export::picture::Page;
-use lightcone_core::export::picture::pdf::{FontFiles, write_pages};
+use lightcone_diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
+use lightcone_diagram::theme::{ColourRole, Theme};
+use lightcone_export::ExportFormat;
+use lightcone_export::picture::Page;
+use lightcone_export::picture::pdf::{FontFiles, write_pages};
 use lightcone_model::export::text_notice;
 use lightcone_model::platform::FigureFile;
 use wasm_bindgen::JsCast;

@@ -5,7 +5,7 @@ use super::{download_bytes, download_pdf, png_bytes};
 use crate::platform::{offscreen_canvas, paint};
 use gloo_timers::callback::Timeout;
 use js_sys::Promise;
-use lightcone_core::exercises::zip;
+use lightcone_exercises::zip;
 use lightcone_figures::slides::{GifWriter, PNG_SCALE, SlideFormat, png_name};
 use lightcone_model::platform::{Callback, DeckFile, FigureFile};
 use lightcone_split::split_point;

@@ -3,7 +3,7 @@
 use super::App;
 use super::browser::Browser;
 use crate::platform;
-use lightcone_core::labs::BUILT_IN;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::parts::{self, Part};
 use lightcone_model::share_link::Link;
 use yew::Callback;

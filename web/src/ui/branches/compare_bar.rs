@@ -2,9 +2,9 @@
 
 use crate::ui::controls::{capture_pointer, pointer_position, send};
 use crate::ui::diagram::{EventTooltip, SceneRef, wheel_command};
-use lightcone_core::base::format::format_ms;
-use lightcone_core::base::format::pluralize;
-use lightcone_core::diagram::scene::Point;
+use lightcone_base::format::format_ms;
+use lightcone_base::format::pluralize;
+use lightcone_diagram::scene::Point;
 use lightcone_model::Model;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::{Command, SessionCommand, ViewCommand};

@@ -1,7 +1,7 @@
 //! The branch selector in the bottom bar.
 
 use crate::ui::controls::{ControlProps, Dropdown, close_and_send};
-use lightcone_core::base::format::format_ms;
+use lightcone_base::format::format_ms;
 use lightcone_model::branches::{Branch, BranchCommand};
 use lightcone_model::screen::{ScreenCommand, Tool};
 use yew::prelude::*;

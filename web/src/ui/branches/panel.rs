@@ -1,7 +1,7 @@
 //! The tree of branches.
 
 use crate::ui::controls::{ControlProps, TextInput, UndoButtons, send};
-use lightcone_core::base::format::{format_ms, pluralize};
+use lightcone_base::format::{format_ms, pluralize};
 use lightcone_model::branches::{Branch, BranchCommand, NAME_CHARS_MAX};
 use lightcone_model::command::Command;
 use lightcone_model::session::Session;

@@ -2,8 +2,7 @@
 
 use crate::ui::controls::send;
 use crate::ui::glossary::with_glossary_terms;
-use lightcone_core::base::format::{identifier_to_words, pluralize};
-use lightcone_core::labs;
+use lightcone_base::format::{identifier_to_words, pluralize};
 use lightcone_model::Model;
 use lightcone_model::challenge::{
     ActiveChallenge, ChallengeCommand, ChallengeState, HINTS_MAX, ReferenceSolution,
@@ -29,7 +28,7 @@ pub(crate) fn ChallengeCards(props: &Props) -> Html {
         .filter(|card| c.is_solved(lab.spec().id, card.name))
         .count();
     let active = c.active.as_ref().filter(|t| t.lab == lab.spec().id);
-    let card = |switch: &&'static lightcone_core::spec::Switch| {
+    let card = |switch: &&'static lightcone_spec::Switch| {
         let name = switch.name;
         let solved = c.is_solved(lab.spec().id, name);
         let needed = c.is_reverse_solved(lab.spec().id, name);
@@ -120,7 +119,7 @@ fn render_challenge_buttons(
 
 /// The challenge's status and the hints so far.
 fn render_status_and_hints(active: &ActiveChallenge) -> Html {
-    let rule = labs::find(active.lab).and_then(|lab| lab.spec().rule(active.switch.rule));
+    let rule = lightcone_labs::find(active.lab).and_then(|lab| lab.spec().rule(active.switch.rule));
     html! {
         <>
             if let Some((rule, actions)) = &active.violation {

@@ -2,15 +2,15 @@
 
 use crate::ui::controls::render_shapes;
 use crate::ui::glossary::with_glossary_terms;
-use lightcone_core::base::format::{format_ms, shorten};
-use lightcone_core::diagram::svg::format_number;
-use lightcone_core::diagram::{LINK_LAYER, message_style_index};
-use lightcone_core::trace::frame::{BadgeStatus, ProcessFrame};
-use lightcone_core::trace::hints::Hue;
+use lightcone_base::format::{format_ms, shorten};
+use lightcone_diagram::svg::format_number;
+use lightcone_diagram::{LINK_LAYER, message_style_index};
 use lightcone_figures::Drawing;
 use lightcone_figures::cluster::{MessageMarker, badge_symbol, message_symbol};
 use lightcone_figures::geometry::NodeBox;
 use lightcone_model::session::Session;
+use lightcone_trace::frame::{BadgeStatus, ProcessFrame};
+use lightcone_trace::hints::Hue;
 use yew::prelude::*;
 
 const LABEL_CHARS_MAX: usize = 34;

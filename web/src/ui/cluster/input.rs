@@ -11,8 +11,8 @@ use crate::ui::controls::{
     DRAG_THRESHOLD_PX, LONG_PRESS_MS, client_position, render_shapes, svg_line,
 };
 use gloo_timers::callback::Timeout;
-use lightcone_core::diagram::scene::Point;
-use lightcone_core::diagram::svg::format_number;
+use lightcone_diagram::scene::Point;
+use lightcone_diagram::svg::format_number;
 use lightcone_figures::cluster::{
     self, MESSAGES_SHOWN_MAX, MessageMarker, TimerArc, describe_network, nearest_free_position,
 };

@@ -3,14 +3,14 @@
 use crate::ui::controls::{
     checkbox, edit_state, event_value, is_checked, select_option, select_row, send,
 };
-use lightcone_core::base::json::{JsonObject, JsonValue, millis_text, quote};
-use lightcone_core::diagram::svg::format_number;
-use lightcone_core::spec::Delay;
-use lightcone_core::trace::frame::{LinkFrame, NetworkFrame};
+use lightcone_base::json::{JsonObject, JsonValue, millis_text, quote};
+use lightcone_diagram::svg::format_number;
 use lightcone_figures::cluster::{format_delay, parse_delay};
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::faults::percent_to_json;
+use lightcone_spec::Delay;
+use lightcone_trace::frame::{LinkFrame, NetworkFrame};
 use yew::prelude::*;
 
 /// The delays used when the fields are empty.

@@ -4,13 +4,13 @@
 //! positions directly on the rendered elements.
 
 use super::input::Cluster;
-use lightcone_core::diagram::kind_of_message;
-use lightcone_core::diagram::scene::Point;
-use lightcone_core::diagram::svg::format_number;
-use lightcone_core::trace::frame::InFlightFrame;
+use lightcone_diagram::kind_of_message;
+use lightcone_diagram::scene::Point;
+use lightcone_diagram::svg::format_number;
 use lightcone_figures::cluster::{MESSAGES_SHOWN_MAX, MessageMarker, TimerArc};
 use lightcone_figures::geometry::{NodeBox, distance, lerp};
 use lightcone_model::session::Session;
+use lightcone_trace::frame::InFlightFrame;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use web_sys::Element;

@@ -1,8 +1,8 @@
 //! Shows the drawings that core lays out.
 
 use super::{SCALES, use_size};
-use lightcone_core::diagram::scene::Point;
-use lightcone_core::diagram::svg::{format_number, write_inline};
+use lightcone_diagram::scene::Point;
+use lightcone_diagram::svg::{format_number, write_inline};
 use lightcone_figures::{Drawing, Hotspot};
 use yew::prelude::*;
 

@@ -3,8 +3,8 @@
 use super::scrubber::Scrubber;
 use super::{Dropdown, menu_choice, send};
 use crate::ui::branches::BranchMenu;
-use lightcone_core::base::format::format_ms;
-use lightcone_core::diagram::svg::format_number;
+use lightcone_base::format::format_ms;
+use lightcone_diagram::svg::format_number;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::session::{PACES, Session};

@@ -2,10 +2,10 @@
 
 use super::playback_bar::Props;
 use super::{input_number, send, use_size};
-use lightcone_core::base::json::millis_text;
-use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_base::json::millis_text;
 use lightcone_model::command::SessionCommand;
 use lightcone_model::session::{Session, StoryStep};
+use lightcone_trace::{RecordId, RecordKind};
 use yew::prelude::*;
 
 /// The slider's value at the end of the run.

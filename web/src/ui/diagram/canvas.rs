@@ -10,10 +10,9 @@ use super::{SceneRef, drag_request, lane_reorder};
 use crate::ui::controls::{DRAG_THRESHOLD_PX, LONG_PRESS_MS, client_position, select_command};
 use crate::ui::script::HeldMessages;
 use gloo_timers::callback::Timeout;
-use lightcone_core::base::format::pluralize;
-use lightcone_core::diagram::Orientation;
-use lightcone_core::diagram::scene::{NameHitbox, Point, Scene};
-use lightcone_core::trace::{NodeId, RecordId};
+use lightcone_base::format::pluralize;
+use lightcone_diagram::Orientation;
+use lightcone_diagram::scene::{NameHitbox, Point, Scene};
 use lightcone_model::Model;
 use lightcone_model::command::{Command, MenuTarget, SessionCommand, ViewCommand};
 use lightcone_model::cut_placement::{
@@ -22,6 +21,7 @@ use lightcone_model::cut_placement::{
 use lightcone_model::gestures::flick::PointerVelocity;
 use lightcone_model::script::NameTarget;
 use lightcone_model::session::Session;
+use lightcone_trace::{NodeId, RecordId};
 use std::cell::Ref;
 use wasm_bindgen::JsCast;
 use web_sys::{
@@ -168,7 +168,7 @@ impl Component for Diagram {
                 "processes"
             ),
             pluralize(session.frame().position, "event", "events"),
-            lightcone_core::base::json::millis_text(session.playback.now_us()),
+            lightcone_base::json::millis_text(session.playback.now_us()),
         );
         let link = ctx.link();
         let vertical_class =

@@ -3,11 +3,11 @@
 pub(super) use lightcone_model::gestures::drag_request::*;
 
 use crate::ui::controls::{svg_circle, svg_line, svg_text};
-use lightcone_core::base::format::format_ms;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::trace::NodeId;
+use lightcone_base::format::format_ms;
+use lightcone_diagram::scene::Scene;
 use lightcone_model::requests;
 use lightcone_model::session::Session;
+use lightcone_trace::NodeId;
 use yew::prelude::*;
 
 /// The arrow with a label that previews its effect.

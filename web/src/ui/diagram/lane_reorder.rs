@@ -3,11 +3,11 @@
 pub(super) use lightcone_model::gestures::lane_reorder::*;
 
 use crate::ui::controls::{svg_line, svg_text};
-use lightcone_core::diagram::Orientation;
-use lightcone_core::diagram::scene::{Point, Scene};
-use lightcone_core::trace::NodeId;
+use lightcone_diagram::Orientation;
+use lightcone_diagram::scene::{Point, Scene};
 use lightcone_model::command::{MenuTarget, ViewCommand, move_lane_command};
 use lightcone_model::session::Session;
+use lightcone_trace::NodeId;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 

@@ -3,8 +3,8 @@
 
 use crate::platform;
 use crate::ui::controls::send;
-use lightcone_core::diagram::legend::LegendSymbol;
-use lightcone_core::diagram::theme::Theme;
+use lightcone_diagram::legend::LegendSymbol;
+use lightcone_diagram::theme::Theme;
 use lightcone_model::command::{Command, ViewCommand};
 use lightcone_model::page::Footer;
 use yew::prelude::*;

@@ -3,13 +3,13 @@
 pub(super) use lightcone_model::gestures::retime::*;
 
 use crate::ui::controls::{svg_circle, svg_line, svg_text};
-use lightcone_core::base::format::format_ms;
-use lightcone_core::diagram::Orientation;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::svg::format_number;
-use lightcone_core::trace::frame::Status;
+use lightcone_base::format::format_ms;
+use lightcone_diagram::Orientation;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::svg::format_number;
 use lightcone_model::command::MenuTarget;
 use lightcone_model::session::Session;
+use lightcone_trace::frame::Status;
 use yew::prelude::*;
 
 /// The focus ring and accessible name of a target.

@@ -1,7 +1,7 @@
 //! The tooltip of the hovered event, with its clock before and after.
 
 use super::SceneRef;
-use lightcone_core::diagram::tooltips::{band_label, describe_event, format_event_time};
+use lightcone_diagram::tooltips::{band_label, describe_event, format_event_time};
 use lightcone_model::Model;
 use lightcone_model::descriptions::describe_protocol_clock;
 use web_sys::HtmlCanvasElement;

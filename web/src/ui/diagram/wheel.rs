@@ -1,7 +1,7 @@
 //! Pans and zooms with the mouse wheel.
 
 use super::SceneRef;
-use lightcone_core::diagram::scene::Point;
+use lightcone_diagram::scene::Point;
 use lightcone_model::command::{Command, SessionCommand};
 use web_sys::WheelEvent;
 use yew::TargetCast;

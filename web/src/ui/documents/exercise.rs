@@ -4,12 +4,12 @@ use crate::ui::controls::{
     checkbox, choice_row, edit_state, event_value, is_checked, manual_link, send, use_modal,
 };
 use crate::ui::export::paint_preview;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::exercises::{Edition, Exercise, Level, Question, RELATIONS};
-use lightcone_core::spec::ExerciseKind;
+use lightcone_diagram::theme::Theme;
+use lightcone_exercises::{Edition, Exercise, Level, Question, RELATIONS};
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::documents::{ExerciseCommand, ExerciseId, build};
+use lightcone_spec::ExerciseKind;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -6,10 +6,10 @@ use super::{
 };
 use crate::platform;
 use gloo_timers::callback::Timeout;
-use lightcone_core::base::format::shorten;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{display_event_name, tooltips};
-use lightcone_core::exercises::report::{
+use lightcone_base::format::shorten;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{display_event_name, tooltips};
+use lightcone_exercises::report::{
     CausalQuestion, event_name, format_question, question_and_answer,
 };
 use lightcone_model::Model;

@@ -9,11 +9,10 @@ use super::{
 use crate::platform::{self, WebStorage};
 use crate::ui::controls::ControlProps;
 use gloo_timers::callback::Timeout;
-use lightcone_core::base::decode::decode;
-use lightcone_core::base::json::repair;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
-use lightcone_core::labs;
+use lightcone_base::decode::decode;
+use lightcone_base::json::repair;
+use lightcone_diagram::theme::Theme;
+use lightcone_exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
 use lightcone_model::command::Command;
 use lightcone_model::documents::ExerciseCommand;
 use lightcone_model::memory_trace::FileId;
@@ -117,8 +116,10 @@ impl SheetDialog {
         let sheets = match self.sheets.take() {
             Some(sheets) => sheets,
             None => {
-                let mut sheets =
-                    ClassSheets::new(self.spec.clone(), &labs::all().collect::<Vec<_>>())?;
+                let mut sheets = ClassSheets::new(
+                    self.spec.clone(),
+                    &lightcone_labs::all().collect::<Vec<_>>(),
+                )?;
                 sheets.generate_next()?;
                 self.preview = render_preview(&sheets.pages(), Theme::Print);
                 sheets

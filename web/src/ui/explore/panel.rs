@@ -3,8 +3,8 @@
 use super::result::SearchResult;
 use crate::ui::challenge::ChallengeCards;
 use crate::ui::controls::{event_value, select_option, send};
-use lightcone_core::base::format::{identifier_to_words, with_thousands};
-use lightcone_core::engine::explore::{Condition, Fault, describe_search_scope};
+use lightcone_base::format::{identifier_to_words, with_thousands};
+use lightcone_engine::explore::{Condition, Fault, describe_search_scope};
 use lightcone_model::Model;
 use lightcone_model::challenge::ChallengeState;
 use lightcone_model::command::Command;
@@ -159,7 +159,7 @@ fn render_rule_options(
     on_command: &Callback<ExploreCommand>,
 ) -> Html {
     let has_condition = !e.condition.trim().is_empty();
-    let row = |rule: &'static lightcone_core::spec::Rule| {
+    let row = |rule: &'static lightcone_spec::Rule| {
         let command = send(on_command, ExploreCommand::ToggleRule(rule.name));
         checkbox(
             rule.name,
@@ -227,7 +227,7 @@ fn render_switch_options(
     on_command: &Callback<ExploreCommand>,
 ) -> Html {
     let enabled = e.switches(s);
-    let row = |switch: &'static lightcone_core::spec::Switch| {
+    let row = |switch: &'static lightcone_spec::Switch| {
         let command = send(on_command, ExploreCommand::ToggleSwitch(switch.name));
         checkbox(
             switch.name,

@@ -3,14 +3,14 @@
 use super::steps;
 use crate::ui::controls::{definition, send};
 use crate::ui::glossary::with_glossary_terms;
-use lightcone_core::base::format::{format_ms, identifier_to_words, pluralize, with_thousands};
-use lightcone_core::engine::explore::CONDITION_RULE_NAME;
-use lightcone_core::trace::explanation::Explanation;
+use lightcone_base::format::{format_ms, identifier_to_words, pluralize, with_thousands};
+use lightcone_engine::explore::CONDITION_RULE_NAME;
 use lightcone_model::Model;
 use lightcone_model::explore::{
     ExploreCommand, Explorer, RunVersion, RunningSearch, SearchOutcome, SearchStatus,
 };
 use lightcone_model::jobs::{FailingRunSummary, ShrinkProgress};
+use lightcone_trace::explanation::Explanation;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

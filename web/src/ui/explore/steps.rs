@@ -1,10 +1,10 @@
 //! A violation in three steps. Clicking a step highlights it in the diagram.
 
-use lightcone_core::diagram::violation_summary;
-use lightcone_core::engine::ViolationReport;
-use lightcone_core::trace::explanation::Explanation;
+use lightcone_diagram::violation_summary;
+use lightcone_engine::ViolationReport;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, ViewCommand};
+use lightcone_trace::explanation::Explanation;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -7,12 +7,12 @@ use crate::ui::controls::{
     Dropdown, TextInput, choice_row, close_dropdown, is_checked, manual_link, menu_item,
     segmented_buttons, send, use_modal,
 };
-use lightcone_core::base::format::{pluralize, with_thousands};
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::FigurePreset;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::ExportFormat;
+use lightcone_base::format::{pluralize, with_thousands};
+use lightcone_base::json::millis_text;
+use lightcone_diagram::FigurePreset;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
+use lightcone_export::ExportFormat;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{

@@ -7,10 +7,10 @@ use crate::ui::controls::{
     TextInput, checkbox, choice_row, is_checked, labelled_row, segmented_buttons, select_option,
     select_row, selected_index, send, set_state,
 };
-use lightcone_core::diagram::FigurePreset;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::ExportFormat;
+use lightcone_diagram::FigurePreset;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::theme::Theme;
+use lightcone_export::ExportFormat;
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
 use lightcone_model::Model;

@@ -1,9 +1,9 @@
 //! Two sliders that move the edges of a figure from event to event.
 
 use crate::ui::controls::event_value;
-use lightcone_core::base::format::format_ms;
-use lightcone_core::diagram::ResolvedSteps;
-use lightcone_core::engine::story::Story;
+use lightcone_base::format::format_ms;
+use lightcone_diagram::ResolvedSteps;
+use lightcone_engine::story::Story;
 use lightcone_model::Model;
 use lightcone_model::export::{ExportRange, ExportedRun};
 use lightcone_model::session::Session;
@@ -35,7 +35,7 @@ impl SliderTrack {
             index.is_notable(trace, *id) || resolved.events.iter().any(|event| event.id == *id)
         };
         let mut stops_us = vec![0];
-        stops_us.extend((0..trace.len()).filter(is_stop).map(at_us));
+        stops_us.extend(trace.ids().filter(is_stop).map(at_us));
         stops_us.push((s.end_us() as u64).max(trace.last_us()).max(1));
         stops_us.dedup();
         let steps = resolved

@@ -1,7 +1,7 @@
 //! The input for an operation's argument.
 
 use crate::ui::controls::{event_value, select_option};
-use lightcone_core::spec::{Param, ParamType};
+use lightcone_spec::{Param, ParamType};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 

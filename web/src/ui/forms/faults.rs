@@ -2,15 +2,15 @@
 
 use crate::ui::cluster::CustomPartitionForm;
 use crate::ui::controls::{ControlProps, Dropdown, menu_item, send};
-use lightcone_core::protocol::{Situation, SituationSetup};
-use lightcone_core::trace::Action;
-use lightcone_core::trace::frame::Status;
 use lightcone_model::command::{Command, MenuTarget, SessionCommand};
 use lightcone_model::faults::{
     FaultOption, crash_options, partition_options, pause_options, recovery_options, timeout_options,
 };
 use lightcone_model::screen::{ScreenCommand, Section};
 use lightcone_model::session::Session;
+use lightcone_protocol::{Situation, SituationSetup};
+use lightcone_trace::Action;
+use lightcone_trace::frame::Status;
 use yew::prelude::*;
 
 /// The first nine situations have number keys.

@@ -1,10 +1,10 @@
 //! The input for a setup field, chosen by the field's type.
 
 use crate::ui::controls::{TextInput, event_value, is_checked, select_option};
-use lightcone_core::base::json::{JsonValue, millis_text, quote};
-use lightcone_core::labs::BUILT_IN;
-use lightcone_core::spec::{Param, ParamType, Value};
+use lightcone_base::json::{JsonValue, millis_text, quote};
+use lightcone_labs::BUILT_IN;
 use lightcone_model::branches::compare_settings;
+use lightcone_spec::{Param, ParamType, Value};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

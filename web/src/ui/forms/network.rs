@@ -3,15 +3,15 @@
 use super::faults::{FaultButtons, MoreFaults};
 use crate::ui::controls::{definition, event_value, segmented_buttons, send, set_state};
 use crate::ui::screen::SectionProps;
-use lightcone_core::base::format::pluralize;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::protocol::TimingAdvice;
-use lightcone_core::spec::{DELAY_US_MIN, Delay, LinkChange};
-use lightcone_core::trace::frame::Highlight;
+use lightcone_base::format::pluralize;
+use lightcone_base::json::millis_text;
 use lightcone_figures::cluster::{format_delay, parse_delay};
 use lightcone_model::command::Command;
 use lightcone_model::script::ScriptCommand;
 use lightcone_model::session::Session;
+use lightcone_protocol::TimingAdvice;
+use lightcone_spec::{DELAY_US_MIN, Delay, LinkChange};
+use lightcone_trace::frame::Highlight;
 use yew::prelude::*;
 
 /// Steps of the delay sliders, in microseconds: fine where delays are short.

@@ -7,15 +7,15 @@ use crate::ui::controls::{
     selected_index, send, set_state,
 };
 use crate::ui::screen::{OPEN_NEW_RUN_DIALOG, SectionProps};
-use lightcone_core::base::format::{capitalised, identifier_to_words};
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{LabSpec, Operation, Param, ParamType};
-use lightcone_core::trace::NodeId;
+use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_model::command::{Command, disabled_reason};
 use lightcone_model::requests::{
     RequestOption, args_json, argument_suggestions, argument_value, options_by_node, request_json,
     situation_for,
 };
+use lightcone_scenario::Scenario;
+use lightcone_spec::{LabSpec, Operation, Param, ParamType};
+use lightcone_trace::NodeId;
 use yew::prelude::*;
 
 #[component]

@@ -7,10 +7,10 @@ pub(crate) use compare::CompareDialog;
 pub(crate) use new::NewRunDialog;
 
 use crate::ui::controls::{manual_link, use_modal};
-use lightcone_core::base::json::InputError;
-use lightcone_core::protocol::Lab;
+use lightcone_base::json::InputError;
 use lightcone_model::branches::compare_settings;
 use lightcone_model::command::Command;
+use lightcone_protocol::Lab;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

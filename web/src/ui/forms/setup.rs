@@ -12,7 +12,7 @@ pub(crate) fn SettingsSection(props: &SectionProps) -> Html {
     let s = props.model.get();
     let spec = s.lab().spec();
     let setup = &s.run().scenario().setup;
-    let field = |p: &'static lightcone_core::spec::Param| {
+    let field = |p: &'static lightcone_spec::Param| {
         let value = setup.fields.value(spec.setup, p.name);
         let on_change = props
             .frame

@@ -2,9 +2,9 @@
 
 use crate::ui::controls::{ControlProps, send};
 use crate::ui::glossary::with_glossary_terms;
-use lightcone_core::base::format::{capitalised, identifier_to_words};
-use lightcone_core::spec::{LabSpec, Switch};
+use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_model::command::Command;
+use lightcone_spec::{LabSpec, Switch};
 use yew::prelude::*;
 
 fn is_example(spec: &LabSpec, scenario_id: &str, enabled: &[&str]) -> bool {

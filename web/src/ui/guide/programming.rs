@@ -2,7 +2,7 @@
 
 use super::html_paragraph;
 use crate::ui::controls::send;
-use lightcone_core::base::format::pluralize;
+use lightcone_base::format::pluralize;
 use lightcone_guides::ProgrammingTask;
 use lightcone_guides::task::TaskCheck;
 use lightcone_model::guide::{GuideCommand, TaskProgram};

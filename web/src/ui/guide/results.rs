@@ -1,10 +1,10 @@
 //! What follows the last step: a guide's results, or the form for handing in an assignment.
 
 use crate::ui::controls::{event_value, send};
-use lightcone_core::base::format::pluralize;
-use lightcone_core::labs::BUILT_IN;
+use lightcone_base::format::pluralize;
 use lightcone_guides::GuideTask;
 use lightcone_guides::submission::Submission;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::guide::{GuideCommand, GuidePlayer, StepOutcome, next_lab};
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use super::html_paragraph;
 use super::programming::render_programming_task;
 use crate::ui::controls::send;
-use lightcone_core::base::format::pluralize;
+use lightcone_base::format::pluralize;
 use lightcone_guides::task::{TaskCheck, TaskVerdict};
 use lightcone_model::guide::{GuideCommand, GuidePlayer};
 use lightcone_model::session::Session;

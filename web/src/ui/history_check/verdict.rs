@@ -1,7 +1,7 @@
 //! The verdicts on a history, and the controls of its check.
 
 use crate::ui::controls::{event_value, select_option, select_row, send};
-use lightcone_core::consistency::{Consistency, Model, Verdict, format_verdict};
+use lightcone_consistency::{Consistency, Model, Verdict, format_verdict};
 use lightcone_model::command::Command;
 use lightcone_model::history_check::{ConsistencyResult, HistoryCheckState, HistoryCommand};
 use yew::prelude::*;
@@ -164,7 +164,7 @@ fn render_part_select(checker: &HistoryCheckState, on_command: &Callback<History
     }
     let on_part = on_command
         .reform(|e: Event| HistoryCommand::ShowPart(event_value(&e).parse().unwrap_or(0)));
-    let part = |(n, result): (usize, &lightcone_core::consistency::CheckResult)| {
+    let part = |(n, result): (usize, &lightcone_consistency::CheckResult)| {
         let verdict = match result.verdict {
             Verdict::Yes => "yes",
             Verdict::No => "no",

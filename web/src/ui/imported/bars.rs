@@ -5,8 +5,8 @@ use crate::ui::screen::{
     HeaderParts, lab_menu, layout_items, open_file_button, title_frame, view_menu_frame,
 };
 use crate::ui::{history_check, log_viewer};
-use lightcone_core::base::format::{capitalised, with_thousands};
-use lightcone_core::diagram::theme::Theme;
+use lightcone_base::format::{capitalised, with_thousands};
+use lightcone_diagram::theme::Theme;
 use lightcone_model::command::Command;
 use lightcone_model::history_check::HistoryCommand;
 use lightcone_model::imported::{FileView, ImportedCommand, ImportedFile};

@@ -2,8 +2,8 @@
 
 use crate::ui::controls::{DRAG_THRESHOLD_PX, capture_pointer, pointer_position};
 use crate::ui::diagram::SceneRef;
-use lightcone_core::diagram::scene::Point;
-use lightcone_core::trace::NodeId;
+use lightcone_diagram::scene::Point;
+use lightcone_trace::NodeId;
 use web_sys::{PointerEvent, WheelEvent};
 use yew::prelude::*;
 

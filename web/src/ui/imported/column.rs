@@ -3,9 +3,9 @@
 use crate::ui::controls::send;
 use crate::ui::screen::SectionFrame;
 use crate::ui::{history_check, log_viewer};
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::consistency::Verdict;
-use lightcone_core::log_import::Warning;
+use lightcone_base::format::with_thousands;
+use lightcone_consistency::Verdict;
+use lightcone_log_import::Warning;
 use lightcone_model::command::Command;
 use lightcone_model::imported::{ImportedCommand, ImportedFile};
 use lightcone_model::log_viewer::LogViewerState;

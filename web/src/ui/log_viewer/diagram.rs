@@ -3,9 +3,9 @@
 use crate::ui::controls::send;
 use crate::ui::diagram::{SceneRef, wheel_factor};
 use crate::ui::imported::{FileCanvas, Gesture};
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::diagram::scene::Point;
-use lightcone_core::log_import::{Execution, LogEvent};
+use lightcone_base::format::with_thousands;
+use lightcone_diagram::scene::Point;
+use lightcone_log_import::{Execution, LogEvent};
 use lightcone_model::command::Command;
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState, describe_cut};

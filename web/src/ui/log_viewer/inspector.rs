@@ -2,7 +2,7 @@
 
 use crate::ui::controls::{definition, matrix_head, send};
 use crate::ui::panels::compare_clocks;
-use lightcone_core::log_import::{ClockKind, Execution, Relation};
+use lightcone_log_import::{ClockKind, Execution, Relation};
 use lightcone_model::command::Command;
 use lightcone_model::imported::{FileView, ImportedCommand};
 use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState};

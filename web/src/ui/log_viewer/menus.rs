@@ -6,13 +6,13 @@ use crate::ui::controls::{
 };
 use crate::ui::diagram::{SearchBox, render_hits};
 use crate::ui::screen::{fold, zoom_row};
-use lightcone_core::base::format::pluralize;
-use lightcone_core::diagram::LogGeometry;
-use lightcone_core::spec::ClockLabels;
+use lightcone_base::format::pluralize;
+use lightcone_diagram::LogGeometry;
 use lightcone_model::command::Command;
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState};
 use lightcone_model::screen::ScreenCommand;
+use lightcone_spec::ClockLabels;
 use yew::prelude::*;
 
 const SEARCH_HINT: &str =

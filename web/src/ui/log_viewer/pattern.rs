@@ -1,8 +1,8 @@
 //! The editor for message patterns to search for in a log.
 
 use crate::ui::controls::{send, set_state};
-use lightcone_core::base::format::pluralize;
-use lightcone_core::log_import::PATTERN_LANES_MAX;
+use lightcone_base::format::pluralize;
+use lightcone_log_import::PATTERN_LANES_MAX;
 use lightcone_model::log_viewer::{ExecutionView, LogCommand};
 use web_sys::PointerEvent;
 use yew::prelude::*;

@@ -3,8 +3,8 @@
 use crate::platform;
 use crate::ui::controls::send;
 use crate::ui::imported::{SourceLine, render_file_lines, render_lines};
-use lightcone_core::base::format::{capitalised, pluralize};
-use lightcone_core::log_import::{LinePart, Piece, PreviewLine, ProcessRule};
+use lightcone_base::format::{capitalised, pluralize};
+use lightcone_log_import::{LinePart, Piece, PreviewLine, ProcessRule};
 use lightcone_model::command::Command;
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::log_viewer::{LogCommand, LogViewerState};

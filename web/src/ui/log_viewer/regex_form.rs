@@ -3,8 +3,8 @@
 use crate::ui::controls::{event_value, send, table_head};
 use crate::ui::imported::render_file_lines;
 use crate::ui::screen::tool_frame;
-use lightcone_core::base::format::pluralize;
-use lightcone_core::log_import::{ClockKind, Execution, ParsedLog};
+use lightcone_base::format::pluralize;
+use lightcone_log_import::{ClockKind, Execution, ParsedLog};
 use lightcone_model::command::Command;
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::log_viewer::LogCommand;
@@ -147,7 +147,7 @@ fn render_parsed_events(log: &ParsedLog) -> Html {
                 .join(", ")
         }
     };
-    let row = |(n, event): (usize, &lightcone_core::log_import::LogEvent)| {
+    let row = |(n, event): (usize, &lightcone_log_import::LogEvent)| {
         html! {
             <tr>
                 <th scope="row">{ &execution.hosts[event.host as usize] }</th>

@@ -1,6 +1,6 @@
 //! The costliest cache lines, and the processors that use each of their words.
 
-use lightcone_core::coherence::{LineStats, MissCause, WordAccessCounts};
+use lightcone_memory_trace::{LineStats, MissCause, WordAccessCounts};
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use std::collections::BTreeMap;
 use yew::prelude::*;

@@ -4,9 +4,9 @@ use crate::ui::controls::{
     FittedDrawing, TextInput, event_value, input_number, is_checked, select_option,
 };
 use crate::ui::panels::hue_class;
-use lightcone_core::base::format::{pluralize, with_thousands};
-use lightcone_core::coherence::{AccessKind, MissCause, TraceAnalysis};
+use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_figures::misses::{CAUSE_HUES, draw_misses};
+use lightcone_memory_trace::{AccessKind, MissCause, TraceAnalysis};
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use yew::prelude::*;
 

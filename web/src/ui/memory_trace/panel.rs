@@ -4,8 +4,8 @@ use super::costliest_lines::render_costliest_lines;
 use super::overview::render_overview;
 use super::toolbar::{DEFAULT_GENERATOR, MemoryTraceToolbar};
 use super::views::{render_counters, render_current_access};
-use lightcone_core::base::format::with_thousands;
-use lightcone_core::coherence::{SharingPattern, TraceGenerator};
+use lightcone_base::format::with_thousands;
+use lightcone_memory_trace::{SharingPattern, TraceGenerator};
 use lightcone_model::command::Command;
 use lightcone_model::memory_trace::{
     MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, TraceStatus,

@@ -3,11 +3,11 @@
 use crate::ui::controls::{
     Dropdown, TextInput, close_dropdown, event_value, is_checked, picked_files, select_option,
 };
-use lightcone_core::base::format::{pluralize, with_thousands};
-use lightcone_core::coherence::{
-    ACCESSES_MAX, CacheConfig, CoherenceProtocol, LINES_MAX, SIZE_BYTES_MAX, SharingPattern,
-    Supplier, TraceGenerator,
+use lightcone_base::format::{pluralize, with_thousands};
+use lightcone_coherence::{
+    ACCESSES_MAX, CacheConfig, CoherenceProtocol, LINES_MAX, SIZE_BYTES_MAX, Supplier,
 };
+use lightcone_memory_trace::{SharingPattern, TraceGenerator};
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceModel};
 use std::ops::RangeInclusive;
 use yew::prelude::*;

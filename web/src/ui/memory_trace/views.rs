@@ -3,13 +3,12 @@
 use super::overview::cause_class;
 use crate::ui::controls::FittedDrawing;
 use crate::ui::controls::segmented_buttons;
-use lightcone_core::base::format::{capitalised, with_thousands};
-use lightcone_core::coherence::{
-    AccessDetails, CachedLine, Counters, DineroEscape, LineState, TraceAnalysis,
-};
-use lightcone_core::trace::frame::{CachePanelData, CacheSet, CacheWay, state_tone};
+use lightcone_base::format::{capitalised, with_thousands};
+use lightcone_coherence::{CachedLine, Counters, DineroEscape, LineState};
 use lightcone_figures::draw_cache_cards;
+use lightcone_memory_trace::{AccessDetails, TraceAnalysis};
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
+use lightcone_trace::frame::{CachePanelData, CacheSet, CacheWay, state_tone};
 use yew::prelude::*;
 
 /// The current access and the affected set of each cache.

@@ -1,13 +1,13 @@
 //! The views of clocks: each event's clock before and after, and the comparison of two clocks.
 
 use crate::ui::controls::{ControlProps, TableArea, select_command, use_whole_rows};
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::RecordId;
 use lightcone_figures::clocks::ClockComparison;
 use lightcone_model::clock_table::{
     clock_row, has_lamport_column, lamport_cell, related_events, short_description,
 };
 use lightcone_model::descriptions::event_description;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::RecordId;
 use std::cmp::Ordering;
 use yew::prelude::*;
 

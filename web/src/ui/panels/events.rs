@@ -1,7 +1,7 @@
 //! The event table, a text alternative to the diagram.
 
 use crate::ui::controls::{ControlProps, TableArea, select_command, set_state, table_head};
-use lightcone_core::base::format::format_amount;
+use lightcone_base::format::format_amount;
 use lightcone_model::descriptions::{EVENT_COLUMNS, event_cells};
 use yew::prelude::*;
 

@@ -7,18 +7,18 @@ use crate::ui::controls::{ControlProps, definition, matrix_head, select_command}
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::screen::SectionProps;
 use crate::ui::steps::add_step_button;
-use lightcone_core::base::clock::Relation;
-use lightcone_core::base::format::format_ms;
-use lightcone_core::base::json::millis_text;
-use lightcone_core::diagram::tooltips::{comparison_names, describe_message, explain_comparison};
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::causality::{path, previous_event, receive_or_drop_record};
-use lightcone_core::trace::explanation::{Explanation, first_sentence};
-use lightcone_core::trace::{MessageId, NONE, RecordId, RecordKind};
+use lightcone_base::clock::Relation;
+use lightcone_base::format::format_ms;
+use lightcone_base::json::millis_text;
+use lightcone_diagram::tooltips::{comparison_names, describe_message, explain_comparison};
 use lightcone_model::command::Command;
 use lightcone_model::descriptions::{describe_protocol_clock, event_description};
 use lightcone_model::event_facts::event_facts;
 use lightcone_model::session::Session;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::causality::{path, previous_event, receive_or_drop_record};
+use lightcone_trace::explanation::{Explanation, first_sentence};
+use lightcone_trace::{MessageId, RecordId, RecordKind};
 use std::cmp::Ordering;
 use yew::prelude::*;
 
@@ -159,7 +159,7 @@ fn render_event(
 ) -> Html {
     let trace = s.run().trace();
     let record = trace.record(id);
-    let cause = (record.cause != NONE).then_some(record.cause);
+    let cause = record.cause_id();
     let what = html! {
         <h3 class="what">{ event_description(s, id) }</h3>
     };

@@ -4,12 +4,12 @@ mod chips;
 mod selectable;
 
 use crate::ui::controls::{FittedDrawing, TableArea, matrix_head, send};
-use lightcone_core::trace::explanation::Question;
-use lightcone_core::trace::frame::{Cell, Highlight, Panel};
-use lightcone_core::trace::hints::Hue;
 use lightcone_figures::{Hotspot, HotspotAction, View};
 use lightcone_model::Model;
 use lightcone_model::command::{Command, ViewCommand};
+use lightcone_trace::explanation::Question;
+use lightcone_trace::frame::{Cell, Highlight, Panel};
+use lightcone_trace::hints::Hue;
 use selectable::SelectionContext;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Renders core's time series and the lab's metrics.
 
 use crate::ui::controls::{ControlProps, FittedDrawing, send};
-use lightcone_core::engine::measure::{Measure, Measurements};
+use lightcone_engine::measure::{Measure, Measurements};
 use lightcone_figures::chart::Charts;
 use lightcone_model::command::Command;
 use lightcone_model::export::QuickExport;

@@ -5,8 +5,8 @@ use crate::ui::explore::FailureSteps;
 use crate::ui::forms::SwitchesPanel;
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::screen::SectionProps;
-use lightcone_core::base::format::{capitalised, pluralize};
-use lightcone_core::engine::{NOT_SETTLED, Run};
+use lightcone_base::format::{capitalised, pluralize};
+use lightcone_engine::{NOT_SETTLED, Run};
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Tool};
 use yew::prelude::*;
@@ -56,7 +56,7 @@ fn RuleList(props: &ControlProps) -> Html {
             .find(|unchecked| unchecked.rule == rule)
             .map(|u| &u.reason)
     };
-    let row = |rule: &lightcone_core::trace::frame::RuleFrame| {
+    let row = |rule: &lightcone_trace::frame::RuleFrame| {
         let description = spec.rule(&rule.rule).map_or("", |r| r.says);
         let source = spec.rule(&rule.rule).map_or("", |r| r.source);
         let violation = violations

@@ -1,10 +1,10 @@
 //! Keeps the editor's text and marks in step with the run.
 
 use crate::platform::Editor;
-use lightcone_core::spec::ProgramError;
-use lightcone_core::trace::debugger::{Handler, LineNote};
 use lightcone_model::jobs::to_json;
 use lightcone_model::program::ProgramCommand;
+use lightcone_spec::ProgramError;
+use lightcone_trace::debugger::{Handler, LineNote};
 use serde::Serialize;
 use std::rc::Rc;
 use yew::prelude::*;

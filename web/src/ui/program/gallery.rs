@@ -3,15 +3,16 @@
 use crate::platform;
 use crate::ui::controls::{event_value, manual_link, send, set_state, use_modal};
 use crate::ui::start::Thumbnail;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::labs::program::examples::{self, Summary};
-use lightcone_core::labs::{LABS, program};
-use lightcone_core::protocol::Lab;
-use lightcone_core::spec::ExampleProgram;
+use lightcone_diagram::theme::Theme;
+use lightcone_labs::program::examples;
+use lightcone_labs::program::examples::Summary;
+use lightcone_labs::{LABS, program};
 use lightcone_model::command::Command;
 use lightcone_model::gallery_search;
 use lightcone_model::parts::Part;
 use lightcone_model::program::ProgramCommand;
+use lightcone_protocol::Lab;
+use lightcone_spec::ExampleProgram;
 use std::rc::Rc;
 use yew::prelude::*;
 

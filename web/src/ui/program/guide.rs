@@ -1,7 +1,8 @@
 //! The current step of the guide "Build it yourself".
 
 use super::render_inline_code;
-use lightcone_core::labs::program::guide::{self, STEPS};
+use lightcone_labs::program::guide;
+use lightcone_labs::program::guide::STEPS;
 use lightcone_model::Model;
 use lightcone_model::program::ProgramCommand;
 use yew::prelude::*;

@@ -2,8 +2,8 @@
 
 use super::render_inline_code;
 use crate::ui::controls::manual_link;
-use lightcone_core::labs::program::help::{HelpEntry, sections};
-use lightcone_core::labs::program::source_edit::reindent;
+use lightcone_labs::program::help::{HelpEntry, sections};
+use lightcone_labs::program::source_edit::reindent;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

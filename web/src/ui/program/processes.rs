@@ -1,7 +1,7 @@
 //! Asks which classes of a program to run, under which names and with which arguments.
 
 use crate::ui::controls::{edit_state, event_value, select_option};
-use lightcone_core::base::json::{InputError, JsonObject, JsonValue, Payload, list};
+use lightcone_base::json::{InputError, JsonObject, JsonValue, Payload, list};
 use lightcone_model::program::ProgramCommand;
 use yew::prelude::*;
 

@@ -1,11 +1,11 @@
 //! The results of a program's tests.
 
 use crate::ui::controls::send;
-use lightcone_core::base::format::{capitalised, identifier_to_words, pluralize};
-use lightcone_core::grading::{TestResult, TestStatus};
-use lightcone_core::spec::Program;
+use lightcone_base::format::{capitalised, identifier_to_words, pluralize};
+use lightcone_grading::{TestResult, TestStatus};
 use lightcone_model::controllers::program::TestRun;
 use lightcone_model::program::ProgramCommand;
+use lightcone_spec::Program;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -87,7 +87,7 @@ fn render_test(
                 }
             </li>
         },
-        TestStatus::Passed { notes } => html! {
+        TestStatus::Passed { .. } | TestStatus::Unchecked { .. } => html! {
             <li title={test.description.clone()}>
                 if test.is_unchecked() {
                     { sign("", "?", "Not checked") }
@@ -98,7 +98,7 @@ fn render_test(
                 if test.runs > 1 {
                     <small>{ pluralize(test.runs, "run", "runs") }</small>
                 }
-                for note in notes {
+                for note in test.notes() {
                     <p>{ note }</p>
                 }
             </li>

@@ -1,18 +1,18 @@
 //! The variables of all processes at the cursor, and the history of one.
 
 use crate::ui::controls::{ControlProps, bounds_of, send, table_head, use_size, use_whole_rows};
-use lightcone_core::base::format::{format_amount, with_thousands};
-use lightcone_core::base::json::quote;
-use lightcone_core::engine::Run;
-use lightcone_core::labs::program::variable_rank;
-use lightcone_core::spec::Value;
-use lightcone_core::trace::NodeId;
-use lightcone_core::trace::debugger::{HandlerFailure, StackFrame, Variable, VariableChange};
-use lightcone_core::trace::frame::Status;
+use lightcone_base::format::{format_amount, with_thousands};
+use lightcone_base::json::quote;
+use lightcone_engine::Run;
+use lightcone_labs::program::variable_rank;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::descriptions::event_description;
 use lightcone_model::session::{ProcessVariables, Session};
+use lightcone_spec::Value;
+use lightcone_trace::NodeId;
+use lightcone_trace::debugger::{HandlerFailure, StackFrame, Variable, VariableChange};
+use lightcone_trace::frame::Status;
 use web_sys::Element;
 use yew::prelude::*;
 

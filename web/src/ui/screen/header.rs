@@ -4,9 +4,8 @@ use crate::platform;
 use crate::ui::controls::{
     Dropdown, close_and_send, close_dropdown, menu_choice, menu_item, picked_files, send,
 };
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::labs::{self, program};
-use lightcone_core::protocol::Lab;
+use lightcone_diagram::theme::Theme;
+use lightcone_labs::program;
 use lightcone_model::Model;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::{Command, RunDialog};
@@ -15,6 +14,7 @@ use lightcone_model::export::{EmbedKind, ExportCommand, QuickExport};
 use lightcone_model::guide::GuideCommand;
 use lightcone_model::program::ProgramCommand;
 use lightcone_model::session::Session;
+use lightcone_protocol::Lab;
 use yew::prelude::*;
 
 pub(crate) const OPEN_NEW_RUN_DIALOG: Command = Command::RunDialog(Some(RunDialog::New));
@@ -180,7 +180,7 @@ pub(crate) fn lab_menu(
     on_command: &Callback<Command>,
 ) -> Html {
     let choice = |lab: &'static dyn Lab| {
-        let command = match labs::PROGRAMMABLE.contains(&lab) {
+        let command = match lightcone_labs::PROGRAMMABLE.contains(&lab) {
             true => Command::Program(ProgramCommand::OpenLatest),
             false => Command::OpenBuiltin(
                 lab.spec(),
@@ -197,7 +197,7 @@ pub(crate) fn lab_menu(
     html! {
         <Dropdown class="lab-menu" label={format!("Lab: {title}")} text={title}>
             { first_items }
-            { for labs::all().map(choice) }
+            { for lightcone_labs::all().map(choice) }
             <hr />
             { menu_item("Gallery…", "Paxos and more", OPEN_GALLERY, on_command) }
             { menu_item("New run…", "Write it as text", OPEN_NEW_RUN_DIALOG, on_command) }

@@ -6,11 +6,10 @@ use crate::ui::controls::{Dropdown, close_dropdown, menu_choice, send};
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::panels::{ClockTable, LabPanel, RelationView};
 use crate::ui::program::variables_view;
-use lightcone_core::export::table::{TableFormat, TextTable};
-use lightcone_core::labs::program::VARIABLES_VIEW;
-use lightcone_core::trace::frame::Panel;
+use lightcone_export::table::{TableFormat, TextTable};
 use lightcone_figures::panel_description;
 use lightcone_guides::language::CLUSTER_VIEW;
+use lightcone_labs::program::VARIABLES_VIEW;
 use lightcone_model::Model;
 use lightcone_model::branches::compare_tables::TableComparison;
 use lightcone_model::clock_table::clock_table;
@@ -22,6 +21,7 @@ use lightcone_model::screen::{
 };
 use lightcone_model::session::Session;
 use lightcone_split::split_point;
+use lightcone_trace::frame::Panel;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -2,11 +2,10 @@
 
 use super::view_menu::fold_with_state;
 use crate::ui::controls::{Dropdown, close_and_send, menu_choice, menu_item};
-use lightcone_core::protocol::Lab;
-use lightcone_core::spec::BuiltinScenario;
-use lightcone_core::{labs, script};
 use lightcone_model::command::Command;
 use lightcone_model::script::ScriptCommand;
+use lightcone_protocol::Lab;
+use lightcone_spec::BuiltinScenario;
 use yew::prelude::*;
 
 /// The first topics start expanded, as long as they total at most this many scenarios.
@@ -42,7 +41,8 @@ fn render_topics(props: &Props) -> Html {
     };
     let is_current = |builtin: &BuiltinScenario| props.builtin_id == Some(builtin.id);
     let row = |builtin: &BuiltinScenario| {
-        let title = labs::parse(&builtin.json()).map_or(builtin.id.into(), |parsed| parsed.title);
+        let title =
+            lightcone_labs::parse(&builtin.json()).map_or(builtin.id.into(), |parsed| parsed.title);
         let open = Command::OpenBuiltin(props.lab.spec(), builtin.id);
         html! {
             <div class="scenario">
@@ -68,7 +68,7 @@ fn render_topics(props: &Props) -> Html {
     }
     if scripts(None).next().is_some() {
         let entries = scripts(None).map(|text| {
-            let title = script::title(text).unwrap_or("Example");
+            let title = lightcone_script::title(text).unwrap_or("Example");
             menu_item(title, "", ScriptCommand::Start(text.into()), on_command)
         });
         folds.push(fold_with_state("More scripts", false, entries.collect()));

@@ -5,8 +5,7 @@ use super::view_menu::{clock_menu, view_menu};
 use crate::platform;
 use crate::ui::controls::{Dropdown, menu_item, send};
 use crate::ui::diagram::SearchField;
-use lightcone_core::base::format::identifier_to_words;
-use lightcone_core::spec::ClockLabels;
+use lightcone_base::format::identifier_to_words;
 use lightcone_model::Model;
 use lightcone_model::branches::{BranchCommand, CompareTarget};
 use lightcone_model::command::{Command, RunDialog, SessionCommand};
@@ -16,6 +15,7 @@ use lightcone_model::panel_layout::PanelLayout;
 use lightcone_model::screen::{ScreenCommand, Section, Sheet, Tool};
 use lightcone_model::script::ScriptCommand;
 use lightcone_model::session::{DrawCommand, Session, can_draw};
+use lightcone_spec::ClockLabels;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -2,14 +2,14 @@
 
 use crate::platform;
 use crate::ui::controls::{Dropdown, checkbox, choice_row, menu_choice, menu_item, send};
-use lightcone_core::base::format::capitalised;
-use lightcone_core::diagram::{Axis, LINK_LAYER, Orientation};
-use lightcone_core::spec::ClockLabels;
-use lightcone_core::trace::NodeId;
+use lightcone_base::format::capitalised;
+use lightcone_diagram::{Axis, LINK_LAYER, Orientation};
 use lightcone_model::command::{Command, LayoutCommand, SessionCommand, ViewCommand};
 use lightcone_model::panel_layout::{MainArea, PanelLayout, PanelSlot};
 use lightcone_model::screen::ScreenCommand;
 use lightcone_model::session::Session;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::NodeId;
 use yew::prelude::*;
 
 fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {

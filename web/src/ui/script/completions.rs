@@ -1,8 +1,8 @@
 //! The list of completions at the caret.
 
-use lightcone_core::scenario::Scenario;
-use lightcone_core::scenario::console::Completion;
-use lightcone_core::script;
+use lightcone_labs::BUILT_IN;
+use lightcone_scenario::Scenario;
+use lightcone_scenario::console::Completion;
 use yew::prelude::*;
 
 #[derive(Default)]
@@ -21,7 +21,7 @@ impl Completions {
         history: &[String],
     ) -> Completions {
         let from = text[..caret].rfind('\n').map_or(0, |end| end + 1);
-        let mut items = script::complete(text, caret, Some(scenario));
+        let mut items = lightcone_script::complete(BUILT_IN, text, caret, Some(scenario));
         let earlier = history
             .iter()
             .rev()

@@ -3,13 +3,13 @@
 use crate::platform;
 use crate::ui::diagram::SceneRef;
 use crate::ui::panels::hue_class;
-use lightcone_core::diagram::Orientation;
-use lightcone_core::diagram::scene::Scene;
-use lightcone_core::engine::MessageInTransit;
-use lightcone_core::script::MessageFate;
+use lightcone_diagram::Orientation;
+use lightcone_diagram::scene::Scene;
+use lightcone_engine::MessageInTransit;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::session::{HeldMessage, Session, held_messages_to, message_route};
+use lightcone_script::MessageFate;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -2,7 +2,6 @@
 
 use super::editor::ScriptEditor;
 use crate::ui::controls::send;
-use lightcone_core::script;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::controllers::experiment::ExperimentCommand;
@@ -61,7 +60,7 @@ pub(crate) fn ScriptPanel(
                             <b>{ format!("Line {}, column {}: ", error.line, error.column) }</b>
                             { &error.message }
                             { ". " }
-                            if script::experiment::is_experiment(&view.text) {
+                            if lightcone_script::experiment::is_experiment(&view.text) {
                                 <button class="link inline" onclick={send(on_command, as_experiment)}>
                                     { "Open as an experiment" }
                                 </button>
@@ -101,7 +100,7 @@ pub(crate) fn ScriptPanel(
             </ScriptEditor>
             if is_help_shown {
                 <div class="script-help" role="region" aria-label="Commands" tabindex="0">
-                    { for script::reference(s.run().scenario()).into_iter().map(
+                    { for lightcone_script::reference(s.run().scenario()).into_iter().map(
                         |(usage, says)| html! { <p><code>{ usage }</code>{ says }</p> },
                     ) }
                 </div>

@@ -2,8 +2,8 @@
 
 use crate::platform;
 use gloo_timers::callback::Timeout;
-use lightcone_core::diagram::theme::Theme;
-use lightcone_core::labs::BUILT_IN;
+use lightcone_diagram::theme::Theme;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::thumbnail::lay_out_first_scenario;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;

@@ -8,7 +8,7 @@ use crate::search::Search;
 use crate::theme::ColourRole;
 use crate::{Axis, LOGICAL_STEP};
 use lightcone_engine::Run;
-use lightcone_trace::{NO_NODE, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 
 /// Width of a column, in pixels.
 const COLUMN_PX: f32 = 3.0;
@@ -154,7 +154,7 @@ impl OverviewLayout<'_> {
         let (_, indexed_records) = self.index.progress();
         let is_marked = |&id: &RecordId| {
             let record = trace.record(id);
-            record.node != NO_NODE && has_mark(record.kind)
+            record.node_id().is_some() && has_mark(record.kind)
         };
         let columns = self.count_per_column(
             (0..indexed_records)

@@ -10,7 +10,7 @@
 
 use super::routine::RoutineClassifier;
 use lightcone_engine::Run;
-use lightcone_trace::{NO_NODE, Record, RecordId, RecordKind};
+use lightcone_trace::{Record, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 /// Units of idle time that are drawn to scale.
@@ -95,9 +95,9 @@ impl CompressedAxis {
             // A reply is drawn above the event that produced it.
             if super::takes_step(record.kind)
                 && record.kind != RecordKind::Reply
-                && record.node != NO_NODE
+                && let Some(node) = record.node_id()
             {
-                let last = &mut self.last_mark_positions[usize::from(record.node)];
+                let last = &mut self.last_mark_positions[usize::from(node)];
                 position = position.max(*last + self.unit * MARK_SPACING_UNITS);
                 *last = position;
             }

@@ -11,7 +11,7 @@ use lightcone_trace::frame::{Band, Status};
 use lightcone_trace::hints::{
     BandHint, BandShape, CutHint, Hint, Hue, MessageHint, RunHints, Stroke,
 };
-use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
@@ -111,9 +111,9 @@ impl HintTable {
         }
         self.add_defaults(run, id, is_routine, &mut hints);
         if let Some(source) = &mut self.source
-            && record.node != NO_NODE
+            && let Some(node) = record.node_id()
         {
-            let band = self.processes[usize::from(record.node)].state;
+            let band = self.processes[usize::from(node)].state;
             let hinted = HintedRecord {
                 id,
                 band,
@@ -145,25 +145,25 @@ impl HintTable {
         if record.kind == RecordKind::Deliver && self.bookkeeping(id).is_none() {
             self.add_default_chip(run, id);
         }
-        if record.node != NO_NODE {
+        if let Some(node) = record.node_id() {
             self.track_process(run, record, is_routine);
-            self.update_band(id, record.node, is_routine);
+            self.update_band(id, node, is_routine);
             if super::changes_status(record.kind) {
                 self.tracks.set_status(
                     id,
-                    TrackOwner::Process(record.node),
-                    self.processes[usize::from(record.node)].status,
+                    TrackOwner::Process(node),
+                    self.processes[usize::from(node)].status,
                 );
             }
             track_hints
                 .into_iter()
                 .for_each(|hint| self.tracks.apply(id, hint));
         } else if record.kind == RecordKind::Drop
-            && record.message != NONE
-            && is_routine(record.message)
+            && let Some(message) = record.message_id()
+            && is_routine(message)
         {
-            let receiver = &mut self.processes[usize::from(run.trace().message(record.message).to)];
-            receiver.first_loss = receiver.first_loss.min(record.message);
+            let receiver = &mut self.processes[usize::from(run.trace().message(message).to)];
+            receiver.first_loss = receiver.first_loss.min(message);
         }
     }
 

@@ -3,7 +3,7 @@
 
 use super::sent_messages;
 use lightcone_engine::Run;
-use lightcone_trace::{MessageId, NONE, RecordId, RecordKind};
+use lightcone_trace::{MessageId, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -22,7 +22,7 @@ pub(crate) struct Retransmissions {
 impl Retransmissions {
     pub(super) fn add_record(&mut self, run: &Run, id: RecordId) {
         let (trace, record) = (run.trace(), run.trace().record(id));
-        let Some(cause) = (record.cause != NONE).then(|| trace.record(record.cause)) else {
+        let Some(cause) = record.cause_id().map(|cause| trace.record(cause)) else {
             return;
         };
         match record.kind {
@@ -34,8 +34,8 @@ impl Retransmissions {
                     self.attempts.entry(message).or_default().surviving.push(id);
                 }
             }
-            RecordKind::Drop if record.message != NONE => {
-                let attempts = self.attempts.entry(record.message).or_default();
+            RecordKind::Drop if let Some(message) = record.message_id() => {
+                let attempts = self.attempts.entry(message).or_default();
                 attempts.is_original_lost |= cause.kind == RecordKind::Send;
                 attempts
                     .surviving

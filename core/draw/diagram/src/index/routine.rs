@@ -7,7 +7,7 @@
 use super::sent_messages;
 use crate::message_kinds::{LINK_LAYER, message_kind_of_record};
 use lightcone_engine::Run;
-use lightcone_trace::{MessageId, NO_NODE, NONE, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, Record, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 /// Which records and messages are routine.
@@ -41,8 +41,8 @@ impl RoutineClassifier {
             RecordKind::Timeout => run
                 .timer_of(record)
                 .is_some_and(|timer| spec.diagram.routine_timers.contains(&timer)),
-            RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
-                self.is_routine_message(record.message)
+            RecordKind::Receive | RecordKind::Drop if let Some(message) = record.message_id() => {
+                self.is_routine_message(message)
             }
             RecordKind::Send => self.classify_send(run, record),
             _ => message_kind_of_record(run, record)
@@ -73,11 +73,14 @@ impl RoutineClassifier {
         self.last_input_is_routine.resize(processes, false);
         self.lost.resize(processes, Vec::new());
         // A loss belongs to the network, not to a process.
-        if record.kind == RecordKind::Drop && is_routine && record.message != NONE {
-            let to = usize::from(run.trace().message(record.message).to);
-            self.lost[to].push(record.message);
+        if record.kind == RecordKind::Drop
+            && is_routine
+            && let Some(message) = record.message_id()
+        {
+            let to = usize::from(run.trace().message(message).to);
+            self.lost[to].push(message);
         }
-        if record.node == NO_NODE {
+        if record.node_id().is_none() {
             return;
         }
         let node = usize::from(record.node);

@@ -19,7 +19,7 @@ pub(crate) fn drawn_bands<'a>(content: &'a Content, lane: usize) -> Cow<'a, [Ban
         ..
     } = content;
     let lane = &content.lanes.all[lane];
-    let Some(plan) = view.overview() else {
+    let Some(plan) = &view.overview else {
         return index.hints.lane_bands(lane, records).into();
     };
     let records = with_whole_folds(plan, records);

@@ -206,7 +206,11 @@ impl Collector<'_> {
         } else {
             self.index.hints.lane_bands(row, records)
         };
-        let merged = self.view.overview().map(|_| merge_idle_bands(starts));
+        let merged = self
+            .view
+            .overview
+            .as_ref()
+            .map(|_| merge_idle_bands(starts));
         let starts = merged.as_deref().unwrap_or(starts);
         let time = |start: &BandStart| trace.record(start.record).at_us;
         let first_us = self
@@ -219,7 +223,8 @@ impl Collector<'_> {
             let (previous, next) = (starts[..n].last(), starts.get(n + 1));
             let fold = self
                 .view
-                .overview()
+                .overview
+                .as_ref()
                 .and_then(|plan| plan.fold_at(start.record));
             if let Some(fold) = fold {
                 // Inside the column, bands are to scale. Only those before and after it get room.
@@ -287,7 +292,8 @@ impl Collector<'_> {
     fn is_in_crowded_open_step(&self, id: RecordId) -> bool {
         let plan = self
             .view
-            .overview()
+            .overview
+            .as_ref()
             .filter(|plan| plan.compression > Compression::Outlines);
         plan.and_then(|plan| plan.section_of(id))
             .is_some_and(|section| section.is_open)
@@ -306,7 +312,7 @@ impl Collector<'_> {
     /// Whether a band begins and ends in one closed round, as that of a candidate does, or before
     /// the story.
     fn is_transient(&self, start: &BandStart, next: &BandStart) -> bool {
-        let Some(plan) = self.view.overview() else {
+        let Some(plan) = &self.view.overview else {
             return false;
         };
         if plan.story.step_at(next.record).is_none() {
@@ -351,7 +357,7 @@ impl Collector<'_> {
                 let mut gaps = self.index.folds(before.units, item.units).iter();
                 gaps.any(|gap| gap.open && gap.from_us < item.at_us && before.at_us < gap.to_us)
             };
-            self.items[i].interval = if let Some(plan) = self.view.overview() {
+            self.items[i].interval = if let Some(plan) = &self.view.overview {
                 self.elastic_interval(plan, before, item)
             } else if item.at_us > before.at_us && is_expanded() {
                 Interval::Expanded
@@ -369,7 +375,7 @@ impl Collector<'_> {
     /// A step with many round trips must not squeeze the others, so it gives up room when they have
     /// to.
     fn limit_open_steps(&mut self) {
-        let Some(plan) = self.view.overview() else {
+        let Some(plan) = &self.view.overview else {
             return;
         };
         let is_open = |item: &Item| {

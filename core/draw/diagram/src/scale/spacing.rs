@@ -180,7 +180,7 @@ impl Spacing {
             content,
             items: Vec::new(),
         };
-        if let Some(plan) = view.overview() {
+        if let Some(plan) = &view.overview {
             collector.add_sections(plan);
         }
         collector.add_marks();
@@ -265,7 +265,7 @@ impl Spacing {
                 .map(|below| !below.is_continuation)
                 .chain([true])
                 .collect(),
-            overview: view.overview().cloned(),
+            overview: view.overview.clone(),
             tracks: index.hints.tracks.rows(),
         }
     }
@@ -526,7 +526,6 @@ impl Spacing {
             positions: self.positions(&placement.px),
             silences: self.silences(&placement.px),
             records: self.records.clone(),
-            overview: self.overview.clone(),
             tracks: Arc::clone(&self.tracks),
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
         }

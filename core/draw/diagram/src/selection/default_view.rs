@@ -72,7 +72,7 @@ pub fn landing_time_us(scenario: &Scenario) -> u64 {
     let mut run = Run::new(scenario.clone());
     run.seek_time(scenario.until_us, LANDING_RECORDS_MAX);
     let trace = run.trace();
-    let Some(sent) = (0..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Send) else {
+    let Some(sent) = trace.ids_of(RecordKind::Send).next() else {
         return 0;
     };
     let sent_us = trace.record(sent).at_us;

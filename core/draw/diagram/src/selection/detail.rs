@@ -5,12 +5,11 @@ use super::KeyEvent;
 use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::overview::{Compression, OverviewPlan};
-use crate::{AxisScale, DiagramIndex, DiagramView};
+use crate::{DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
-use std::rc::Rc;
 use std::sync::Arc;
 
 /// The most crossings of arrows in a clear picture: where some of them are only repetition, and
@@ -136,7 +135,7 @@ impl DetailChooser<'_> {
         self.has_repetition() && self.level(view) == DetailLevel::Automatic
     }
 
-    /// The overview for a view, without a fitted scale.
+    /// The overview for a view that has no scale yet.
     pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
         let step = |&id: &RecordId| self.story.step_at(id);
         let mut open: Vec<usize> = self.request.open.iter().filter_map(step).collect();
@@ -152,9 +151,8 @@ impl DetailChooser<'_> {
             );
         }
         let plan = OverviewPlan::new(self.run, self.index, self.story, compression, &open);
-        let scale = AxisScale::unfitted(plan, self.index.hints.tracks.rows());
         let mut view = DiagramView {
-            scale: Some(Rc::new(scale)),
+            overview: Some(Arc::new(plan)),
             ..view.clone()
         };
         let is_grouped = || {

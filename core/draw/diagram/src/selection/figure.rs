@@ -236,7 +236,7 @@ pub fn fit_story_figure(
         .range
         .map(|(from, to)| bound(from - 0.5)..bound(to).max(bound(from - 0.5)))
         .or(filtered);
-    let records = requested.clone().unwrap_or(0..trace.len());
+    let records = requested.clone().unwrap_or(trace.ids());
     let view = DiagramView {
         excerpt: if request.shows_steps {
             Highlights::among(run, index, story, &records)
@@ -250,6 +250,7 @@ pub fn fit_story_figure(
         lit: run.cited_records(),
         footer: true,
         scale: None,
+        overview: None,
         ..base
     };
     let mut planner = Planner {

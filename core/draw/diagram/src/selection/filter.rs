@@ -4,7 +4,7 @@
 use crate::index::changes_status;
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
-use lightcone_trace::{NO_NODE, NONE, NodeId, RecordId, RecordKind, Trace};
+use lightcone_trace::{NO_NODE, NodeId, RecordId, RecordKind, Trace};
 
 /// The records and lanes that pass a filter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub struct RecordFilter {
 impl RecordFilter {
     fn from_predicate(run: &Run, keeps: impl Fn(RecordId) -> bool) -> RecordFilter {
         let trace = run.trace();
-        let records: Vec<bool> = (0..trace.len()).map(keeps).collect();
+        let records: Vec<bool> = trace.ids().map(keeps).collect();
         let mut lanes = vec![false; trace.width()];
         for (id, _) in records.iter().enumerate().filter(|(_, kept)| **kept) {
             let node = trace.record(id as RecordId).node;
@@ -33,7 +33,7 @@ impl RecordFilter {
         RecordFilter::from_predicate(run, |id| {
             let mut known = events
                 .iter()
-                .filter(|&&event| event < trace.len() && trace.record(event).node != NO_NODE);
+                .filter(|&&event| event < trace.len() && trace.record(event).node_id().is_some());
             trace.record(id).kind != RecordKind::Boot
                 && known.any(|&event| id == event || happened_before(trace, id, event))
         })
@@ -52,7 +52,9 @@ impl RecordFilter {
             ));
         }
         let mut first = id;
-        while trace.record(first).kind != RecordKind::Request && trace.record(first).cause != NONE {
+        while trace.record(first).kind != RecordKind::Request
+            && trace.record(first).cause_id().is_some()
+        {
             first = trace.record(first).cause;
         }
         if trace.record(first).kind != RecordKind::Request {
@@ -63,7 +65,8 @@ impl RecordFilter {
         let mut reply = None;
         for next in first + 1..trace.len() {
             let record = trace.record(next);
-            is_caused[next as usize] = record.cause != NONE && is_caused[record.cause as usize];
+            is_caused[next as usize] =
+                record.cause_id().is_some() && is_caused[record.cause as usize];
             if is_caused[next as usize]
                 && record.kind == RecordKind::Reply
                 && record.node == trace.record(first).node
@@ -105,9 +108,9 @@ impl RecordFilter {
             let record = trace.record(id);
             if is_relevant[id as usize]
                 && record.kind == RecordKind::Receive
-                && record.cause != NONE
+                && let Some(cause) = record.cause_id()
             {
-                is_relevant[record.cause as usize] = true;
+                is_relevant[cause as usize] = true;
             }
         }
         // Add crashes and pauses of the processes involved.
@@ -142,10 +145,12 @@ impl RecordFilter {
 /// Keeps the direct effects of the kept records, but not their effects in turn.
 fn add_effects(trace: &Trace, kept: &mut [bool], is_wanted: fn(RecordKind) -> bool) {
     // Backwards, because a cause comes before its effect.
-    for id in (0..trace.len()).rev() {
+    for id in trace.ids().rev() {
         let record = trace.record(id);
-        if record.cause != NONE && is_wanted(record.kind) {
-            kept[id as usize] |= kept[record.cause as usize];
+        if let Some(cause) = record.cause_id()
+            && is_wanted(record.kind)
+        {
+            kept[id as usize] |= kept[cause as usize];
         }
     }
 }
@@ -166,6 +171,6 @@ fn keep_causes_of_reply(run: &Run, reply: RecordId, kept: &mut [bool]) {
     let mut next = (0..reply).rev().find(is_input);
     while let Some(id) = next.filter(|id| !kept[*id as usize]) {
         kept[id as usize] = true;
-        next = Some(trace.record(id).cause).filter(|cause| *cause != NONE);
+        next = trace.record(id).cause_id();
     }
 }

@@ -4,7 +4,7 @@
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
 use crate::lanes::Lanes;
-use crate::overview::Compression;
+use crate::overview::{Compression, OverviewPlan};
 use crate::scale::{LabelRoom, STAGGER_PX, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, axis_length};
 use crate::{Axis, AxisScale, DiagramIndex, DiagramView};
@@ -37,6 +37,8 @@ const SUMMARY_MARKS_MAX: usize = 1_000;
 pub struct Framing {
     /// The spacing of the story axis.
     pub scale: Option<Rc<AxisScale>>,
+    /// Only the story axis can show an overview.
+    pub overview: Option<Arc<OverviewPlan>>,
     /// The length of the visible part of the axis, in pixels.
     pub axis_px: f64,
     pub order: Vec<NodeId>,
@@ -72,7 +74,9 @@ impl Framing {
             story,
             request,
         };
-        (view.lit, view.scale) = (run.cited_records(), None);
+        view.lit = run.cited_records();
+        view.scale = None;
+        view.overview = None;
         let expanded = chooser.groups_to_expand(&view);
         view.expanded = view.expanded_after_toggling(&expanded);
         let content = LazyCell::new(|| {
@@ -95,7 +99,10 @@ impl Framing {
             _ => None,
         };
         let chosen = summary.unwrap_or_else(|| choose_overview(&chooser, &view));
-        let scale = (view.axis == Axis::Story).then(|| Rc::new(chosen.scale()));
+        let (scale, overview) = match view.axis {
+            Axis::Story => (Some(Rc::new(chosen.scale())), chosen.view.overview.clone()),
+            Axis::Time | Axis::Logical => (None, None),
+        };
         let order = index.lane_order(
             run.names().len(),
             if has_own_order {
@@ -106,6 +113,7 @@ impl Framing {
         );
         Framing {
             scale,
+            overview,
             axis_px: chosen.axis_px.into(),
             order,
             idle_lanes: view.left_out,

@@ -5,7 +5,7 @@ use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, find_step_event};
 use lightcone_engine::story::Story;
 use lightcone_scenario::Step;
-use lightcone_trace::{Action, NONE, NodeId, RecordId, RecordKind};
+use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 
 /// A step and the record that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,7 +58,7 @@ impl KeyEvent {
     /// author's sentence that names it.
     pub fn concerns(&self, run: &Run, node: NodeId) -> bool {
         let record = run.trace().record(self.id);
-        let is_loss = record.kind == RecordKind::Drop && record.message != NONE;
+        let is_loss = record.kind == RecordKind::Drop && record.message_id().is_some();
         let isolates = matches!(run.action_of(self.id), Some(Action::Partition(sides)) if sides.contains(&vec![node]));
         record.node == node
             || isolates

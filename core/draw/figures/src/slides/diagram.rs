@@ -139,13 +139,7 @@ impl DiagramSeries {
             .story
             .step_at(id)
             .is_some_and(|step| self.story.steps[step].is_folded);
-        if is_folded
-            || !self
-                .framing
-                .scale
-                .as_ref()
-                .is_some_and(|scale| scale.is_overview())
-        {
+        if is_folded || self.framing.overview.is_none() {
             return None;
         }
         let request = DetailRequest::new(DetailLevel::Overview, vec![id]);
@@ -158,6 +152,7 @@ impl DiagramSeries {
         );
         Some(Framing {
             scale: opened.scale,
+            overview: opened.overview,
             ..self.framing.clone()
         })
     }
@@ -166,6 +161,7 @@ impl DiagramSeries {
 fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView {
     let Framing {
         scale,
+        overview,
         axis_px,
         order,
         expanded,
@@ -183,6 +179,7 @@ fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView 
         from,
         to,
         scale,
+        overview,
         order,
         expanded,
         ..base.clone()

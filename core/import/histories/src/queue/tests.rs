@@ -43,6 +43,7 @@ fn random_history(seed: u64) -> String {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_sweep_agrees_with_the_search_and_its_order_is_a_linearization() {
     let mut verdicts = [0; 2];
     for seed in 0..4_000 {

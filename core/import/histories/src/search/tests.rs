@@ -28,6 +28,7 @@ fn write_read_rounds(count: usize, writers: usize, last: usize) -> Vec<Operation
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn work_grows_with_the_length_and_memory_only_with_the_overlap() {
     for (writers, last, valid) in [
         (1, 0, true),

@@ -482,6 +482,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn a_damaged_log_loses_no_line_and_has_no_backward_arrow(
         style in select(STYLES),
         edits in prop::collection::vec((any::<prop::sample::Index>(), 0usize..9, "[\\[\\](){}\"':,.+=<> \n0-9节éµT-]{0,4}"), 1..12),

@@ -126,6 +126,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn prefixes_notations_and_encodings_do_not_change_the_events(
         steps in prop::collection::vec((0usize..3, 0usize..3), 0..12),
         prefix in select(PREFIXES),

@@ -130,6 +130,7 @@ fn write_steps(steps: &[Step], style: &str, name: &str, is_map: bool) -> Vec<Str
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn both_assignments_are_read_in_every_style() {
     for (steps, expected) in [
         (&EXCHANGE[..], "1.2>2.1 2.2>3.3 3.2>1.3"),
@@ -229,6 +230,7 @@ fn each_clock_finds_its_process() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_wrong_clock_is_reported_at_its_event() {
     let mut early = STORE[..5].to_vec();
     early[4].1 = "applied y";
@@ -501,6 +503,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), cases: 100, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn a_damaged_log_has_a_faithful_preview_and_no_backward_arrow(
         (style, steps, is_map) in (select(STYLES), select(vec![&EXCHANGE[..], &STORE]), any::<bool>()),
         edits in prop::collection::vec((any::<prop::sample::Index>(), 0usize..9, "[\\[\\]{}\"':,.|=> \n0-9节é→-]{0,4}"), 1..9),

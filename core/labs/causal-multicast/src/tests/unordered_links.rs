@@ -38,9 +38,7 @@ fn steps_and_explanations_of_overtaking() {
     ] {
         let mut run = overtaking(UNORDERED, first, second, later);
         text += &story_text(&run);
-        for id in
-            (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Receive)
-        {
+        for id in run.trace().ids_of(RecordKind::Receive) {
             text.extend(
                 run.rule_for_event(id)
                     .map(|(rule, _)| format!("Rule: {rule}\n")),
@@ -98,7 +96,7 @@ fn each_message_is_received_once_despite_loss_duplicates_and_crashes() {
         run.settle();
         assert!(!run.is_violated(), "seed {seed}: {:?}", run.violations());
         let (mut sent, mut received) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
-        for record in (0..run.trace().len()).map(|id| run.trace().record(id)) {
+        for record in run.trace().records() {
             match record.kind {
                 RecordKind::Send => {
                     sent.extend(record.message..record.message + u32::from(record.count))

@@ -9,7 +9,7 @@ use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMa
 use lightcone_protocol::{CheckContext, Protocol};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{
-    Action, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, Record, RecordId,
+    Action, DropReason, MessageChange, MessageId, MessageSelector, NodeId, Record, RecordId,
     RecordKind, RequestAction, Trace, drop_reason,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -261,7 +261,9 @@ impl ItemTracker {
         match record.kind {
             RecordKind::Receive => self.observe_receive(trace, id, record, log),
             RecordKind::Drop => self.observe_loss(trace, id, record, log),
-            RecordKind::Link if record.cause != NONE => self.observe_frame(trace, id, record, log),
+            RecordKind::Link if record.cause_id().is_some() => {
+                self.observe_frame(trace, id, record, log)
+            }
             RecordKind::Local => log.feature(id),
             RecordKind::Pause => self.processes[usize::from(record.node)]
                 .pauses_us
@@ -544,9 +546,11 @@ impl ItemTracker {
         let tracked = &mut self.items[item as usize];
         let episode = tracked.episode;
         let process = &mut self.processes[usize::from(record.node)];
-        if process.held.remove(&item) && record.cause != NONE {
-            log.assign(record.cause, log.owner(record.cause).or(Some(episode)));
-            log.feature(record.cause);
+        if process.held.remove(&item)
+            && let Some(cause) = record.cause_id()
+        {
+            log.assign(cause, log.owner(cause).or(Some(episode)));
+            log.feature(cause);
         }
         process.deliveries.push((item, id));
         let position = process.deliveries.len() as u32;

@@ -107,6 +107,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "long: cargo xtask test runs it"]
     fn simulated_bus_gives_the_same_counters_as_the_untimed_model() {
         for (pattern, name, _) in SharingPattern::ALL {
             let variants = CoherenceProtocol::ALL

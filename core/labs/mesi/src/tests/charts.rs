@@ -139,7 +139,9 @@ fn samples_match_counters_in_random_runs_with_faults() {
     for seed in 0..runs {
         let scenario = random_scenario(lab, &Setup::default(), seed);
         let mut run = run_and_settle(scenario);
-        lost += (0..run.trace().len())
+        lost += run
+            .trace()
+            .ids()
             .filter(|id| run.data(*id).contains("\"why\":\"crash\""))
             .count();
         assert_samples_match_counters(&mut run, &format!("seed {seed}"));

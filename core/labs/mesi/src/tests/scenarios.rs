@@ -32,8 +32,7 @@ fn every_scenario_satisfies_the_rules_or_violates_the_intended_one() {
         let run = run_and_settle(scenario);
         let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
         println!("{}: {violated:?}", builtin.id);
-        let refused =
-            (0..run.trace().len()).find(|id| run.trace().record(*id).kind == RecordKind::Refused);
+        let refused = run.trace().ids_of(RecordKind::Refused).next();
         assert!(
             refused.is_none(),
             "{}: {}",

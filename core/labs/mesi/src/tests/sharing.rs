@@ -295,7 +295,9 @@ fn the_scenario_shows_false_sharing_and_its_fix_shows_none() {
         ("hit".into(), [0, 0, 0])
     );
     // The event's explanation and the panel both name the written words and their writers.
-    let last = (0..falsely_shared.trace().len())
+    let last = falsely_shared
+        .trace()
+        .ids()
         .rfind(|id| falsely_shared.data(*id).contains("false_sharing"))
         .expect("a reply");
     let (reason, source) = falsely_shared.rule_for_event(last).expect("a reason");

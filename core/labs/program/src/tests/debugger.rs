@@ -194,6 +194,7 @@ fn tracing_does_not_change_what_the_examples_do() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn an_endless_handler_is_traced_only_at_its_start() {
     let run = run(
         "PROCESSES = 1\nclass Process:\n    def start(self):\n        while True:\n            self.n = 1\n",

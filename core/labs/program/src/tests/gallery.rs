@@ -466,23 +466,15 @@ macro_rules! algorithms {
     ($($name:ident)+) => {
         $(
             #[test]
+            #[ignore = "long: cargo xtask test runs it"]
             fn $name() {
-                check_examples(&stringify!($name).replace('_', "-"));
+                let id = stringify!($name).replace('_', "-");
+                check_examples(&id);
+                check_stored_runs(&id);
+                check_random_runs(&id);
+                stories::check_overlapping_runs(&read_algorithm(&id).0);
             }
         )+
-
-        mod sweeps {
-            $(
-                #[test]
-                #[ignore = "long: cargo xtask test runs it"]
-                fn $name() {
-                    let id = stringify!($name).replace('_', "-");
-                    super::check_stored_runs(&id);
-                    super::check_random_runs(&id);
-                    super::stories::check_overlapping_runs(&super::read_algorithm(&id).0);
-                }
-            )+
-        }
 
         mod searches {
             $(

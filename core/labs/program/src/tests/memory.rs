@@ -80,6 +80,7 @@ fn outcome(run: &Run) -> (Vec<String>, Vec<String>) {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn random_changes_give_the_same_run_as_with_copies() {
     for seed in 0..scaled_cases(5) {
         let source = RANDOM_CHANGES.replace("SEED", &seed.to_string());
@@ -132,6 +133,7 @@ fn changes_by_library_code_are_saved() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_branch_continues_from_an_earlier_memory() {
     let branch = |source: &str| {
         let mut run = run(source);
@@ -207,6 +209,7 @@ def finally_reached(processes):
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_bytes_for_a_growing_log_grow_in_proportion() {
     let bytes = |log: &str, requests: u32| {
         let scenario = first_scenario(&format!(

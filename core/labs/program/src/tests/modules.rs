@@ -4,6 +4,7 @@ use super::*;
 
 /// The expected values are CPython 3.14's.
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn modules_print_what_cpython_prints() {
     let cases = [
         (

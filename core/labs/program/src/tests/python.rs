@@ -29,6 +29,7 @@ fn common_features_print_what_cpython_prints() {
 
 /// The expected values are CPython 3.11's, except for the last three lines.
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_listed_modules_work() {
     let source = r"from __future__ import annotations
 import abc, bisect, collections.abc, contextlib, copy, dataclasses, enum, fractions, functools, graphlib, hashlib, heapq

@@ -66,6 +66,7 @@ fn the_fields_of_a_message_are_its_payloads() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn every_message_of_the_gallery_has_a_listed_name() {
     for example in crate::examples::ALL {
         let lab = load(example.source).unwrap();

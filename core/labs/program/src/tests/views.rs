@@ -2,7 +2,6 @@
 
 use super::*;
 use lightcone_engine::HintedRecord;
-use lightcone_trace::NO_NODE;
 use lightcone_trace::frame::Panel;
 use lightcone_trace::hints::{CutHint, Hint};
 
@@ -29,7 +28,7 @@ fn run_with(views: &str) -> Run {
 fn hints_and_cuts(run: &Run) -> (Vec<Hint>, Vec<CutHint>) {
     let ((_, mut source), mut hints) =
         (run.start_hints().expect("programs give hints"), Vec::new());
-    for id in (0..run.position()).filter(|id| run.trace().record(*id).node != NO_NODE) {
+    for id in (0..run.position()).filter(|id| run.trace().record(*id).node_id().is_some()) {
         run.collect_hints(
             &mut source,
             HintedRecord {

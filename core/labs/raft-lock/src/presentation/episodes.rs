@@ -16,7 +16,7 @@ use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
 use lightcone_trace::frame::Status;
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
 use requests::{ClientState, Operation};
 use std::mem::discriminant;
 use wording::Writer;
@@ -298,7 +298,7 @@ impl<'b> Observer<'_, 'b> {
         }
         let note = history.note(record);
         if matches!(record.kind, Send | Receive | Drop)
-            && record.message != NONE
+            && record.message_id().is_some()
             && let Some(message) = history.message(record)
         {
             self.on_message(message, note);

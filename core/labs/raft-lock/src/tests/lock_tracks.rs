@@ -16,7 +16,7 @@ fn tracks_follow_the_committed_state() {
     );
     let (_, mut source) = run.start_hints().expect("the lab has hints");
     let (mut hints, mut tracks) = (Vec::new(), Vec::new());
-    for id in 0..run.trace().len() {
+    for id in run.trace().ids() {
         let record = HintedRecord {
             id,
             band: None,

@@ -45,7 +45,8 @@ fn labels_containing(run: &Run, node: &str, kind: RecordKind, part: &str) -> Vec
             && record.at_us < 4_000_000
             && run.names()[usize::from(record.node)] == node
     };
-    (0..run.trace().len())
+    run.trace()
+        .ids()
         .filter(is_match)
         .map(|id| run.label(id))
         .filter(|label| label.contains(part))

@@ -59,8 +59,7 @@ fn random_changes_with_faults_violate_no_rule() {
             run.violations(),
             random_membership_scenario(seed).to_json()
         );
-        let applied =
-            (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == RecordKind::Deliver);
+        let applied = run.trace().ids_of(RecordKind::Deliver);
         let configs = applied
             .map(|id| run.label(id))
             .filter(|label| label.contains("voters"));

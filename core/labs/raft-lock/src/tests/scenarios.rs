@@ -12,9 +12,7 @@ fn every_scenario_passes_or_violates_the_rule_it_demonstrates() {
         let run = run_and_settle(parse(&builtin.json()).expect("a scenario"));
         let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
         println!("{}: {violated:?}", builtin.id);
-        let refused: Vec<u32> = (0..run.trace().len())
-            .filter(|id| run.trace().record(*id).kind == RecordKind::Refused)
-            .collect();
+        let refused: Vec<u32> = run.trace().ids_of(RecordKind::Refused).collect();
         assert!(
             refused.is_empty(),
             "{}: {}",
@@ -99,7 +97,8 @@ fn a_vote_is_explained_at_both_send_and_receive() {
         .expect("the lab has this scenario");
     let run = play(&builtin.json());
     let records_labelled = |label: &str| -> Vec<u32> {
-        (0..run.trace().len())
+        run.trace()
+            .ids()
             .filter(|&id| run.label(id).starts_with(label))
             .collect()
     };

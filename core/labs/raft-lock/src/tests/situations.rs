@@ -47,9 +47,7 @@ fn leaders(run: &Run) -> Vec<String> {
 }
 
 fn refused_action_count(run: &Run) -> usize {
-    (0..run.trace().len())
-        .filter(|id| run.trace().record(*id).kind == RecordKind::Refused)
-        .count()
+    run.trace().ids_of(RecordKind::Refused).count()
 }
 
 #[test]

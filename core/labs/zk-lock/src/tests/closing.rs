@@ -52,6 +52,7 @@ fn assert_closed(run: &Run, case: &str) {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn closing_ends_every_kind_of_request_at_every_stage() {
     let requests = [
         ("lock", ""),

@@ -219,6 +219,7 @@ fn an_isolated_clients_request_times_out_on_time() {
 /// Each rejected client takes a new token, which fences out the other. Without backoff, they would
 /// livelock.
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn clients_using_different_locks_for_one_file_both_finish() {
     let increment = |client: u64, path: &str| {
         client_request(

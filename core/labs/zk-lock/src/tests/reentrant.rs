@@ -260,9 +260,7 @@ fn random_faults_break_no_rule() {
             "seed {seed}: {}",
             run.scenario().to_json()
         );
-        for id in (0..run.trace().len())
-            .filter(|id| run.trace().record(*id).kind == lightcone_trace::RecordKind::Reply)
-        {
+        for id in run.trace().ids_of(lightcone_trace::RecordKind::Reply) {
             nested += u32::from(run.label(id).starts_with("lock: hold count"));
             downgrades += u32::from(run.label(id) == "lock granted-shared");
         }

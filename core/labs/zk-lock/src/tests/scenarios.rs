@@ -22,9 +22,7 @@ fn every_scenario_passes_or_violates_the_rule_it_demonstrates() {
         let run = run_builtin(builtin.id);
         let violated: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
         println!("{}: {violated:?}", builtin.id);
-        let refused: Vec<u32> = (0..run.trace().len())
-            .filter(|id| run.trace().record(*id).kind == RecordKind::Refused)
-            .collect();
+        let refused: Vec<u32> = run.trace().ids_of(RecordKind::Refused).collect();
         assert!(
             refused.is_empty(),
             "{}: {}",

@@ -24,6 +24,7 @@ fn run_with_extra_actions(extra: &str) -> Run {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_protocol_recovers_from_any_single_lost_message() {
     let baseline = run_with_extra_actions("");
     assert_eq!(baseline.violations(), []);

@@ -83,7 +83,7 @@ fn a_band_names_a_leader_only_once_its_epoch_is_established() {
     let run = play_actions(&[], 500);
     let (_, mut source) = run.start_hints().expect("the lab has hints");
     let (mut hints, mut bands) = (Vec::new(), vec![None::<Band>; run.names().len()]);
-    for id in 0..run.trace().len() {
+    for id in run.trace().ids() {
         let band = &mut bands[usize::from(run.trace().record(id).node)];
         let change = run
             .trace()

@@ -299,7 +299,7 @@ impl Adversary<'_> {
 
     /// Skips annotations, and joins the sends that they separate.
     fn observe_program(&mut self, run: &mut Run, mut record: Record) {
-        if is_annotation(record.kind) || record.node == NO_NODE {
+        if is_annotation(record.kind) || record.node_id().is_none() {
             return;
         }
         if let Some(earlier) = self

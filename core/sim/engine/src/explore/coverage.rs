@@ -2,8 +2,8 @@
 
 use crate::Run;
 use crate::sim::is_annotation;
-use lightcone_base::ids::{NONE, RecordId};
-use lightcone_trace::{Action, NO_NODE, RecordKind};
+use lightcone_base::ids::RecordId;
+use lightcone_trace::{Action, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh64::xxh64;
 
@@ -77,7 +77,7 @@ impl CoverageCollector {
             self.bands[usize::from(change.node)] = change.band.map_or("", |b| b.word);
             (self.next_band_change, changed) = (self.next_band_change + 1, true);
         }
-        if record.node == NO_NODE {
+        if record.node_id().is_none() {
             return;
         }
         if run.is_program() {
@@ -133,8 +133,10 @@ fn combine_hashes(a: u64, b: u64) -> u64 {
 fn record_feature_hash(run: &Run, id: u32, band: &str) -> u64 {
     let record = run.trace().record(id);
     let subtype = match record.kind {
-        RecordKind::Send | RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
-            run.message_kind(record.message)
+        RecordKind::Send | RecordKind::Receive | RecordKind::Drop
+            if let Some(message) = record.message_id() =>
+        {
+            run.message_kind(message)
         }
         RecordKind::Timeout => run.timer_of(record).unwrap_or_default(),
         RecordKind::Request => match run.action_of(id) {

@@ -172,8 +172,7 @@ impl Outline {
             steps: vec![Vec::new(); run.names().len()],
             ..Outline::default()
         };
-        for id in 0..run.trace().len() {
-            let record = run.trace().record(id);
+        for (id, record) in run.trace().iter() {
             let Some(steps) = outline.steps.get_mut(usize::from(record.node)) else {
                 continue;
             };

@@ -508,7 +508,7 @@ fn expand_workloads(scenario: &Scenario) -> Scenario {
 /// All requests of a run, with their times.
 fn recorded_requests(run: &Run) -> Vec<PlannedAction> {
     let trace = run.trace();
-    let request_ids = (0..trace.len()).filter(|id| trace.record(*id).kind == RecordKind::Request);
+    let request_ids = trace.ids_of(RecordKind::Request);
     let planned = request_ids.filter_map(|id| {
         Some(PlannedAction {
             when: ActionTime::At(trace.record(id).at_us),

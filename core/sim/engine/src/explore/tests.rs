@@ -26,6 +26,7 @@ fn a_settled_run_can_be_saved_and_replayed() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn an_adversarial_run_can_be_saved_and_replayed() {
     let mut actions = 0;
     for lab in LABS {
@@ -57,6 +58,7 @@ fn an_adversarial_run_can_be_saved_and_replayed() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_order_in_which_a_batch_is_made_does_not_matter() {
     let mut batches_with_new_coverage = 0;
     for lab in LABS {

@@ -4,7 +4,7 @@ use super::Run;
 use lightcone_base::format::format_ms;
 use lightcone_trace::causality::{related_message, step_input};
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::{DropReason, LAYER_LINK, NO_NODE, NONE, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{DropReason, LAYER_LINK, RecordId, RecordKind, drop_reason};
 
 impl Run {
     /// Why something waits, or is rejected, elected or lost, at a record; `None` for ordinary
@@ -27,7 +27,7 @@ impl Run {
         match record.kind {
             RecordKind::Drop => Some(self.explain_loss(id)),
             RecordKind::Link => None,
-            _ if record.node == NO_NODE => None,
+            _ if record.node_id().is_none() => None,
             _ => self
                 .lab_explanation(id)
                 .or_else(|| self.explain_rejection(id))
@@ -96,7 +96,7 @@ impl Run {
 
     fn explain_loss(&self, id: RecordId) -> Explanation {
         let (trace, record) = (self.trace(), self.trace().record(id));
-        let message = Some(record.message).filter(|&message| message != NONE);
+        let message = record.message_id();
         let sender = trace.record(record.cause).node;
         let receiver = message
             .map(|message| trace.message(message).to)

@@ -62,7 +62,7 @@ impl Run {
     /// Whether a record is the arrival or the loss of a held message.
     pub fn is_chosen_by_hand(&self, record: &Record) -> bool {
         matches!(record.kind, RecordKind::Receive | RecordKind::Drop)
-            && record.message != NONE
+            && record.message_id().is_some()
             && self
                 .scenario
                 .setup

@@ -95,7 +95,7 @@ impl Run {
     /// none, that of the sender's input.
     pub fn reasons(&self, id: RecordId) -> Vec<(RecordId, String, &'static str)> {
         let record = self.store.trace.record(id);
-        let cause = (record.cause != NONE).then_some(record.cause);
+        let cause = record.cause_id();
         let reason = |event: RecordId| {
             self.rule_for_event(event)
                 .map(|(text, source)| (event, text, source))

@@ -7,9 +7,7 @@ use super::Run;
 use lightcone_protocol::InterruptionKind;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Fields, LinkChange, Param, ParamType, Value};
-use lightcone_trace::{
-    Action, ActionTime, MessageId, NONE, NodeId, PlannedAction, RecordId, RecordKind,
-};
+use lightcone_trace::{Action, ActionTime, MessageId, NodeId, PlannedAction, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 const RETRIES: usize = 3;
@@ -215,7 +213,7 @@ impl Lookahead<'_> {
         let kind = self.run.message_kind(id);
         let answers_routine = || {
             let cause = trace.record(trace.record(trace.message(id).send).cause);
-            cause.message != NONE
+            cause.message_id().is_some()
                 && self
                     .routine_kinds
                     .contains(&self.run.message_kind(cause.message))

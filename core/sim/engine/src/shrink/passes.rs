@@ -68,8 +68,7 @@ pub(super) fn without_pairs(candidate: &Candidate) -> Vec<Candidate> {
 /// often remain only because they fix its timing.
 pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candidate> {
     let trace = run.trace();
-    let Some(crash) = (0..trace.len()).rfind(|&id| trace.record(id).kind == RecordKind::Crash)
-    else {
+    let Some(crash) = trace.ids_of(RecordKind::Crash).next_back() else {
         return Vec::new();
     };
     let Record {
@@ -104,7 +103,9 @@ pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candida
             .map(|(_, entry)| (*entry).clone());
         let faultless = candidate.with_actions(kept.collect());
         let run = faultless.run_until_violation(false, &Limits::default()).run;
-        for id in (0..run.trace().len())
+        for id in run
+            .trace()
+            .ids()
             .filter(|&id| signature(&run, id) == wanted)
             .take(CRASH_POINTS_MAX)
         {

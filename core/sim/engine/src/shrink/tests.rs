@@ -71,6 +71,7 @@ fn every_switch_scenario_shrinks_and_reproduces_its_violation() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn shrinking_is_deterministic_and_shrinking_again_adds_nothing() {
     for lab in LABS {
         let Some(switch) = lab.spec().switches.first() else {

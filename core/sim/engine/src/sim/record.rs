@@ -85,14 +85,16 @@ impl World {
         shared: &mut RunShared<'_>,
         mut record: Record,
     ) -> RecordId {
-        if record.node != NO_NODE && record.kind != RecordKind::Link {
+        if let Some(node) = record.node_id()
+            && record.kind != RecordKind::Link
+        {
             if self.settling.is_in_progress()
                 && !(is_annotation(record.kind)
                     && shared.store.machine.settles_despite_annotations())
             {
                 self.settling.observe_record(record.kind, self.now_us);
             }
-            let index = usize::from(record.node);
+            let index = usize::from(node);
             let own_tick = &mut self.clocks[index * (self.processes.len() + 1)];
             let process = &mut self.processes[index];
             if record.kind.ticks() {

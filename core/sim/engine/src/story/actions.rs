@@ -12,8 +12,8 @@ use lightcone_protocol::episodes::{
 };
 use lightcone_spec::{Delay, LinkChange};
 use lightcone_trace::{
-    Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NO_NODE, NONE, NodeId,
-    RecordId, RecordKind, drop_reason,
+    Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, RecordId,
+    RecordKind, drop_reason,
 };
 
 /// Quoted labels are cut to this length.
@@ -50,7 +50,7 @@ impl StepWriter<'_> {
             clauses.extend(self.describe_alike(alike));
             told_count += alike.len();
             let (i, is_main) = (told_count - 1, main == Some(told_count - 1));
-            if is_main || self.run.trace().record(records[i]).node != NO_NODE {
+            if is_main || self.run.trace().record(records[i]).node_id().is_some() {
                 let told = self.ask(NarratorQuery::Effect {
                     action: actions[i],
                     has_sequel,

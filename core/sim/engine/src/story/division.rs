@@ -7,7 +7,7 @@ use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
     Clause, Episode, EpisodeKind, EpisodeLog, Sentence, count_in_words, write_sentences,
 };
-use lightcone_trace::{NONE, RecordId, RecordKind, Trace};
+use lightcone_trace::{RecordId, RecordKind, Trace};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
@@ -18,7 +18,7 @@ fn input_of(trace: &Trace, id: RecordId) -> RecordId {
     match record.kind {
         // The cause of a reply is its request, which may be long ago.
         Reply => input_of(trace, id - 1),
-        Deliver | Local | Persist | Send | State if record.cause != NONE => record.cause,
+        Deliver | Local | Persist | Send | State if record.cause_id().is_some() => record.cause,
         _ => id,
     }
 }

@@ -21,8 +21,7 @@ fn row_events(run: &Run) -> Option<Vec<Vec<String>>> {
         .filter_map(|flight| flight.message)
         .collect();
     let mut rows = vec![Vec::new(); names.len()];
-    for id in 0..trace.len() {
-        let record = trace.record(id);
+    for (id, record) in trace.iter() {
         let payload = || {
             run.message_payloads(record.message)
                 .first()

@@ -63,12 +63,13 @@ impl ReportFigures {
         let story = Story::of(run);
         let is_overview = detail == Some(DetailLevel::Overview) && !story.steps.is_empty();
         let (trace, index) = (run.trace(), &DiagramIndex::of(run));
-        let is_small = (0..trace.len())
+        let is_small = trace
+            .ids()
             .filter(|id| is_event(trace.record(*id)))
             .nth(SMALL_RUN_EVENTS)
             .is_none();
         let mut range = range
-            .or((is_small || is_overview).then_some(0..trace.len()))
+            .or((is_small || is_overview).then_some(trace.ids()))
             .unwrap_or_else(|| {
                 let view = figure_view(run, index, axis, FigurePreset::Page, None);
                 let (first, end) = visible_records(trace, index, &view);
@@ -82,8 +83,7 @@ impl ReportFigures {
                 && (index.is_bookkeeping(trace, id) || record.kind == RecordKind::Timeout)
         };
         let shows_clocks = labels != ClockLabels::None;
-        let needs_all =
-            is_small && lists_events(run, shows_clocks) && (0..trace.len()).any(is_minor);
+        let needs_all = is_small && lists_events(run, shows_clocks) && trace.ids().any(is_minor);
         let folded = is_overview || detail.is_some() && !needs_all;
         let mut steps = ResolvedSteps::with_story(run, &story).events;
         steps.retain(|event| event.step.figure);
@@ -123,7 +123,7 @@ impl ReportFigures {
         } else {
             builder.draw(range.clone());
         }
-        if range != (0..trace.len()) {
+        if range != trace.ids() {
             let [from, to] =
                 [range.start, range.end - 1].map(|id| format_ms(trace.record(id).at_us));
             builder.drawn.extent += &format!(" Only the part from {from} to {to} is shown.");

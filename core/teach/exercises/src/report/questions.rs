@@ -86,7 +86,9 @@ impl<'a> EventNames<'a> {
 }
 
 fn events(run: &Run) -> impl Iterator<Item = RecordId> {
-    (0..run.trace().len()).filter(|&id| causality::is_event(run.trace().record(id)))
+    run.trace()
+        .ids()
+        .filter(|&id| causality::is_event(run.trace().record(id)))
 }
 
 fn format_list<T: Copy>(items: &[T], describe: impl Fn(T) -> String) -> String {

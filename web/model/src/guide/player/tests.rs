@@ -29,6 +29,7 @@ fn session_snapshot(s: &Session) -> (u64, u32, u32, Vec<RecordId>, Option<Record
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_step_looks_the_same_forward_backward_and_directly() {
     for (mut player, mut s) in players() {
         let mut forward = Vec::new();
@@ -55,6 +56,7 @@ fn a_step_looks_the_same_forward_backward_and_directly() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_guides_changes_are_one_undo_step_after_the_users_own() {
     for (mut player, mut s) in players() {
         s.seek_time(10_000.0);
@@ -99,6 +101,7 @@ fn a_guides_changes_are_one_undo_step_after_the_users_own() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_step_simulates_ahead_only_to_the_events_it_mentions() {
     for (mut player, mut s) in players() {
         for i in 0..player.guide.steps.len() {
@@ -137,6 +140,7 @@ fn a_step_simulates_ahead_only_to_the_events_it_mentions() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn answers_are_checked_and_remembered_and_clocks_are_hidden_until_then() {
     for (mut player, mut s) in players() {
         for i in 0..player.guide.steps.len() {
@@ -173,6 +177,7 @@ fn answers_are_checked_and_remembered_and_clocks_are_hidden_until_then() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn the_shown_solution_solves_a_task_and_acting_outside_a_task_deviates() {
     for (mut player, mut s) in players() {
         for i in 0..player.guide.steps.len() {

@@ -201,6 +201,7 @@ impl RandomWalker {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn no_state_leaks_when_switching_scenarios_and_guides() {
     let mut walker = RandomWalker::new();
     for _ in 0..STEPS {

@@ -21,9 +21,7 @@ fn crashed_and_rewound() -> (Session, u32) {
 fn count_crashes(session: &mut Session) -> usize {
     session.seek_time(session.end_us() + 1e6);
     let trace = session.run.trace();
-    (0..trace.len())
-        .filter(|&id| trace.record(id).kind == lightcone_trace::RecordKind::Crash)
-        .count()
+    trace.ids_of(lightcone_trace::RecordKind::Crash).count()
 }
 
 #[test]

@@ -15,8 +15,8 @@ fn point_at_ms(node: NodeId, ms: u64) -> LanePoint {
 /// Each received message's text, and when it was sent and received in µs.
 fn arrows(s: &Session) -> Vec<(String, u64, u64)> {
     let trace = s.run.trace();
-    let receives = (0..trace.len())
-        .map(|id| trace.record(id))
+    let receives = trace
+        .records()
         .filter(|record| record.kind == RecordKind::Receive);
     receives
         .map(|r| {

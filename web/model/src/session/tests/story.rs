@@ -223,7 +223,11 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
     assert!(!session.has_nothing_left_to_send());
     play_to_end(&mut session);
     let trace = session.run().trace();
-    assert!((0..trace.len()).any(|id| trace.record(id).kind == RecordKind::Drop));
+    assert!(
+        trace
+            .records()
+            .any(|record| record.kind == RecordKind::Drop)
+    );
     session.undo();
     assert_eq!(
         (session.tree().branches().len(), session.run().hash()),

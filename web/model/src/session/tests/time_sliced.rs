@@ -14,6 +14,7 @@ fn long_session(until_ms: u64) -> Session {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_long_seek_in_slices_equals_a_direct_seek() {
     let mut sliced = long_session(300_000);
     sliced.handle(SessionCommand::SeekEdge { end: true });
@@ -34,6 +35,7 @@ fn a_long_seek_in_slices_equals_a_direct_seek() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_long_seek_stops_when_cancelled_or_at_the_record_limit() {
     let mut session = long_session(3_600_000_000);
     session.handle(SessionCommand::SeekEdge { end: true });

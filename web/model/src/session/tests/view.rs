@@ -54,8 +54,7 @@ fn a_search_runs_in_slices_and_visits_each_hit() {
 #[test]
 fn cut_handles_step_between_events_and_the_report_follows() {
     let mut s = finished_session();
-    let receive =
-        (0..s.run.trace().len()).find(|&id| s.run.trace().record(id).kind == RecordKind::Receive);
+    let receive = s.run.trace().ids_of(RecordKind::Receive).next();
     let receive = receive.expect("the run has a receive event");
     let node = s.run.trace().record(receive).node;
     let lanes = s.run.names().len();

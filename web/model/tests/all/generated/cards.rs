@@ -1,9 +1,9 @@
 //! The labs' cards on the start screen, in the form that `static/start.js` reads.
 
-use lightcone_core::diagram::scene::{Rect, Scene};
-use lightcone_core::diagram::svg::write_inline;
 use lightcone_core::labs::{BUILT_IN, LABS};
 use lightcone_core::spec::LabSpec;
+use lightcone_diagram::scene::{Rect, Scene};
+use lightcone_diagram::svg::write_inline;
 use lightcone_model::thumbnail::{card_link, card_text, lay_out_first_scenario};
 use serde_json::{Value, json};
 

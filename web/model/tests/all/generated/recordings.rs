@@ -109,7 +109,7 @@ fn visit_run(mut session: Session) {
     look_at_views(&session);
     session.seek_time(session.end_us());
     look_at_views(&session);
-    for id in 0..session.run().trace().len() {
+    for id in session.run().trace().ids() {
         session.seek_event(id);
         session.debugger().handler(id);
         look_at_views(&session);
@@ -122,6 +122,7 @@ fn look_at_views(session: &Session) {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn all_are_current() {
     in_own_process("all_are_current", || {
         assert_current("recordings", &record_gallery())

@@ -1,7 +1,7 @@
 //! The field on an arrow in which the user types the message's text.
 
 use crate::platform;
-use lightcone_core::diagram::scene::Point;
+use lightcone_diagram::scene::Point;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::Command;
 use lightcone_model::session::{DrawCommand, LanePoint};

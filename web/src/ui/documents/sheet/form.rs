@@ -3,16 +3,16 @@
 use super::{CLASS_LIST, FileKind, Msg, SHEET_FILE};
 use crate::ui::controls::{TextInput, checkbox, is_checked, picked_files};
 use crate::ui::documents::{button, select_field, text_area_field, text_input_field};
-use lightcone_core::base::format::{capitalised, pluralize};
-use lightcone_core::exercises::Level;
-use lightcone_core::exercises::sheet::{
+use lightcone_base::format::{capitalised, pluralize};
+use lightcone_exercises::Level;
+use lightcone_exercises::sheet::{
     POINTS_MAX, Roster, RosterColumns, SheetSpec, TASKS_MAX, Task, TaskSource,
 };
-use lightcone_core::labs::LABS;
-use lightcone_core::spec::{ExerciseKind, ExerciseSettings};
+use lightcone_labs::LABS;
 use lightcone_model::Model;
 use lightcone_model::session::Session;
 use lightcone_model::share_link::lab_id_in_json;
+use lightcone_spec::{ExerciseKind, ExerciseSettings};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -3,14 +3,13 @@
 use super::FormDialog;
 use crate::ui::controls::{ControlProps, event_value, select_option};
 use crate::ui::forms::field::SettingInput;
-use lightcone_core::base::format::identifier_to_words;
-use lightcone_core::base::json::{InputError, JsonValue, millis_text, quote};
-use lightcone_core::labs;
-use lightcone_core::labs::BUILT_IN;
-use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{Param, ParamType, Value};
+use lightcone_base::format::identifier_to_words;
+use lightcone_base::json::{InputError, JsonValue, millis_text, quote};
+use lightcone_labs::BUILT_IN;
 use lightcone_model::branches::{BranchCommand, CompareTarget, compare_settings};
 use lightcone_model::command::Command;
+use lightcone_scenario::Scenario;
+use lightcone_spec::{Param, ParamType, Value};
 use yew::prelude::*;
 
 const GROUPS: [&str; 3] = ["A setting", "A broken rule", "Another scenario"];
@@ -105,7 +104,7 @@ fn compare_options(current: &Scenario) -> Vec<CompareOption> {
         target: CompareTarget::Switch(switch.name),
     });
     let scenarios = spec.scenarios.iter().map(|builtin| {
-        let name = labs::parse(&builtin.json()).map_or_else(
+        let name = lightcone_labs::parse(&builtin.json()).map_or_else(
             |_| identifier_to_words(builtin.id),
             |scenario| scenario.title,
         );

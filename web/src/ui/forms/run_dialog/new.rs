@@ -2,7 +2,7 @@
 
 use super::FormDialog;
 use crate::ui::controls::{ControlProps, select_option, selected_index, set_state};
-use lightcone_core::labs::LABS;
+use lightcone_labs::LABS;
 use lightcone_model::command::Command;
 use lightcone_model::script::ScriptCommand;
 use yew::prelude::*;

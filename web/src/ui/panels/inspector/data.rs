@@ -1,9 +1,9 @@
 //! An event's `data` in words, with the JSON one click away.
 
 use crate::ui::controls::definition;
-use lightcone_core::base::format::shorten;
-use lightcone_core::base::json::{JsonValue, millis_text, pretty};
-use lightcone_core::spec::LabSpec;
+use lightcone_base::format::shorten;
+use lightcone_base::json::{JsonValue, millis_text, pretty};
+use lightcone_spec::LabSpec;
 use yew::prelude::*;
 
 /// Longer or more deeply nested values are cut off. The JSON has them in full.

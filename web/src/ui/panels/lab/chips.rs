@@ -2,8 +2,8 @@
 
 use super::{hue_class, text_with_why_link};
 use crate::ui::controls::select_command;
-use lightcone_core::trace::frame::{Chip, ChipRow};
 use lightcone_model::command::Command;
+use lightcone_trace::frame::{Chip, ChipRow};
 use yew::prelude::*;
 
 /// More rows than these are set closer together, and closer still.

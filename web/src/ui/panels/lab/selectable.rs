@@ -2,9 +2,9 @@
 //! all panels.
 
 use crate::ui::controls::send;
-use lightcone_core::base::json::quote;
-use lightcone_core::trace::frame::SelectableRow;
+use lightcone_base::json::quote;
 use lightcone_model::command::Command;
+use lightcone_trace::frame::SelectableRow;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget};
 use yew::prelude::*;

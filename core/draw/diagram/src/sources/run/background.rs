@@ -81,7 +81,8 @@ impl RunRow<'_> {
             };
             let is_folded = self
                 .view
-                .overview()
+                .overview
+                .as_ref()
                 .is_some_and(|plan| plan.fold_at(start.record).is_some());
             if is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)) {
                 // Thousands of turns may share a few pixels.

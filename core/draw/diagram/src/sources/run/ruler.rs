@@ -21,7 +21,7 @@ const NUMBER_PX: f32 = 23.0;
 impl RunRow<'_> {
     /// Labels get their room in order of importance: the cursor's time, the silences, the ticks.
     pub(super) fn draw_ruler(&mut self) {
-        if let Some(plan) = self.view.overview() {
+        if let Some(plan) = &self.view.overview {
             return self.draw_sections(plan);
         }
         if self.has_columns() {

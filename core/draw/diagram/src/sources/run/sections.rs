@@ -80,7 +80,7 @@ impl RunRow<'_> {
 
     /// Writes under each grey bar what it is.
     pub(super) fn label_bars(&mut self) {
-        let Some(plan) = self.view.overview() else {
+        let Some(plan) = &self.view.overview else {
             return;
         };
         for (mark, spot) in self.content.marks.iter().zip(&self.spots) {

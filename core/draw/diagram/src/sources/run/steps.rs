@@ -30,7 +30,8 @@ struct PlacedNumber {
 impl RunRow<'_> {
     fn starts_section(&self, id: RecordId) -> bool {
         self.view
-            .overview()
+            .overview
+            .as_ref()
             .is_some_and(|plan| plan.starts_section(id))
     }
 

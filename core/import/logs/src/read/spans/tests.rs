@@ -469,6 +469,7 @@ fn logs_that_mention_spans_are_not_traces() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
 fn a_very_deep_trace_needs_no_recursion() {
     let rows: Vec<String> = (1..=20_000)
         .map(|n| format!("{n} {} s{} SERVER x 5 0", n - 1, n % 3))

@@ -7,7 +7,7 @@ use crate::protocol::note::ReconfigureResult;
 use crate::protocol::server::membership::MembershipEdit;
 use crate::protocol::{Config, Message, Note, Request, ServerReplyNote};
 use lightcone_protocol::episodes::{Clause, EpisodeId, count_in_words};
-use lightcone_trace::{Action, NONE, Record, RecordId, RecordKind};
+use lightcone_trace::{Action, Record, RecordId, RecordKind};
 
 fn entries(count: u32) -> String {
     count_in_words(count as usize, "entry", "entries")
@@ -167,7 +167,7 @@ impl Writer<'_, '_> {
         let holders = &effect.stranded_holders;
         let is_link = matches!(self.cx.history.action(record), Some(Action::Link { change, .. }) if change.blocked.is_some());
         match record.kind {
-            Drop if record.message != NONE => {
+            Drop if record.message_id().is_some() => {
                 Some(effect_of_loss(self.cx.history.message(record)?).into())
             }
             Crash | Pause if !is_server && holders.contains(&record.node) => {
