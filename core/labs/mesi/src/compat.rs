@@ -3,8 +3,7 @@
 //! rows must not change.
 
 use crate::presentation::panels::state_diagram::{
-    LatestTransitions, describe_transitions, events_between, grid_position, last_transitions,
-    state_node,
+    LatestTransitions, describe_transitions, events_between, last_transitions, state_node,
 };
 use crate::presentation::panels::{caches_panel, counters_panel, states_panel};
 use crate::protocol::note::ChangeCause;
@@ -54,8 +53,15 @@ fn transitions_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
         if !holders.is_empty() {
             node.label = format!("{}: {holders}", node.label);
         }
-        // Every protocol had the wide grid of those with an owner.
-        node.at = Some(grid_position(state, &[LineState::O]));
+        // Every protocol had the same grid.
+        node.at = Some(match state {
+            LineState::M | LineState::V => (0, 0),
+            LineState::O => (0, 1),
+            LineState::S => (0, 2),
+            LineState::F => (1, 3),
+            LineState::E => (2, 0),
+            LineState::I => (2, 2),
+        });
         node
     };
     Panel::Graph {

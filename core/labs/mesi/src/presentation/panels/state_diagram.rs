@@ -117,7 +117,7 @@ fn describe_holders(ctx: &Ctx, holders: &[NodeId]) -> String {
 }
 
 /// Grid positions: M, E, S and I are the corners of a square, which is larger if O or F needs room.
-pub(crate) fn grid_position(state: LineState, states: &[LineState]) -> (u8, u8) {
+fn grid_position(state: LineState, states: &[LineState]) -> (u8, u8) {
     let far_edge = if states
         .iter()
         .any(|state| matches!(state, LineState::O | LineState::F))
@@ -126,14 +126,15 @@ pub(crate) fn grid_position(state: LineState, states: &[LineState]) -> (u8, u8) 
     } else {
         1
     };
+    // O lies above the square and F below it, where no edge between two corners passes.
+    let top = u8::from(states.contains(&LineState::O));
     match state {
-        LineState::M | LineState::V => (0, 0),
-        LineState::E => (far_edge, 0),
-        LineState::S => (0, far_edge),
-        LineState::I => (far_edge, far_edge),
-        // No edge crosses this position, since MOESI has no transition from M to S.
-        LineState::O => (0, 1),
-        LineState::F => (1, 3),
+        LineState::M | LineState::V => (0, top),
+        LineState::E => (far_edge, top),
+        LineState::S => (0, top + far_edge),
+        LineState::I => (far_edge, top + far_edge),
+        LineState::O => (1, 0),
+        LineState::F => (1, top + 3),
     }
 }
 
