@@ -139,26 +139,24 @@ impl HeldBack {
             .get(&node)
             .filter(|waiting| !waiting.is_empty())?;
         let count = waiting.len();
-        let counted = format!("{count} {}", if count == 1 { "waits" } else { "wait" });
+        let counted = format!("{count} waiting");
         if count > NAMED_MAX {
             return Some(BandHint::new(
                 Hue::Amber,
                 &[&format!("{count} messages wait"), &counted],
             ));
         }
-        let names: Vec<&str> = waiting
+        let mut names: Vec<&str> = waiting
             .iter()
             .filter_map(|id| Some(self.item(*id)?.name.as_str()))
             .collect();
+        // Any other order would suggest that of the queue.
+        names.sort_unstable();
         let sentence = match names.split_last()? {
             (only, []) => format!("{only} waits"),
             (last, others) => format!("{} and {last} wait", others.join(", ")),
         };
-        let shortest = if count == 1 {
-            names[0].to_string()
-        } else {
-            counted
-        };
+        let shortest = (count > 1).then_some(counted);
         let longest = cause.map(|cause| {
             [
                 format!("{sentence} in the buffer for {cause}"),
@@ -169,7 +167,8 @@ impl HeldBack {
             wordings: longest
                 .into_iter()
                 .flatten()
-                .chain([sentence, shortest])
+                .chain([sentence])
+                .chain(shortest)
                 .collect(),
             hue: Hue::Amber,
             ..BandHint::default()

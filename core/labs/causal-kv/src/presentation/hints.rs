@@ -119,10 +119,17 @@ impl Hints {
                     .only_name((0..).zip(missing).filter(|(_, count)| **count > 0))
                     .map(String::from);
             }
-            Some(Note::Applied { version, .. }) if cx.record.kind == RecordKind::Deliver => {
-                let Item { hue, .. } = self.introduce(version);
+            Some(Note::Applied {
+                version, stored, ..
+            }) if cx.record.kind == RecordKind::Deliver => {
+                let Item { name, hue } = self.introduce(version);
                 hints.extend(self.held.release_callout(node, version.id()));
-                hints.push(self.held.deliver(node, version.id()));
+                let chip = self.held.deliver(node, version.id());
+                // The usual chip would say that the node now stores this value.
+                hints.push(match *stored == version.id() {
+                    true => chip,
+                    false => Hint::Chip(format!("{name} loses"), Hue::Grey),
+                });
                 // Only now is it known which write a client's request has become.
                 if let Some((id, Message::Ask { question, .. })) = cx.trigger() {
                     hints.push(Hint::Message(id, request_hint(question, hue)));

@@ -297,7 +297,7 @@ impl Hints {
         };
         Some(BandHint::new(
             Hue::Red,
-            &[&format!("Believes it holds {locks}"), "Believes"],
+            &[&format!("Believes it holds {locks}"), "Stale lock"],
         ))
     }
 

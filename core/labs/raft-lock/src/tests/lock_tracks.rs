@@ -31,7 +31,12 @@ fn tracks_follow_the_committed_state() {
     });
     assert_eq!(
         bands.collect::<Vec<_>>(),
-        ["client_B", "client_B, client_A waits", "client_A", "free"]
+        [
+            "client_B",
+            "client_B holds, client_A waits",
+            "client_A",
+            "free"
+        ]
     );
     let beliefs = hints.iter().filter_map(|hint| match hint {
         Hint::Band(client, Some(band)) if band.hue == Hue::Red => {

@@ -7,7 +7,9 @@ use crate::protocol::file::{AccessResult, FileOp};
 use crate::protocol::note::{LockNote, LockStatus, SessionEvent};
 use crate::protocol::setup::LockMode;
 use crate::protocol::tree::{self, Op};
-use crate::protocol::{Ctx, Entry, Message, Note, OpResult, Push, ToClient, ToServer, Zab, ZkLock};
+use crate::protocol::{
+    Ctx, Entry, Message, Note, OpError, OpResult, Push, ToClient, ToServer, Zab, ZkLock,
+};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::{Quoting, short_name};
@@ -38,6 +40,10 @@ pub(crate) struct Hints {
     expired: BTreeSet<NodeId>,
     /// The servers that serve clients. The others have no established epoch.
     serving: BTreeSet<NodeId>,
+    /// The clients that create their node in a lock's queue.
+    joining: BTreeSet<NodeId>,
+    /// Those of them that must first create the node of the lock itself.
+    lacking_parent: BTreeSet<NodeId>,
     /// The latest note on each lock node that a client holds or waits with.
     claims: BTreeMap<NodeId, Vec<LockNote>>,
 }
@@ -75,14 +81,7 @@ fn lock_of(message: &Message) -> Option<&str> {
 }
 
 fn mistaken_band() -> BandHint {
-    BandHint::new(
-        Hue::Red,
-        &[
-            "Believes it holds the lock",
-            "Believes it holds",
-            "Believes",
-        ],
-    )
+    BandHint::new(Hue::Red, &["Believes it holds the lock", "Stale lock"])
 }
 
 fn request_hint(op: &Op) -> MessageHint {
@@ -187,7 +186,8 @@ impl Hints {
             Message::Access(request) => {
                 let text =
                     labels::describe_file_op(&request.op, &mut JsonObject::new(), Quoting::Off);
-                MessageHint::new(Hue::Green).saying(&[&text])
+                let with_token = format!("{text}, token {}", request.token);
+                MessageHint::new(Hue::Green).saying(&[&with_token, &text])
             }
             Message::Accessed {
                 verdict: AccessResult::Rejected { .. },
@@ -315,6 +315,43 @@ impl Hints {
         hints.extend(mistaken.map(|node| Hint::Band(node.client, Some(mistaken_band()))));
     }
 
+    /// Returns whether a message is only sent because a lock has no node yet. No step tells that.
+    fn track_parent(&mut self, from: NodeId, to: NodeId, message: &Message) -> bool {
+        match message {
+            Message::ToServer {
+                says:
+                    ToServer::Request {
+                        op: Op::Create { .. },
+                        ..
+                    },
+                ..
+            } => {
+                self.joining.extend(lock_of(message).map(|_| from));
+                self.lacking_parent.contains(&from)
+            }
+            Message::ToClient {
+                says:
+                    ToClient::Push {
+                        what: Push::Answer { result, .. },
+                        ..
+                    },
+                ..
+            } if self.joining.contains(&to) => match result {
+                OpResult::Failed(OpError::NoNode | OpError::NodeExists) => {
+                    self.lacking_parent.insert(to);
+                    true
+                }
+                OpResult::Created(path, _) if is_lock_node(path) => {
+                    self.joining.remove(&to);
+                    self.lacking_parent.remove(&to);
+                    false
+                }
+                _ => false,
+            },
+            _ => false,
+        }
+    }
+
     /// Names the client that a waiting client watches.
     fn track_watch(&mut self, cx: &Cx<'_>, message: &Message, hints: &mut Vec<Hint>) {
         if let Message::ToServer {
@@ -351,10 +388,12 @@ impl DiagramHints<ZkLock> for Hints {
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         for (id, message) in cx.sent() {
-            hints.push(Hint::Message(
-                id,
-                self.message(cx, cx.history.trace.message(id).to, message),
-            ));
+            let to = cx.history.trace.message(id).to;
+            let mut hint = self.message(cx, to, message);
+            if self.track_parent(node, to, message) {
+                hint = hint.hidden_as("creation of the lock");
+            }
+            hints.push(Hint::Message(id, hint));
             self.track_watch(cx, message, hints);
         }
         if let Some(Message::ToClient {
@@ -404,6 +443,8 @@ impl DiagramHints<ZkLock> for Hints {
                 self.serving.remove(&node);
                 self.claims.remove(&node);
                 self.watched.remove(&node);
+                self.joining.remove(&node);
+                self.lacking_parent.remove(&node);
             }
             _ => {}
         }

@@ -45,9 +45,12 @@ fn track_band(ctx: &Ctx, lock: Option<&Resource>) -> BandHint {
         "wait"
     };
     let [waiters, short_waiters] = client_names(ctx, lock.queue.iter().map(|waiter| waiter.client));
-    // With a comma, "A, B and C wait" would include the holder.
-    let separator = if lock.queue.len() == 1 { ',' } else { ';' };
-    let both = |holders: &str, waiters: &str| format!("{holders}{separator} {waiters} {verb}");
+    let holds = if lock.holders.len() == 1 {
+        "holds"
+    } else {
+        "hold"
+    };
+    let both = |holders: &str, waiters: &str| format!("{holders} {holds}, {waiters} {verb}");
     BandHint::new(
         Hue::Amber,
         &[
