@@ -22,7 +22,7 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
   await still(page, 'intro');
   await headerCommand(page, 'Export…');
   const dialog = page.getByRole('dialog', { name: 'Export' });
-  await expect(dialog.getByRole('button', { pressed: true })).toHaveText(['Diagram', 'PNG', 'Steps', 'Page, 170 mm', 'Light', '4×']);
+  await expect(dialog.getByRole('button', { pressed: true })).toHaveText(['Diagram', 'PNG', 'Steps', 'Page, 170 mm', 'Automatic', 'Light', '4×']);
   await expect(dialog.getByRole('checkbox', { name: 'Title, steps and legend' })).toBeChecked();
   await expect(dialog.getByRole('img', { name: 'Export preview' })).toBeVisible();
   const [download] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);

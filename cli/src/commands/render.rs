@@ -10,16 +10,16 @@ use crate::{apng, picture};
 use clap::builder::TypedValueParser;
 use lightcone_base::format::pluralize;
 use lightcone_base::json::millis_text;
-use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, Orientation, RecordFilter, ResolvedSteps, fit_story_figure, is_dense, lay_out, svg,
+    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
+    FigureRequest, FigureSize, Orientation, RecordFilter, ResolvedSteps, RunFigure,
+    fit_story_figure, is_dense, svg,
 };
 use lightcone_engine::story::Story;
 use lightcone_engine::{Run, run};
 use lightcone_export::picture::source::{attach, public_source};
-use lightcone_export::picture::{caption_words, lay_out_with_caption};
+use lightcone_export::picture::{Page, pdf};
 use lightcone_export::{ExportFormat, ExportSource, selected_records};
 use lightcone_figures::figure::Moment;
 use lightcone_spec::ClockLabels;
@@ -33,6 +33,20 @@ const PLAY_SECONDS_MAX: u64 = 120;
 const INVALID_RANGE_MESSAGE: &str = "--from-ms must be before --to-ms";
 
 const AXES: [Axis; 4] = [Axis::Time, Axis::Logical, Axis::Logical, Axis::Story];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Preset {
+    Standard(FigurePreset),
+    /// As wide as a page, and half as tall.
+    Half,
+}
+
+const PRESETS: [Preset; 4] = [
+    Preset::Standard(FigurePreset::Column),
+    Preset::Half,
+    Preset::Standard(FigurePreset::Page),
+    Preset::Standard(FigurePreset::Slide),
+];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Detail {
@@ -94,15 +108,10 @@ pub(crate) struct Options {
     #[arg(long, help_heading = "Appearance")]
     #[arg(value_parser = one_of(["time", "logical", "order", "story"], AXES))]
     axis: Option<Axis>,
-    /// The direction of time
-    #[arg(
-        long,
-        value_name = "DIR",
-        default_value = "right",
-        help_heading = "Appearance"
-    )]
+    /// The direction of time [default: right, or what suits the run in a --preset]
+    #[arg(long, value_name = "DIR", help_heading = "Appearance")]
     #[arg(value_parser = one_of(["right", "down"], [Orientation::Right, Orientation::Down]))]
-    orientation: Orientation,
+    orientation: Option<Orientation>,
     /// Add a caption with the lab, title, seed, steps and outcome
     #[arg(long, help_heading = "Appearance")]
     caption: bool,
@@ -111,8 +120,8 @@ pub(crate) struct Options {
     #[arg(value_parser = number(1, PLAY_SECONDS_MAX).map(|n| n as u32))]
     animation_seconds: Option<u32>,
     /// A standard size for reports and talks
-    #[arg(long, value_parser = one_of(FigurePreset::ALL.map(FigurePreset::name), FigurePreset::ALL), help_heading = "Size")]
-    preset: Option<FigurePreset>,
+    #[arg(long, value_parser = one_of(["column", "half", "page", "slide"], PRESETS), help_heading = "Size")]
+    preset: Option<Preset>,
     /// Length along the time axis [default: 1200, or more if clocks need it]
     #[arg(long, value_name = "PIXELS", value_parser = number(200, 8000).map(|n| n as f32), help_heading = "Size")]
     width: Option<f32>,
@@ -123,22 +132,28 @@ pub(crate) struct Options {
 
 impl Options {
     fn png_scale(&self) -> f32 {
-        self.scale.unwrap_or(picture::default_scale(self.preset))
+        self.scale
+            .unwrap_or(picture::default_scale(self.figure_preset()))
+    }
+
+    fn figure_preset(&self) -> Option<FigurePreset> {
+        self.preset.map(|preset| match preset {
+            Preset::Standard(preset) => preset,
+            Preset::Half => FigurePreset::Page,
+        })
     }
 }
 
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let (name, out) = (&options.scenario, &options.output);
     check_outputs([name], &[Some(out)])?;
-    if options.preset.is_some()
-        && (options.orientation == Orientation::Down || options.width.is_some())
+    if options.preset.is_some() && options.width.is_some() {
+        bail!("--width: cannot be used with --preset, which sets the size");
+    }
+    if options.figure_preset() == Some(FigurePreset::Slide)
+        && options.orientation == Some(Orientation::Down)
     {
-        let option = if options.width.is_some() {
-            "--width"
-        } else {
-            "--orientation down"
-        };
-        bail!("{option}: cannot be used with --preset, which sets the size and orientation");
+        bail!("--orientation down: time runs to the right on a slide");
     }
     let scenario = match options.scenario_options.read_to_play(name, None)? {
         Playable::Scenario(scenario) => scenario,
@@ -167,8 +182,18 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if format.source() == ExportSource::Records {
         return write_file(out, records_text(&run, &index, format, options)?.as_bytes());
     }
-    let scene = build_scene(&run, &index, options)?;
+    let figure = build_figure(&run, &index, options)?;
     let (theme, title) = (options.theme, &Story::of(&run).title);
+    let source = public_source(run.scenario());
+    if format == ExportFormat::Pdf {
+        let pages = Vec::from_iter(figure.pages().into_iter().map(Page::from));
+        let file = pdf::write_pages(&pages, theme, title, picture::PDF_FONTS);
+        return write_file(out, &attach(file, source.as_deref()));
+    }
+    if let Some(overflow) = figure.overflow() {
+        warn(overflow);
+    }
+    let scene = figure.scene;
     let has_notes = run
         .scenario()
         .steps
@@ -190,7 +215,6 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             &run.scenario().to_json(),
         ),
     };
-    let source = public_source(run.scenario());
     let bytes = match format {
         ExportFormat::Svg => svg().into_bytes(),
         ExportFormat::Png => match options.animation_seconds {
@@ -222,12 +246,19 @@ fn records_text(
     } else if options.detail == Some(Detail::All) {
         format.write_records_with_steps(run, &ids)
     } else {
-        format.write_view(run, index, &build_view(run, index, options)?)
+        // A text has no page to fit.
+        let view = build_view(run, index, options, Some(Orientation::Right))?;
+        format.write_view(run, index, &view)
     };
     Ok(text.unwrap_or_default())
 }
 
-fn build_view(run: &Run, index: &DiagramIndex, options: &Options) -> Result<DiagramView, Failure> {
+fn build_view(
+    run: &Run,
+    index: &DiagramIndex,
+    options: &Options,
+    orientation: Option<Orientation>,
+) -> Result<DiagramView, Failure> {
     let detail = detail_request(run, options)?;
     let has_only_order = run.scenario().setup.is_always_holding();
     let is_summary = options.detail.map_or(
@@ -260,7 +291,7 @@ fn build_view(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Diag
     } else {
         None
     };
-    let size = match (options.preset, options.width) {
+    let size = match (options.figure_preset(), options.width) {
         (Some(preset), _) => FigureSize::Preset(preset),
         (None, Some(_)) => FigureSize::FixedWidth,
         (None, None) => FigureSize::Growing,
@@ -271,6 +302,11 @@ fn build_view(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Diag
         may_skip: range.is_none(),
         shows_steps,
         has_caption: options.caption,
+        orientation,
+        height_max_mm: match options.preset {
+            Some(Preset::Half) => FigureRequest::HALF_PAGE_HEIGHT_MM,
+            _ => FigureRequest::PAGE_HEIGHT_MM,
+        },
     };
     Ok(fit_story_figure(
         run,
@@ -281,19 +317,11 @@ fn build_view(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Diag
     ))
 }
 
-fn build_scene(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Scene, Failure> {
-    let view = build_view(run, index, options)?;
-    let scene = if options.caption {
-        lay_out_with_caption(
-            run,
-            index,
-            view.clone(),
-            &run.frame(),
-            &caption_words(run, None),
-        )
-    } else {
-        lay_out(run, index, &view, &run.frame())
-    };
+fn build_figure(run: &Run, index: &DiagramIndex, options: &Options) -> Result<RunFigure, Failure> {
+    let view = build_view(run, index, options, options.orientation)?;
+    let caption = options.caption.then(|| Caption::of(run, None));
+    let figure = RunFigure::new(run, index, &view, &run.frame(), caption.as_ref());
+    let scene = &figure.scene;
     if is_dense(run, index, &view) {
         warn(
             "there are too many events to draw, so the lanes show their density; use --from-ms \
@@ -314,7 +342,7 @@ fn build_scene(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Sce
             "{subject} no room; use --axis story, or --from-ms and --to-ms to zoom in"
         ));
     }
-    Ok(scene)
+    Ok(figure)
 }
 
 fn detail_request(run: &Run, options: &Options) -> Result<DetailRequest, Failure> {
@@ -413,7 +441,7 @@ fn base_view(
             .filter()
             .map_or(0, |filter| filter.excluded_lanes().len());
     let mut view = DiagramView::whole(options.width.unwrap_or(WIDTH_DEFAULT), lanes, 0.0, 1.0);
-    if options.orientation == Orientation::Down {
+    if options.orientation == Some(Orientation::Down) {
         view = view.down(lanes);
     }
     let clocks = if is_summary {

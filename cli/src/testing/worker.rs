@@ -239,6 +239,8 @@ fn draw(scenario: &str) -> Option<String> {
         may_skip: true,
         shows_steps: false,
         has_caption: false,
+        orientation: None,
+        height_max_mm: FigureRequest::PAGE_HEIGHT_MM,
     };
     let view = fit_figure(
         &run,

@@ -153,7 +153,7 @@ fn a_figure_has_the_size_of_a_column_a_page_or_a_slide() {
     assert!(past.contains("data-event=\"12\"") && !past.contains("data-event=\"13\""));
     let textbook = ["render", "vector-clocks/textbook", "-o", "x.svg"];
     for (option, value, expected) in [
-        ("--preset", "poster", "column, page, slide"),
+        ("--preset", "poster", "column, half, page, slide"),
         ("--story-of", "999", "there is no event"),
         ("--story-of", "request 0", "event 0 is neither a request"),
         ("--story-of", "key nowhere", "no event in this run mentions"),
@@ -316,6 +316,35 @@ fn play_animates_svg_and_png() {
 }
 
 #[test]
+fn an_image_that_is_too_tall_stays_whole_and_a_pdf_gets_more_pages() {
+    let args = [
+        "render",
+        "raft-lock/figure-8",
+        "--preset",
+        "half",
+        "--orientation",
+        "down",
+        "--caption",
+        "-o",
+        "-",
+        "--format",
+    ];
+    let [image, pdf] = ["svg", "pdf"].map(|format| lightcone(&[&args[..], &[format]].concat()));
+    let warning = String::from_utf8_lossy(&image.stderr);
+    assert!(
+        warning.contains("mm tall, which is more than 120 mm; steps 1 to"),
+        "{warning}"
+    );
+    assert_eq!(String::from_utf8_lossy(&pdf.stderr), "");
+    assert!(
+        String::from_utf8_lossy(&pdf.stdout)
+            .matches("/MediaBox")
+            .count()
+            > 1
+    );
+}
+
+#[test]
 fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
     let result = stdout_json(&lightcone(&["run", "zk-lock/counter"]));
     let args = [
@@ -340,7 +369,7 @@ fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
         assert!(closed.contains(text.as_str().expect("a text")), "{text}");
     }
     assert_eq!(
-        [closed, open].map(|svg| svg.matches(">read<").count()),
+        [closed, open].map(|svg| svg.matches(">read, token").count()),
         [0, 2]
     );
     assert_rejected(

@@ -1,8 +1,8 @@
 //! The released form of what exports a view.
 
 use super::view::DiagramView;
-use lightcone_diagram::DiagramIndex;
 use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{Caption, DiagramIndex, RunFigure};
 use lightcone_engine::Run;
 use lightcone_export::{self as current, ExportSource};
 use lightcone_trace::RecordId;
@@ -123,7 +123,8 @@ pub fn lay_out_with_caption(
     frame: &Frame,
     caption: &str,
 ) -> Scene {
-    current::picture::lay_out_with_caption(run, index, view.to_current(), frame, caption)
+    let caption = Caption::plain(caption);
+    RunFigure::new(run, index, &view.to_current(), frame, Some(&caption)).scene
 }
 
 /// Warns about the characters that `format` cannot show. `has_glyph` says whether an installed font

@@ -5,7 +5,7 @@
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{
     self as current, Axis, CutLine, DetailRequest, DiagramIndex, FigurePreset, FigureSize,
-    Highlights, Orientation, OverviewPlan, TranscriptArrow, TranscriptNote,
+    Highlights, Orientation, OverviewPlan, Paper, TranscriptArrow, TranscriptNote,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -109,7 +109,7 @@ impl DiagramView {
 
     fn from_current(view: current::DiagramView) -> DiagramView {
         DiagramView {
-            scale: AxisScale::from_current(view.scale, view.overview),
+            scale: AxisScale::from_current(view.scale, view.overview, view.paper),
             width: view.width,
             height: view.height,
             from: view.from,
@@ -150,6 +150,7 @@ impl DiagramView {
         current::DiagramView {
             scale: scale.and_then(|scale| scale.fitted.clone()).map(Rc::new),
             overview: scale.and_then(|scale| scale.overview.clone()),
+            paper: scale.and_then(|scale| scale.paper.clone()),
             width: view.width,
             height: view.height,
             from: view.from,
@@ -191,18 +192,24 @@ pub struct AxisScale {
     /// `None` on a linear axis, where the scale maps the range from 0 to 1 to itself.
     fitted: Option<current::AxisScale>,
     overview: Option<Arc<OverviewPlan>>,
+    paper: Option<Paper>,
 }
 
 impl AxisScale {
     fn from_current(
         fitted: Option<Rc<current::AxisScale>>,
         overview: Option<Arc<OverviewPlan>>,
+        paper: Option<Paper>,
     ) -> Option<Rc<AxisScale>> {
-        if fitted.is_none() && overview.is_none() {
+        if fitted.is_none() && overview.is_none() && paper.is_none() {
             return None;
         }
         let fitted = fitted.map(Rc::unwrap_or_clone);
-        Some(Rc::new(AxisScale { fitted, overview }))
+        Some(Rc::new(AxisScale {
+            fitted,
+            overview,
+            paper,
+        }))
     }
 
     /// The range that the scale covers, in axis units.
@@ -297,7 +304,7 @@ impl Framing {
 
     fn from_current(framing: current::Framing) -> Framing {
         Framing {
-            scale: AxisScale::from_current(framing.scale, framing.overview),
+            scale: AxisScale::from_current(framing.scale, framing.overview, None),
             axis_px: framing.axis_px,
             order: framing.order,
             idle_lanes: framing.idle_lanes,
@@ -338,6 +345,9 @@ impl FigureRequest {
             may_skip: self.may_skip,
             shows_steps: self.shows_steps,
             has_caption: self.has_caption,
+            // Released code may count on a horizontal figure, and set its rows or its height.
+            orientation: Some(Orientation::Right),
+            height_max_mm: current::FigureRequest::PAGE_HEIGHT_MM,
         }
     }
 }
@@ -372,7 +382,11 @@ pub fn figure_view(
     preset: FigurePreset,
     fixed_range: Option<(f64, f64)>,
 ) -> DiagramView {
-    DiagramView::from_current(current::figure_view(run, index, axis, preset, fixed_range))
+    let request = FigureRequest {
+        may_skip: fixed_range.is_none(),
+        ..FigureRequest::story(FigureSize::Preset(preset), fixed_range)
+    };
+    fit_figure(run, index, DiagramView::summary(run, index, axis), request)
 }
 
 /// A summary of the key events, within `fixed_range` if given. It skips what has no room.

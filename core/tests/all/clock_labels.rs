@@ -5,7 +5,8 @@ use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, fit_figure, lay_out,
+    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation,
+    fit_figure, lay_out,
 };
 
 const FOUR_PROCESSES: &str = r#"{"format":"lightcone/1","lab":"total-order","setup":{"processes":4},"until_ms":400,
@@ -92,8 +93,10 @@ fn every_lamport_clock_is_nearest_to_its_own_event() {
         clocked.sort_unstable();
         assert_eq!(clocked, ticking, "{size:?}, summary: {is_summary}");
         assert!(
-            size != FigureSize::Preset(FigurePreset::Column) || !scene.rows.is_empty(),
-            "a column has to wrap"
+            size != FigureSize::Preset(FigurePreset::Column)
+                || !scene.rows.is_empty()
+                || scene.orientation == Orientation::Down,
+            "a column has to wrap or to go down the page"
         );
     }
 }

@@ -3,6 +3,8 @@
 mod captions;
 mod cluster_layout;
 mod faults;
+mod overlapping_runs;
+mod paper;
 mod steps;
 mod views;
 

@@ -18,7 +18,7 @@ use lightcone_diagram::{
     Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
     FigureSize, automatic_steps, fit_story_figure, lay_out, svg,
 };
-use lightcone_export::picture::{caption_words, lay_out_with_caption};
+use lightcone_diagram::{Caption, RunFigure};
 
 /// A lab's introduction with further console lines, each at a time in milliseconds.
 fn continued(lab: &str, lines: &[(u64, &str)], until_ms: u64) -> (Run, DiagramIndex) {
@@ -99,11 +99,12 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
             .all(|arrow| plot.contains(arrow.from) && plot.contains(arrow.to)),
         "a row cuts an arrow"
     );
-    let scene = lay_out_with_caption(&run, &index, view, &run.frame(), &caption_words(&run, None));
+    let caption = Caption::of(&run, None);
+    let scene = RunFigure::new(&run, &index, &view, &run.frame(), Some(&caption)).scene;
     let texts = scene_texts(&scene);
     for text in [
-        "Raft lock manager. A crash and a partition. PreVote: off. \
-         Network: delays of 8 to 16 ms. Seed 4.",
+        "A crash and a partition",
+        "Raft lock manager. PreVote: off. Network: delays of 8 to 16 ms. Seed 4.",
         "23 failed elections",
         "No: term is 25",
         "Leader, term 27",
@@ -117,7 +118,7 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
 }
 
 #[test]
-fn every_step_of_a_crowded_overview_keeps_its_heading() {
+fn a_crowded_overview_numbers_every_step_and_heads_those_with_room() {
     let lines = [
         "C1 write x 1",
         "C2 read x",
@@ -130,13 +131,14 @@ fn every_step_of_a_crowded_overview_keeps_its_heading() {
     let (run, index) = continued("mesi", &timed, 2_000);
     let (view, scene) = preset_figure(&run, &index, FigurePreset::Page);
     assert!(view.is_overview());
-    let mut texts = scene_texts(&scene).into_iter();
-    for step in Story::of(&run).steps {
-        assert!(
-            texts.any(|text| text.starts_with(&step.short_heading)),
-            "{step:?}"
-        );
+    let (texts, steps) = (scene_texts(&scene), Story::of(&run).steps);
+    let mut headed = 0;
+    for (number, step) in (1..).zip(&steps) {
+        let position = texts.iter().position(|text| *text == format!("{number}"));
+        let next = texts[position.unwrap_or_else(|| panic!("{step:?}")) + 1];
+        headed += usize::from(next.starts_with(&step.short_heading));
     }
+    assert!((1..steps.len()).contains(&headed), "{texts:?}");
 }
 
 #[test]
@@ -311,7 +313,7 @@ fn a_story_about_locks_has_the_servers_in_one_lane_between_the_clients() {
     assert!(a < s1 && [s2, s3] == [s1; 2] && s1 < b);
     assert_eq!(
         track(&scene, "b"),
-        ["free", "client_B", "client_B, A waits", "client_A", "free"]
+        ["free", "client_B", "B holds, A waits", "client_A", "free"]
     );
 }
 

@@ -27,7 +27,10 @@ fn an_overview_travels_in_the_released_scale() {
         assert!(view.scale.as_ref().unwrap().is_overview());
 
         let base = current::DiagramView::summary(&run, &index, axis);
-        let request = current::FigureRequest::story(size, None);
+        let request = current::FigureRequest {
+            orientation: Some(current::Orientation::Right),
+            ..current::FigureRequest::story(size, None)
+        };
         let expected = current::fit_story_figure(&run, &index, base, request, &detail);
         assert_eq!(
             diagram::lay_out(&run, &index, &view, &run.frame()),

@@ -10,16 +10,17 @@ pub use records::RecordSelection;
 
 use crate::session::{Session, completed_run, run_at_latest_record};
 use crate::share_link;
+use lightcone_base::format::capitalised;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, Orientation, RecordFilter, axis_range, figure_view, fit_story_figure, lay_out, svg,
-    visible_records,
+    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
+    FigureRequest, FigureSize, Orientation, RecordFilter, RunFigure, axis_range, figure_view,
+    fit_story_figure, svg, visible_records,
 };
 use lightcone_engine::Run;
 use lightcone_export::picture::source::{attach_to_svg, without_speaker_notes};
-use lightcone_export::picture::{caption_words, lay_out_with_caption, tex, text_warning, typst};
+use lightcone_export::picture::{tex, text_warning, typst};
 use lightcone_export::{ExportFormat, ExportSource};
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
@@ -63,6 +64,10 @@ pub struct ExportOptions {
     pub steps: (u32, u32),
     /// `None` uses the size on screen.
     pub size: Option<FigurePreset>,
+    /// Limits a diagram of a page's width to half of its height.
+    pub is_half_page: bool,
+    /// The direction of time on a page or in a column. `None` takes the one that suits the run.
+    pub orientation: Option<Orientation>,
     pub theme: Theme,
     /// PNG pixels per picture unit, from 1 to 4.
     pub scale: u8,
@@ -87,6 +92,8 @@ impl ExportOptions {
             range_us: (0, 0),
             steps: (1, 1),
             size: None,
+            is_half_page: false,
+            orientation: None,
             theme,
             scale: 2,
             caption: false,
@@ -130,6 +137,19 @@ impl ExportOptions {
             .map(|scale| ExportOptions { scale, ..self })
             .find(fits)
             .unwrap_or(self)
+    }
+
+    /// Whether the size leaves a choice of [`Self::orientation`].
+    pub fn has_orientation(&self) -> bool {
+        matches!(self.size, Some(FigurePreset::Column | FigurePreset::Page))
+    }
+
+    /// The preset as the command line names it.
+    pub(crate) fn size_name(&self) -> Option<&'static str> {
+        Some(match self.size? {
+            FigurePreset::Page if self.is_half_page => "half",
+            preset => preset.name(),
+        })
     }
 
     pub fn is_highlights(&self) -> bool {
@@ -219,7 +239,7 @@ pub(crate) const PNG_SIDE_MAX_PX: f64 = 16_384.0;
 const SLIDE_WIDTH_PX: f64 = 1_920.0;
 
 pub struct ExportPicture {
-    pub scene: Scene,
+    pub figure: RunFigure,
     /// The times at its edges.
     pub range_us: (u64, u64),
     /// How many steps can be opened. 0 unless it is an overview that is fitted to the export.
@@ -303,19 +323,11 @@ pub fn lay_out_picture(
     } else {
         0
     };
-    let scene = if options.caption {
-        lay_out_with_caption(
-            run,
-            index,
-            view,
-            &run.frame(),
-            &caption_words(run, link.filter(|_| options.link)),
-        )
-    } else {
-        lay_out(run, index, &view, &run.frame())
-    };
+    let caption = options
+        .caption
+        .then(|| Caption::of(run, link.filter(|_| options.link)));
     ExportPicture {
-        scene,
+        figure: RunFigure::new(run, index, &view, &run.frame(), caption.as_ref()),
         range_us,
         closable_steps,
         source,
@@ -323,9 +335,18 @@ pub fn lay_out_picture(
 }
 
 impl ExportPicture {
+    /// Says what becomes of a figure that is too tall for its page.
+    pub fn overflow_notice(&self, format: ExportFormat) -> Option<String> {
+        let overflow = self.figure.overflow()?;
+        Some(match format {
+            ExportFormat::Pdf => format!("The PDF has {} pages.", self.figure.pages().len()),
+            _ => format!("{}.", capitalised(&overflow)),
+        })
+    }
+
     /// `None` for binary formats.
     pub(crate) fn to_text(&self, s: &Session, options: &ExportOptions) -> Option<String> {
-        let (scene, theme, title) = (&self.scene, options.theme, s.title());
+        let (scene, theme, title) = (&self.figure.scene, options.theme, s.title());
         match options.format {
             ExportFormat::Svg => {
                 let (run, index) = self.source.run_and_index(s);
@@ -429,6 +450,11 @@ fn fitted_view(
     let request = FigureRequest {
         may_skip: options.is_highlights(),
         has_caption: options.caption,
+        orientation: options.orientation,
+        height_max_mm: match options.is_half_page {
+            true => FigureRequest::HALF_PAGE_HEIGHT_MM,
+            false => FigureRequest::PAGE_HEIGHT_MM,
+        },
         ..story
     };
     let level = match s.effective_detail() {
@@ -529,7 +555,7 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
             .write_records_with_steps(run, &select_records(s, options).ids(run))
             .unwrap_or_default();
     }
-    // A text has no size, so it follows the figure for a page.
+    // A text has no size, so it follows the horizontal figure for a page.
     let size = (FigurePreset::Page.width(), FigurePreset::Page.width());
     let view = match options.range {
         ExportRange::Visible => visible_view(s, size),
@@ -539,6 +565,7 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
             index,
             &ExportOptions {
                 size: Some(FigurePreset::Page),
+                orientation: Some(Orientation::Right),
                 ..*options
             },
             size,

@@ -205,7 +205,7 @@ pub trait Platform {
     /// `on_error` gets a sentence for the user.
     fn download_pdf(
         &self,
-        scene: Scene,
+        pages: Vec<Scene>,
         theme: Theme,
         title: String,
         file: FigureFile,

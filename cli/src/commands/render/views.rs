@@ -53,7 +53,7 @@ pub(super) fn write_chart(experiment: &Experiment, options: &Options) -> Result<
     let format =
         picture::output_format(&options.output, options.format, &picture::PICTURE_FORMATS)?;
     let results = run_all(experiment)?;
-    let scene = lay_out_figure(&results, options.preset, options.width);
+    let scene = lay_out_figure(&results, options.figure_preset(), options.width);
     save(&scene, format, &results.title, Some(&results.text), options)
 }
 
@@ -64,7 +64,11 @@ fn reject_diagram_options(options: &Options, mode: &str) -> Result<(), Failure> 
         ("--story-of", options.story_of.is_some()),
         ("--open", !options.open_steps.is_empty()),
         ("--axis", options.axis.is_some()),
-        ("--orientation", options.orientation == Orientation::Down),
+        (
+            "--orientation",
+            options.orientation == Some(Orientation::Down),
+        ),
+        ("--preset half", options.preset == Some(super::Preset::Half)),
         ("--play", options.animation_seconds.is_some()),
         ("--detail", !options.slides && options.detail.is_some()),
         ("--step", options.slides && options.step.is_some()),
@@ -73,7 +77,7 @@ fn reject_diagram_options(options: &Options, mode: &str) -> Result<(), Failure> 
             "--preset",
             options.slides
                 && options
-                    .preset
+                    .figure_preset()
                     .is_some_and(|preset| preset != FigurePreset::Slide),
         ),
     ];
@@ -110,7 +114,7 @@ fn write_view(source: ViewSource<'_>, title: String, options: &Options) -> Resul
     let mut figure = ViewFigure::default();
     figure.view = title;
     figure.moment = options.step.unwrap_or_default();
-    figure.preset = options.preset;
+    figure.preset = options.figure_preset();
     figure.width = options.width;
     figure.has_title = options.caption || figure.moment == Moment::EveryStep;
     let scene = figure.lay_out(source).context("--step")?;

@@ -2,8 +2,12 @@
 //! process one mark.
 
 mod clocks;
+mod notes;
+mod partitions;
 
 pub(crate) use clocks::{Clock, mark_changes};
+pub(crate) use notes::DrawnSymbols;
+pub(crate) use partitions::side_letter;
 
 use crate::index::{
     Arrow, RecordHints, SubjectId, arrow_ending_at, changes_status, has_mark, sent_messages,
@@ -16,11 +20,12 @@ use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{MessageId, NONE, Record, RecordId, RecordKind, Trace};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
 /// The reason for hiding a message between processes that share a lane.
-pub(crate) const WITHIN_GROUP: &str = "traffic within a group";
+const WITHIN_GROUP: &str = "traffic within a group";
 const NOTE_CHARS_MAX: usize = 28;
 
 /// One mark on a lane.
@@ -57,6 +62,14 @@ pub(crate) struct Transmission {
     pub(crate) start: RecordId,
     pub(crate) lanes: [usize; 2],
     pub(crate) hint: Rc<MessageHint>,
+}
+
+/// A message without an end: it is still in transit, or waits at a paused process.
+pub(crate) struct UnreceivedMessage<'a> {
+    pub(crate) id: MessageId,
+    pub(crate) send: RecordId,
+    pub(crate) lanes: [usize; 2],
+    pub(crate) hint: &'a MessageHint,
 }
 
 /// What a view shows of a range of records.
@@ -113,11 +126,7 @@ impl<'a> Content<'a> {
         let plan = view.overview.as_deref();
         let mut additions = pinned.clone();
         for &id in pinned_messages.iter().filter(|_| plan.is_some()) {
-            let message = trace.message(id);
-            let arrows = index
-                .arrows_between(message.sent_us, message.sent_us)
-                .filter(|arrow| arrow.message == id);
-            additions.extend(arrows.map(|arrow| arrow.end).chain([message.send]));
+            additions.extend(index.ends_of(trace, id).chain([trace.message(id).send]));
         }
         additions.sort_unstable();
         additions.dedup();
@@ -152,6 +161,37 @@ impl<'a> Content<'a> {
             .iter()
             .take_while(|mark| mark.step.start <= id);
         Some(first + step.position(|mark| mark.id == id || mark.shared.contains(&id))?)
+    }
+
+    /// The messages of the drawn sends that have no end yet.
+    pub(crate) fn unreceived_messages(&self) -> Vec<UnreceivedMessage<'a>> {
+        let drawn = BTreeSet::from_iter(self.arrows.iter().map(|drawn| drawn.arrow.message));
+        let marked = self
+            .marks
+            .iter()
+            .flat_map(|mark| mark.shared.iter().chain([&mark.id]));
+        let mut unreceived = Vec::new();
+        for &send in marked {
+            for id in sent_messages(self.trace.record(send)) {
+                let message = self.trace.message(id);
+                if !drawn.contains(&id)
+                    && self.hides(id).is_none()
+                    && self.index.ends_of(self.trace, id).next().is_none()
+                    && let Some(sender) = self.lanes.of_node(message.from)
+                    && let Some(receiver) = self.lanes.of_node(message.to)
+                    && let Some(hint) = self.index.hints.message(id)
+                {
+                    let lanes = [sender, receiver];
+                    unreceived.push(UnreceivedMessage {
+                        id,
+                        send,
+                        lanes,
+                        hint,
+                    });
+                }
+            }
+        }
+        unreceived
     }
 
     /// Whether more than `limit` pairs of arrows cross, with time to scale.

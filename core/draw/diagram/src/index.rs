@@ -342,6 +342,15 @@ impl DiagramIndex {
         }
     }
 
+    /// The receives and the losses of a message.
+    pub(crate) fn ends_of(&self, trace: &Trace, id: MessageId) -> impl Iterator<Item = RecordId> {
+        let sent_us = trace.message(id).sent_us;
+        let arrows = self.arrows_between(sent_us, sent_us);
+        arrows
+            .filter(move |arrow| arrow.message == id)
+            .map(|arrow| arrow.end)
+    }
+
     /// The arrows that overlap a time range.
     pub fn arrows_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &Arrow> {
         self.arrows.overlapping(from_us, to_us)

@@ -142,6 +142,12 @@ impl Lanes {
                     .count()
     }
 
+    /// The positions of all tracks of the lane that has the track at a position.
+    pub(crate) fn tracks_around(&self, track: usize) -> Range<usize> {
+        let first = (0..=track).rfind(|&lane| !self.all[lane].is_continuation);
+        self.tracks_from(first.unwrap_or(0))
+    }
+
     /// The position of a subject's track in the lane that starts at `first`, or else of the row for
     /// all others, or `first`.
     pub(crate) fn track_of(&self, first: usize, subject: Option<SubjectId>) -> usize {

@@ -7,11 +7,13 @@
 mod arrows;
 mod bands;
 mod cut;
+pub(crate) mod footprint;
 pub mod geometry;
 mod label_placer;
 mod lanes;
 mod marks;
 mod names;
+pub(crate) mod routing;
 mod ruler;
 pub(crate) mod sheet;
 mod text;

@@ -2,16 +2,20 @@
 //!
 //! [`DiagramIndex`] grows with the run and answers time range queries. [`lay_out`] turns a
 //! [`DiagramView`] of a run into shapes. [`svg`] writes them to a file; the page paints the same
-//! scene on a canvas. [`time_series`] and [`violation_summary`] compute the charts and captions
+//! scene on a canvas. [`RunFigure`] adds a caption, counts the [`Defects`] and breaks it into
+//! pages. [`time_series`] and [`violation_summary`] compute the charts and captions
 //! that accompany a diagram.
 //!
 //! Drawing never affects a run, so floats are safe here. This crate depends on no particular lab:
 //! labs declare what to show in their specs and frames.
 
 mod axis;
+mod caption;
 mod compat;
 mod content;
 mod damage;
+mod defects;
+mod figure;
 pub mod font;
 mod index;
 mod lanes;
@@ -20,6 +24,7 @@ pub mod legend;
 pub mod marks;
 mod message_kinds;
 mod overview;
+mod paper;
 mod scale;
 pub mod scene;
 pub mod search;
@@ -33,13 +38,17 @@ mod transcript;
 pub mod violation_summary;
 
 pub use axis::{Axis, LOGICAL_STEP};
+pub use caption::Caption;
 pub use compat::moments::KeyMoment;
 pub use compat::overview::{Overview, lay_out_overview};
 pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
+pub use defects::Defects;
+pub use figure::RunFigure;
 pub use index::{Arrow, DiagramIndex, IdleGap, Phase};
 pub use layout::sheet::ImportedFigure;
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
 pub use overview::OverviewPlan;
+pub use paper::Paper;
 pub use scale::AxisScale;
 pub use selection::{
     DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigurePreset, FigureRequest,
@@ -138,6 +147,8 @@ pub struct DiagramView {
     pub scale: Option<Rc<AxisScale>>,
     /// What is drawn of each step, if this is an overview.
     pub overview: Option<Arc<OverviewPlan>>,
+    /// How the view is fitted to a page, if it is a figure for a report.
+    pub paper: Option<Paper>,
     /// The number of rows that the axis wraps onto. They share the height.
     pub rows: u8,
     /// A group that has one of these processes gets a lane for each member.
@@ -215,6 +226,7 @@ impl DiagramView {
             fade_idle: false,
             scale: None,
             overview: None,
+            paper: None,
             rows: 1,
             expanded: Vec::new(),
             hides_faint: false,

@@ -9,7 +9,7 @@ use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{Episode, EpisodeKind, Prominence};
 use lightcone_trace::causality::happened_before;
-use lightcone_trace::hints::Hue;
+use lightcone_trace::hints::{Hue, Stroke};
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -68,6 +68,8 @@ pub(crate) struct Section {
 pub(crate) struct Bar {
     pub(crate) members: Vec<NodeId>,
     pub(crate) hue: Hue,
+    /// What the round is, such as "election" or "entry 2".
+    pub(crate) name: String,
     /// What a grey bar is, since it leaves no band that would say so.
     pub(crate) caption: Option<&'static str>,
 }
@@ -77,6 +79,9 @@ pub(crate) struct Bar {
 pub struct OverviewPlan {
     pub(crate) story: Arc<Story>,
     pub(crate) compression: Compression,
+    /// Whether it draws exactly what the sentences need: all that they cite even in closed steps,
+    /// and no other traffic in the others.
+    follows_text: bool,
     /// One for each of the story's steps.
     pub(crate) sections: Vec<Section>,
     /// What may be drawn, sorted. A frame then costs nothing for the rest.
@@ -101,6 +106,9 @@ struct Traffic {
     /// The sender and the receiver of each message that has arrived, and whether it is featured.
     links: Vec<([NodeId; 2], bool)>,
     featured_arrows: usize,
+    /// The shortest label of the first strong arrow with which the deciding process starts the
+    /// round.
+    plain_label: Option<String>,
     /// The colour of the first featured arrow.
     hue: Option<Hue>,
 }
@@ -134,25 +142,46 @@ impl OverviewPlan {
         compression: Compression,
         open: &[usize],
     ) -> OverviewPlan {
+        let closed = match compression {
+            Compression::Folds => StepDetail::Arrows,
+            Compression::Bars => StepDetail::Bars,
+            _ => StepDetail::Outline,
+        };
+        OverviewPlan::without_records(run, story, compression, open, &|_| closed)
+            .with_records(run, index)
+    }
+
+    /// A plan with all arrows that the steps tell, except in the `closed` steps.
+    pub(crate) fn for_paper(
+        run: &Run,
+        index: &DiagramIndex,
+        story: &Arc<Story>,
+        open: &[usize],
+        closed: &BTreeMap<usize, StepDetail>,
+    ) -> OverviewPlan {
+        let detail = |step: usize| closed.get(&step).copied().unwrap_or(StepDetail::Arrows);
+        let mut plan =
+            OverviewPlan::without_records(run, story, Compression::Outlines, open, &detail);
+        plan.follows_text = true;
+        plan.with_records(run, index)
+    }
+
+    /// `closed_detail` says how a step is drawn that is neither open nor a repetition.
+    fn without_records(
+        run: &Run,
+        story: &Arc<Story>,
+        compression: Compression,
+        open: &[usize],
+        closed_detail: &dyn Fn(usize) -> StepDetail,
+    ) -> OverviewPlan {
         let section = |(i, step): (usize, &StoryStep)| {
             let is_open = open.contains(&i);
-            let detail = match compression {
-                _ if step.is_folded && !is_open => StepDetail::Folded,
-                _ if step.is_folded
-                    && step.episodes.len() > OPEN_EPISODES_MAX
-                    && has_outline(story, step) =>
-                {
-                    StepDetail::Outline
-                }
-                Compression::Outlines
-                | Compression::ShortHeadings
-                | Compression::StaggeredHeadings
-                    if !is_open =>
-                {
-                    StepDetail::Outline
-                }
-                Compression::Bars if !is_open => StepDetail::Bars,
-                _ => StepDetail::Arrows,
+            let is_long = step.is_folded && step.episodes.len() > OPEN_EPISODES_MAX;
+            let detail = match is_open {
+                false if step.is_folded => StepDetail::Folded,
+                false => closed_detail(i),
+                true if is_long && has_outline(story, step) => StepDetail::Outline,
+                true => StepDetail::Arrows,
             };
             let last = step.told_until;
             let [from_us, to_us] = [step.first, last].map(|id| run.trace().record(id).at_us);
@@ -174,24 +203,45 @@ impl OverviewPlan {
                 is_open,
             }
         };
-        let mut plan = OverviewPlan {
+        OverviewPlan {
             story: Arc::clone(story),
             compression,
+            follows_text: false,
             sections: story.steps.iter().enumerate().map(section).collect(),
             records: Vec::new(),
             messages: Vec::new(),
             minor_arrows: Vec::new(),
             bars: BTreeMap::new(),
-        };
-        plan.add_bars(run, index);
-        run.trace()
-            .ids()
-            .for_each(|id| plan.add_record(run, index, id));
-        for list in [&mut plan.records, &mut plan.messages] {
+        }
+    }
+
+    fn with_records(mut self, run: &Run, index: &DiagramIndex) -> OverviewPlan {
+        self.add_bars(run, index);
+        for id in run.trace().ids() {
+            self.add_record(run, index, id);
+        }
+        if self.follows_text {
+            self.add_ends_of_messages(run, index);
+        }
+        for list in [&mut self.records, &mut self.messages] {
             list.sort_unstable();
             list.dedup();
         }
-        plan
+        self
+    }
+
+    /// A message that is drawn gets its end, even if that lies in a step that does not tell it.
+    fn add_ends_of_messages(&mut self, run: &Run, index: &DiagramIndex) {
+        let drawn = BTreeSet::from_iter(self.records.iter().copied());
+        for &message in &self.messages {
+            let ends = Vec::from_iter(index.ends_of(run.trace(), message));
+            if !ends.iter().any(|end| drawn.contains(end)) {
+                let is_receive =
+                    |end: &&RecordId| run.trace().record(**end).kind == RecordKind::Receive;
+                self.records
+                    .extend(ends.iter().find(is_receive).or(ends.first()));
+            }
+        }
     }
 
     /// An arrow is as prominent as either of its ends.
@@ -236,6 +286,13 @@ impl OverviewPlan {
                     [run.trace().message(record.message).from, record.node],
                     is_featured,
                 ));
+            }
+            if record.kind == RecordKind::Receive && !is_featured && traffic.plain_label.is_none() {
+                let hint = index.hints.message(record.message);
+                let decider = run.trace().record(log.episode(episode).deciding).node;
+                let is_outgoing = run.trace().message(record.message).from == decider;
+                let hint = hint.filter(|hint| is_outgoing && hint.stroke == Stroke::Strong);
+                traffic.plain_label = hint.and_then(|hint| hint.wordings.as_ref()?.last().cloned());
             }
             if is_featured {
                 traffic.featured_arrows += 1;
@@ -287,7 +344,9 @@ impl OverviewPlan {
         let prominence = self.prominence(run, id);
         let is_drawn = match detail {
             StepDetail::Arrows => {
-                prominence > Prominence::Ordinary || !index.is_bookkeeping(run.trace(), id)
+                let is_aside = self.follows_text && is_message && self.is_aside(run, id);
+                prominence > Prominence::Ordinary
+                    || !index.is_bookkeeping(run.trace(), id) && !is_aside
             }
             StepDetail::Bars
                 if (is_message
@@ -296,7 +355,12 @@ impl OverviewPlan {
             {
                 false
             }
-            StepDetail::Outline | StepDetail::Bars => prominence == Prominence::Featured,
+            StepDetail::Outline | StepDetail::Bars => {
+                let is_cited = self.prominence_in_text(id) >= Prominence::Cited;
+                // A bar stands for the messages of its round, but not for a loss.
+                let is_in_bar = self.bar_of(id).is_some() && record.kind != RecordKind::Drop;
+                prominence == Prominence::Featured || self.follows_text && is_cited && !is_in_bar
+            }
             StepDetail::Folded => false,
         };
         if !is_drawn {
@@ -328,6 +392,31 @@ impl OverviewPlan {
                 self.minor_arrows.push(id);
             }
         }
+    }
+
+    /// Whether a send, a receive or a loss is part of a round, but the step of its send does not
+    /// tell that round, or the send does not lead to its outcome.
+    fn is_aside(&self, run: &Run, id: RecordId) -> bool {
+        let record = run.trace().record(id);
+        let send = match record.message_id() {
+            Some(message) if record.kind != RecordKind::Send => run.trace().message(message).send,
+            _ => id,
+        };
+        let log = &self.story.log;
+        let Some(owner) = log
+            .owner(send)
+            .filter(|owner| log.episode(*owner).round.is_some())
+        else {
+            return false;
+        };
+        let round = log.episode(owner);
+        let step = self.story.step_at(send).map(|step| &self.story.steps[step]);
+        let is_told = step.is_some_and(|step| step.episodes.contains(&owner));
+        let is_undecided = round.deciding == round.first;
+        let leads_to_outcome = [round.deciding, round.end]
+            .into_iter()
+            .any(|outcome| send == outcome || happened_before(run.trace(), send, outcome));
+        !is_told || !is_undecided && !leads_to_outcome
     }
 
     /// The deciding record of the bar that stands for a record's episode.
@@ -435,9 +524,13 @@ fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) 
         // The arrows already show the client's part.
         members.retain(|&member| run.role(member) == run.role(node));
     }
+    // Beside the arrows of a request and its reply, the bar is only the round between them.
+    let is_part = detail == StepDetail::Outline && episode.request.is_some();
+    let label = traffic.plain_label.clone().filter(|_| is_part);
     Some(Bar {
         hue,
         members,
+        name: label.unwrap_or_else(|| episode.kind.singular.into()),
         caption: (episode.round == Some(Hue::Grey)).then_some(episode.kind.singular),
     })
 }

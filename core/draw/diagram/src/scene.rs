@@ -332,15 +332,42 @@ impl Scene {
         for handle in &mut self.handles {
             *handle = transposed(*handle);
         }
+        for rect in self.rects_mut() {
+            *rect = rect.transposed();
+        }
+    }
+
+    /// Makes room above everything.
+    pub(crate) fn shift_down(&mut self, dy: f32) {
+        self.height += dy;
+        for item in &mut self.items {
+            item.shape.shift(0.0, dy);
+        }
+        let events = self.events.iter_mut().map(|event| &mut event.at);
+        let arrows = self
+            .arrows
+            .iter_mut()
+            .flat_map(|arrow| [&mut arrow.from, &mut arrow.to]);
+        let labels = self
+            .labels
+            .iter_mut()
+            .flat_map(|label| [&mut label.line.0, &mut label.line.1]);
+        for point in events.chain(arrows).chain(labels).chain(&mut self.handles) {
+            point.1 += dy;
+        }
+        self.rects_mut().for_each(|rect| rect.y += dy);
+        if self.orientation == Orientation::Right {
+            self.lanes.iter_mut().for_each(|y| *y += dy);
+        }
+    }
+
+    fn rects_mut(&mut self) -> impl Iterator<Item = &mut Rect> {
         let names = self.names.iter_mut().map(|name| &mut name.rect);
-        let rects = names
+        names
             .chain(self.folds.iter_mut().map(|fold| &mut fold.rect))
             .chain(self.ballots.iter_mut().map(|(rect, _)| rect))
             .chain(&mut self.plot)
-            .chain(&mut self.clip);
-        for rect in rects {
-            *rect = rect.transposed();
-        }
+            .chain(&mut self.clip)
     }
 
     /// A point's coordinates along and across the time axis.

@@ -6,6 +6,7 @@ mod figure;
 mod filter;
 mod framing;
 mod highlights;
+mod paper;
 mod steps;
 mod time_range;
 

@@ -10,12 +10,19 @@ use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
     Axis, DiagramIndex, FigurePreset, ResolvedSteps, figure_view, lay_out, svg,
 };
-use lightcone_export::picture::{caption_words, lay_out_with_caption};
+use lightcone_diagram::{Caption, RunFigure};
 use lightcone_guides::language::EventRef;
 
 fn figure_svg(run: &Run, index: &DiagramIndex, preset: FigurePreset) -> String {
     let view = figure_view(run, index, Axis::Story, preset, None);
-    let scene = lay_out_with_caption(run, index, view, &run.frame(), &caption_words(run, None));
+    let scene = RunFigure::new(
+        run,
+        index,
+        &view,
+        &run.frame(),
+        Some(&Caption::of(run, None)),
+    )
+    .scene;
     assert!(
         preset != FigurePreset::Slide || (scene.width / scene.height - 16.0 / 9.0).abs() < 0.01
     );

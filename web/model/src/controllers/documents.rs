@@ -72,7 +72,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
             // The run would give away the answers.
             let file = FigureFile { name, source: None };
             let sheet = exercise.sheet(with_answers);
-            export::save_pdf(page, sheet, Theme::Print, title, file);
+            export::save_pdf(page, vec![sheet], Theme::Print, title, file);
         }
         ExerciseCommand::Print(exercise_id) => {
             let Ok(exercise) = build(exercise_id, &page.store.read()) else {

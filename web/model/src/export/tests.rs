@@ -1,5 +1,6 @@
 use super::*;
 use crate::session::default_session;
+use lightcone_diagram::lay_out;
 use lightcone_diagram::theme::Theme;
 use lightcone_trace::RecordKind;
 
@@ -42,10 +43,14 @@ fn the_visible_range_exports_the_screen_without_the_cursor() {
             .any(|item| item.ink == lightcone_diagram::theme::ColourRole::Accent)
     };
     assert_eq!(
-        (ids(&exported.scene), exported.scene.width),
+        (ids(&exported.figure.scene), exported.figure.scene.width),
         (ids(&screen), screen.width)
     );
-    assert!(has_cursor(&screen) && !has_cursor(&exported.scene) && exported.scene.has_footer);
+    assert!(
+        has_cursor(&screen)
+            && !has_cursor(&exported.figure.scene)
+            && exported.figure.scene.has_footer
+    );
 }
 
 #[test]
@@ -73,19 +78,19 @@ fn a_picture_of_the_past_has_every_message_where_the_screen_has_it() {
             .map(|arrow| (arrow.message, arrow.from.0, arrow.to.0))
             .collect::<Vec<_>>()
     };
-    assert_eq!(along(&exported.scene), along(&screen));
+    assert_eq!(along(&exported.figure.scene), along(&screen));
     // The other ranges do not depend on the cursor.
     let whole = ExportOptions {
         range: ExportRange::WholeRun,
         size: Some(FigurePreset::Page),
         ..default_options()
     };
-    let whole_scene = lay_out_picture(&s, &whole, SCREEN_SIZE, None).scene;
+    let whole_scene = lay_out_picture(&s, &whole, SCREEN_SIZE, None).figure.scene;
     assert!(whole_scene.arrows.iter().all(|arrow| !arrow.in_flight));
     s.seek_time(s.end_us());
     assert_eq!(
         whole_scene,
-        lay_out_picture(&s, &whole, SCREEN_SIZE, None).scene
+        lay_out_picture(&s, &whole, SCREEN_SIZE, None).figure.scene
     );
 }
 
@@ -126,7 +131,7 @@ fn a_time_range_exports_only_its_own_events() {
             SCREEN_SIZE,
             None,
         );
-        let drawn: Vec<RecordId> = exported.scene.events.iter().map(|e| e.id).collect();
+        let drawn: Vec<RecordId> = exported.figure.scene.events.iter().map(|e| e.id).collect();
         assert!(
             ids.iter().filter(|id| drawn.contains(id)).count() > 3,
             "{drawn:?} {ids:?}"
@@ -152,8 +157,15 @@ fn the_causal_past_of_the_selection_is_the_same_in_a_picture_and_in_text() {
     assert!(ids.contains(&receive) && ids.len() < last as usize);
     for size in [None, Some(FigurePreset::Page)] {
         let exported = lay_out_picture(&s, &ExportOptions { size, ..past }, SCREEN_SIZE, None);
-        assert!(exported.scene.events.iter().all(|e| ids.contains(&e.id)));
-        assert!(exported.scene.events.iter().any(|e| e.id == receive));
+        assert!(
+            exported
+                .figure
+                .scene
+                .events
+                .iter()
+                .all(|e| ids.contains(&e.id))
+        );
+        assert!(exported.figure.scene.events.iter().any(|e| e.id == receive));
     }
 }
 
@@ -171,7 +183,9 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
         size: Some(FigurePreset::Slide),
         ..default_options()
     };
-    let plain = lay_out_picture(&s, &slide, SCREEN_SIZE, Some(&link)).scene;
+    let plain = lay_out_picture(&s, &slide, SCREEN_SIZE, Some(&link))
+        .figure
+        .scene;
     let with = lay_out_picture(
         &s,
         &ExportOptions {
@@ -182,7 +196,7 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
         SCREEN_SIZE,
         Some(&link),
     );
-    assert!((plain.height - with.scene.height).abs() < 0.01);
+    assert!((plain.height - with.figure.scene.height).abs() < 0.01);
     let text = with.to_text(&s, &slide).expect("an SVG is a text");
     let without_spaces: String = text.split_whitespace().collect();
     assert!(
@@ -211,8 +225,12 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
 fn highlights_do_not_depend_on_how_far_the_run_has_played() {
     let (fresh, figure) = (default_session(), ExportOptions::figure());
     assert_eq!(
-        lay_out_picture(&fresh, &figure, SCREEN_SIZE, None).scene,
-        lay_out_picture(&finished_session(), &figure, SCREEN_SIZE, None).scene
+        lay_out_picture(&fresh, &figure, SCREEN_SIZE, None)
+            .figure
+            .scene,
+        lay_out_picture(&finished_session(), &figure, SCREEN_SIZE, None)
+            .figure
+            .scene
     );
     let table = ExportOptions {
         format: ExportFormat::Csv,

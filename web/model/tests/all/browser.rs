@@ -439,7 +439,7 @@ impl Platform for Browser {
 
     fn download_pdf(
         &self,
-        _scene: Scene,
+        _pages: Vec<Scene>,
         _theme: Theme,
         _title: String,
         file: FigureFile,

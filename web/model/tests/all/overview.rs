@@ -50,6 +50,7 @@ fn assert_same_everywhere(tab: &mut Tab) {
         (800.0, 400.0),
         None,
     )
+    .figure
     .scene;
     let lines = figure.items.iter().filter_map(|item| {
         if let Shape::Text { text, .. } = &item.shape {

@@ -119,14 +119,15 @@ fn paint_offscreen(image: PngImage<'_>) -> Option<HtmlCanvasElement> {
 }
 
 #[split_point("tools")]
-fn download_scene_as_pdf(
-    scene: Scene,
+fn download_scenes_as_pdf(
+    pages: Vec<Scene>,
     theme: Theme,
     title: String,
     file: FigureFile,
     on_error: Callback<String>,
 ) {
-    platform::download_pdf(vec![scene.into()], theme, title, file, on_error);
+    let pages = pages.into_iter().map(Into::into).collect();
+    platform::download_pdf(pages, theme, title, file, on_error);
 }
 
 impl Platform for Browser {
@@ -366,13 +367,13 @@ impl Platform for Browser {
 
     fn download_pdf(
         &self,
-        scene: Scene,
+        pages: Vec<Scene>,
         theme: Theme,
         title: String,
         file: FigureFile,
         on_error: Callback<String>,
     ) {
-        download_scene_as_pdf(scene, theme, title, file, on_error);
+        download_scenes_as_pdf(pages, theme, title, file, on_error);
     }
 
     fn download_slides(&self, deck: DeckFile, on_error: Callback<String>) {

@@ -9,16 +9,15 @@ use crate::ui::controls::{
 };
 use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_base::json::millis_text;
-use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{FigurePreset, Orientation};
 use lightcone_export::ExportFormat;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{
-    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportPicture, ExportRange, QuickExport,
-    caption_link, is_summarised, lay_out_picture, records_text, select_records,
-    speaker_notes_status,
+    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, QuickExport, caption_link,
+    is_summarised, lay_out_picture, records_text, select_records, speaker_notes_status,
 };
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::session::{Session, parse_millis_as_us};
@@ -47,6 +46,11 @@ pub(super) const SIZES: [(Option<FigurePreset>, &str); 4] = [
     (Some(FigurePreset::Column), "Column, 85 mm"),
     (Some(FigurePreset::Page), "Page, 170 mm"),
     (Some(FigurePreset::Slide), "Slide, 16:9"),
+];
+const ORIENTATIONS: [(Option<Orientation>, &str); 3] = [
+    (None, "Automatic"),
+    (Some(Orientation::Right), "Right"),
+    (Some(Orientation::Down), "Down"),
 ];
 const THEMES: [(Theme, &str); 3] = [
     (Theme::Light, "Light"),
@@ -89,8 +93,8 @@ fn format_description(format: ExportFormat) -> &'static str {
         }
         ExportFormat::Png => "Bitmap image. The saved file contains the scenario, as an SVG does.",
         ExportFormat::Pdf => {
-            "One page, cropped to the figure, with embedded fonts and searchable text. It \
-             contains the scenario, as an SVG does."
+            "Cropped to the figure, with embedded fonts and searchable text. A long run continues \
+             on further pages. It contains the scenario, as an SVG does."
         }
         ExportFormat::Tex => {
             "LaTeX document that draws the figure with TikZ, using your paper's fonts."
@@ -228,8 +232,38 @@ pub(super) fn size_row(
     options: ExportOptions,
     on_change: &Callback<ExportOptions>,
 ) -> Html {
-    let on_select = on_change.reform(move |size| ExportOptions { size, ..options });
+    let on_select = on_change.reform(move |size| ExportOptions {
+        size,
+        is_half_page: false,
+        ..options
+    });
     choice_row("Size", sizes, options.size, on_select)
+}
+
+/// Only a run's diagram can give up detail to fit half a page.
+fn diagram_size_row(options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+    let [screen, column, page, slide] = SIZES.map(|(size, text)| ((size, false), text));
+    let half = ((Some(FigurePreset::Page), true), "Half page");
+    let on_select = on_change.reform(move |(size, is_half_page)| ExportOptions {
+        size,
+        is_half_page,
+        ..options
+    });
+    let selected = (options.size, options.is_half_page);
+    choice_row(
+        "Size",
+        &[screen, column, half, page, slide],
+        selected,
+        on_select,
+    )
+}
+
+fn orientation_row(options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+    let on_select = on_change.reform(move |orientation| ExportOptions {
+        orientation,
+        ..options
+    });
+    choice_row("Time runs", &ORIENTATIONS, options.orientation, on_select)
 }
 
 pub(super) fn theme_row(options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
@@ -334,7 +368,10 @@ fn appearance_controls(
         .then(|| format!("The link to this run is longer than {CAPTION_LINK_CHARS} characters."));
     html! {
         <>
-            { size_row(&SIZES, options, on_change) }
+            { diagram_size_row(options, on_change) }
+            if options.has_orientation() {
+                { orientation_row(options, on_change) }
+            }
             { theme_row(options, on_change) }
             { scale_row(options, on_change) }
             <div class="row">
@@ -465,12 +502,10 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
     }
     if options.is_picture() {
         let link = caption_link(&s, &platform::base_url());
-        let ExportPicture {
-            scene,
-            range_us,
-            closable_steps,
-            ..
-        } = lay_out_picture(&s, &options, props.screen_size, link.as_deref());
+        let picture = lay_out_picture(&s, &options, props.screen_size, link.as_deref());
+        let overflow = picture.overflow_notice(options.format);
+        let (range_us, closable_steps) = (picture.range_us, picture.closable_steps);
+        let scene = picture.figure.scene;
         let size = format_size(&scene, &options);
         return html! {
             <figure class={classes!("preview", (closable_steps > 0).then_some("overview"))}>
@@ -487,7 +522,12 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
                 if closable_steps > 0 {
                     { open_step_buttons(closable_steps, options, &props.on_change) }
                 }
-                <figcaption>{ size }</figcaption>
+                <figcaption>
+                    { size }
+                    if let Some(overflow) = overflow {
+                        <p role="status">{ overflow }</p>
+                    }
+                </figcaption>
             </figure>
         };
     }

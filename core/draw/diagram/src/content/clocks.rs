@@ -70,6 +70,7 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
     let is_featured = index.hints.run.features_clocks && view.folded && !view.numbers_events;
     let has_room = run.names().len() <= LARGE_ENTRIES_MAX;
     let fits_largest = run.names().len() <= LARGEST_ENTRIES_MAX
+        && view.step_rows().is_none()
         && view.width >= LARGE_VIEW_PX.0
         && (view.footer || view.height >= LARGE_VIEW_PX.1);
     let size = if is_featured && has_room {

@@ -21,6 +21,10 @@ const ARROWS_TRIED: usize = 8;
 /// out above the second.
 const CLEAR_COST: f32 = 0.85;
 const CROWDED_COST: f32 = 2.9;
+/// The line of a lost message.
+const LOST_WIDTH: f32 = 1.1;
+const LOST_ALPHA: f32 = 0.65;
+const LOST_DASH: (f32, f32) = (4.0, 3.0);
 
 /// How an arrow ends.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -73,9 +77,27 @@ impl ArrowLine {
         }
     }
 
+    /// Its ends and its bends.
+    fn path(&self) -> Vec<Point> {
+        [&[self.hitbox.from], &self.bends[..], &[self.hitbox.to]].concat()
+    }
+
     fn is_minor(&self) -> bool {
         self.stroke == Stroke::Faint || self.end == ArrowEnd::Lost || self.alpha < 1.0
     }
+}
+
+/// Where a path, or the extension of its nearer end, has a height, and its slope dx/dy there.
+fn crossing(path: &[Point], y: f32) -> (f32, f32) {
+    let beside = |piece: &&[Point]| {
+        (y - piece[0].1).abs() + (y - piece[1].1).abs() - (piece[1].1 - piece[0].1).abs()
+    };
+    let rising = path.windows(2).filter(|piece| piece[0].1 != piece[1].1);
+    let piece = rising
+        .min_by(|a, b| beside(a).total_cmp(&beside(b)))
+        .unwrap_or(path);
+    let slope = (piece[1].0 - piece[0].0) / (piece[1].1 - piece[0].1);
+    (piece[0].0 + slope * (y - piece[0].1), slope)
 }
 
 /// Fits a whole number of dashes between two points, so that the pattern continues after them.
@@ -124,8 +146,10 @@ impl Painter {
             } = &mut rounds[round];
             *end = end.max(to.0);
             arrows.insert(if line.is_minor() { arrows.len() } else { 0 }, i);
-            self.placer
-                .add_line(from, to, if line.is_minor() { 0.55 } else { 1.0 }, round);
+            let cost = if line.is_minor() { 0.55 } else { 1.0 };
+            for piece in line.path().windows(2) {
+                self.placer.add_line(piece[0], piece[1], cost, round);
+            }
         }
         for is_minor in [true, false] {
             lines
@@ -147,16 +171,21 @@ impl Painter {
             if line.is_heavy { 2.0 * width } else { width },
             line.dash.or(dash),
         );
+        let (bend_width, bend_alpha) = match line.end {
+            ArrowEnd::Lost => (LOST_WIDTH, line.alpha * LOST_ALPHA),
+            ArrowEnd::Head(_) => (width, alpha),
+        };
+        let dash = dash.or((line.end == ArrowEnd::Lost).then_some(LOST_DASH));
         self.owner = Some(ShapeOwner::Arrow(self.scene.arrows.len()));
         for &bend in &line.bends {
             // The last piece is straight, so that the head lines up with it.
             if distance(bend, to) > head + self.mark_radius() {
                 self.line(
                     [from, bend],
-                    width,
+                    bend_width,
                     dash.map(|dash| fit_dash(dash, from, bend)),
                     ink,
-                    alpha,
+                    bend_alpha,
                 );
                 from = bend;
             }
@@ -174,10 +203,10 @@ impl Painter {
             ArrowEnd::Lost => {
                 self.line(
                     [from, point_before_end(from, to, 4.0)],
-                    1.1,
-                    Some((4.0, 3.0)),
+                    LOST_WIDTH,
+                    Some(LOST_DASH),
                     ink,
-                    line.alpha * 0.65,
+                    line.alpha * LOST_ALPHA,
                 );
                 cross(to, 3.6, 1.7)
                     .into_iter()
@@ -334,7 +363,7 @@ impl Painter {
                 ),
             ];
         }
-        let slope = (to.0 - from.0) / (to.1 - from.1);
+        let path = line.path();
         let mut places = Vec::new();
         for gap in self
             .lane_ys
@@ -349,8 +378,8 @@ impl Painter {
             for share in [0.0, -0.25, 0.25, -0.5, 0.5, -0.75, 0.75, -1.0, 1.0_f32] {
                 let y = middle + share * reach;
                 if (top - h / 2.0..=bottom + h / 2.0).contains(&y) {
-                    let (x, clearance) =
-                        (from.0 + slope * (y - from.1), 5.0 + slope.abs() * h / 2.0);
+                    let (x, slope) = crossing(&path, y);
+                    let clearance = 5.0 + slope.abs() * h / 2.0;
                     let penalty =
                         share.abs() * 0.12 + 0.25 * ((y - top) / (bottom - top) - 0.5).abs();
                     places.push((

@@ -33,6 +33,7 @@ pub struct MarkSpot {
     pub(crate) alpha: f32,
     pub(crate) is_faint: bool,
     pub(crate) chip: Option<String>,
+    pub(crate) chip_height: f32,
     /// Where a chip has a plain mark as well, because the axis promises that positions are times.
     pub(crate) pin: Option<Point>,
     /// The extent of its clock along the axis.
@@ -51,6 +52,7 @@ impl MarkSpot {
             alpha: 1.0,
             is_faint: false,
             chip: None,
+            chip_height: CHIP_PX,
             pin: None,
             clock_px: 0.0,
         }
@@ -58,13 +60,19 @@ impl MarkSpot {
 }
 
 /// The reasons for rings around a mark.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Emphasis {
     pub(crate) is_selected: bool,
     pub(crate) is_wrong: bool,
     /// Whether it leads up to a violation at another event.
     pub(crate) is_involved: bool,
     pub(crate) is_found: bool,
+}
+
+impl Emphasis {
+    pub(crate) fn has_ring(self) -> bool {
+        self.is_selected || self.is_wrong || self.is_involved || self.is_found
+    }
 }
 
 impl Painter {
@@ -79,7 +87,7 @@ impl Painter {
         let chip = spot.chip.as_deref().map(|text| {
             self.upright(
                 chip_width(text),
-                CHIP_PX.min(self.lane_spacing - 2.0).max(15.0),
+                spot.chip_height.min(self.lane_spacing - 2.0).max(15.0),
             )
         });
         let Size { w, h } = chip.unwrap_or(Size {
@@ -373,6 +381,8 @@ impl Painter {
             (x - w * 0.25, 0.1),
             (x - w - 2.0, 0.2),
             (x + 2.0, 0.2),
+            // Past the clock of a mark just before it.
+            (x + 10.0, 0.4),
         ];
         let xs = xs
             .into_iter()

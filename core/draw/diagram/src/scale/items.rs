@@ -171,7 +171,10 @@ impl Collector<'_> {
                 self.extent(text_width(text, SMALL_FONT, is_bold), 0.0) + HEADING_GAP
             };
             let has_number = self.view.excerpt.has(section.first);
-            let text_px = if section.is_open || plan.compression <= Compression::Outlines {
+            // In a figure, events set the width, and a heading appears where it fits.
+            let text_px = if self.view.footer {
+                0.0
+            } else if section.is_open || plan.compression <= Compression::Outlines {
                 extent(&section.heading, true).max(extent(&section.time, false))
             } else {
                 extent(&section.short_heading, true)

@@ -135,8 +135,8 @@ impl DetailChooser<'_> {
         self.has_repetition() && self.level(view) == DetailLevel::Automatic
     }
 
-    /// The overview for a view that has no scale yet.
-    pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
+    /// The positions of the steps that the user has opened, or in which messages are held.
+    pub(super) fn open_steps(&self) -> Vec<usize> {
         let step = |&id: &RecordId| self.story.step_at(id);
         let mut open: Vec<usize> = self.request.open.iter().filter_map(step).collect();
         let trace = self.run.trace();
@@ -150,11 +150,20 @@ impl DetailChooser<'_> {
                     .collect::<BTreeSet<usize>>(),
             );
         }
+        open
+    }
+
+    /// The overview for a view that has no scale yet.
+    pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
+        let open = self.open_steps();
         let plan = OverviewPlan::new(self.run, self.index, self.story, compression, &open);
-        let mut view = DiagramView {
+        self.with_groups_between_clients(DiagramView {
             overview: Some(Arc::new(plan)),
             ..view.clone()
-        };
+        })
+    }
+
+    pub(super) fn with_groups_between_clients(&self, mut view: DiagramView) -> DiagramView {
         let is_grouped = || {
             Lanes::of(self.run, self.index, &view)
                 .all

@@ -1,14 +1,18 @@
-//! Fits a run into a figure. What has no room as a summary becomes an overview, which wraps onto
-//! further rows.
+//! Fits a run into a figure along its axis. What has no room as a summary becomes an overview,
+//! which wraps onto further rows. A figure for a report may go down the page instead; see
+//! [`super::paper`].
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use super::framing::idle_lanes;
 use super::highlights::RangeFinder;
+use super::paper::PaperPlanner;
 use super::{Highlights, RecordFilter};
+use crate::caption::Caption;
 use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::layout::SMALL_FONT;
 use crate::overview::Compression;
+use crate::paper::Paper;
 use crate::scale::{LabelRoom, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out, row_height};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
@@ -16,12 +20,15 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 use strum::VariantArray;
 
 /// A figure fits on an A4 page with its caption.
 const HEIGHT_MAX_MM: f32 = 215.0;
+/// The share of the page for a vertical axis. The rest is for the caption.
+const AXIS_SHARE_OF_PAGE: f32 = 0.7;
 /// The widths of a slide relative to the preset's, which shrink its smallest text from 18 to 12 pt.
 pub(crate) const SLIDE_ZOOMS: [f32; 4] = [1.0, 1.125, 1.286, 1.5];
 /// The share of the axis that words take at most, and on a slide that could still shrink.
@@ -111,8 +118,12 @@ pub struct FigureRequest {
     /// Whether the figure may become an overview if it has no room.
     pub may_skip: bool,
     pub shows_steps: bool,
-    /// Whether a slide has to leave room for a caption.
+    /// Whether the figure has to leave room for a caption.
     pub has_caption: bool,
+    /// For a page or a column: the direction of time, or `None` for the one that suits the run.
+    pub orientation: Option<Orientation>,
+    /// For a page or a column, with the caption.
+    pub height_max_mm: f32,
 }
 
 impl DiagramView {
@@ -156,7 +167,7 @@ impl DiagramIndex {
     }
 }
 
-/// A summary in a preset size: everything in `fixed_range`, or else the run's key events.
+/// A horizontal summary in a preset size: everything in `fixed_range`, or else the run's key events.
 pub fn figure_view(
     run: &Run,
     index: &DiagramIndex,
@@ -166,12 +177,17 @@ pub fn figure_view(
 ) -> DiagramView {
     let request = FigureRequest {
         may_skip: fixed_range.is_none(),
+        orientation: Some(Orientation::Right),
         ..FigureRequest::story(FigureSize::Preset(preset), fixed_range)
     };
     fit_figure(run, index, DiagramView::summary(run, index, axis), request)
 }
 
 impl FigureRequest {
+    /// What an A4 or a letter page has left for a figure under a heading, and half of that.
+    pub const PAGE_HEIGHT_MM: f32 = 240.0;
+    pub const HALF_PAGE_HEIGHT_MM: f32 = 120.0;
+
     /// The steps, with as much around them as fits.
     pub const fn story(size: FigureSize, range: Option<(f64, f64)>) -> FigureRequest {
         FigureRequest {
@@ -180,6 +196,8 @@ impl FigureRequest {
             may_skip: true,
             shows_steps: true,
             has_caption: false,
+            orientation: None,
+            height_max_mm: FigureRequest::PAGE_HEIGHT_MM,
         }
     }
 }
@@ -251,6 +269,7 @@ pub fn fit_story_figure(
         footer: true,
         scale: None,
         overview: None,
+        paper: None,
         ..base
     };
     let mut planner = Planner {
@@ -258,7 +277,8 @@ pub fn fit_story_figure(
         index,
         request,
         view,
-        records: records.clone(),
+        records,
+        has_own_range: requested.is_some(),
         level: DetailLevel::Summary,
     };
     if let FigureSize::Preset(preset) = request.size {
@@ -270,25 +290,29 @@ pub fn fit_story_figure(
         .view
         .expanded_after_toggling(&chooser.groups_to_expand(&planner.view));
     planner.level = chooser.level(&planner.view);
-    let whole = planner.view.clone();
-    if requested.is_none() && request.may_skip && planner.view.excerpt.is_authored(run) {
-        planner.records = RangeFinder::new(&planner.content()).story(&planner.view.excerpt.events);
+    let FigureSize::Preset(preset @ (FigurePreset::Page | FigurePreset::Column)) = request.size
+    else {
+        return planner.fit(&chooser);
+    };
+
+    if planner.view.axis == Axis::Story && request.orientation != Some(Orientation::Right) {
+        let paper_planner = PaperPlanner {
+            chooser: &chooser,
+            planner: &planner,
+            preset,
+            caption: request
+                .has_caption
+                .then(|| Caption::of_story(run, story, None)),
+        };
+        if let Some(view) = paper_planner.choose() {
+            return view;
+        }
     }
-    planner.hide_idle_lanes();
-    if planner.level == DetailLevel::Overview
-        || planner.level == DetailLevel::Automatic
-            && (!planner.fits() || chooser.is_tangled(&planner.content()))
-    {
-        (planner.view, planner.records, planner.level) = (whole, records, DetailLevel::Overview);
-        planner.hide_idle_lanes();
-        planner.choose_overview(&chooser);
-    }
-    if planner.view.axis == Axis::Story
-        && (request.may_skip || planner.content().marks.len() <= EXPORT_MARKS_MAX)
-    {
-        planner.fit_story_axis()
-    } else {
-        planner.fit_linear_axis()
+    planner.view.orientation = request.orientation.unwrap_or_default();
+    let paper = planner.paper(&chooser);
+    DiagramView {
+        paper: Some(paper),
+        ..planner.fit(&chooser)
     }
 }
 
@@ -302,16 +326,96 @@ struct Canvas {
     fill: f32,
 }
 
-struct Planner<'a> {
+#[derive(Clone)]
+pub(super) struct Planner<'a> {
     run: &'a Run,
     index: &'a DiagramIndex,
-    request: FigureRequest,
-    view: DiagramView,
-    records: Range<RecordId>,
+    pub(super) request: FigureRequest,
+    pub(super) view: DiagramView,
+    pub(super) records: Range<RecordId>,
+    /// Whether the request or a filter has chosen the records.
+    has_own_range: bool,
     level: DetailLevel,
 }
 
 impl Planner<'_> {
+    /// Whether the figure may leave out what lies before and after an author's steps.
+    pub(super) fn may_trim(&self) -> bool {
+        !self.has_own_range && self.request.may_skip && self.view.excerpt.is_authored(self.run)
+    }
+
+    /// The paper of a figure along an axis.
+    pub(super) fn paper(&self, chooser: &DetailChooser<'_>) -> Paper {
+        Paper {
+            story: Arc::clone(chooser.story),
+            records: self.records.clone(),
+            height_max_mm: self.request.height_max_mm,
+            omits_sentences: false,
+            has_rows_of_steps: false,
+            spacing: 1.0,
+            narrowing: 0.0,
+            pushes: BTreeMap::new(),
+        }
+    }
+
+    fn trim(&mut self) {
+        if self.may_trim() {
+            self.records = RangeFinder::new(&self.content()).story(&self.view.excerpt.events);
+        }
+        self.hide_idle_lanes();
+    }
+
+    fn fit(mut self, chooser: &DetailChooser<'_>) -> DiagramView {
+        let whole = self.clone();
+        self.trim();
+        if self.level == DetailLevel::Overview
+            || self.level == DetailLevel::Automatic
+                && (!self.fits() || chooser.is_tangled(&self.content()))
+        {
+            self = whole;
+            self.level = DetailLevel::Overview;
+            self.hide_idle_lanes();
+            self.choose_overview(chooser);
+        }
+        if self.view.axis == Axis::Story
+            && (self.request.may_skip || self.content().marks.len() <= EXPORT_MARKS_MAX)
+        {
+            let canvas = self.canvas();
+            self.fit_story_axis(canvas)
+        } else {
+            self.fit_linear_axis()
+        }
+    }
+
+    /// The figure in one row of the story axis, if all its words have room there.
+    pub(super) fn fit_one_row(
+        mut self,
+        chooser: &DetailChooser<'_>,
+        may_close_rounds: bool,
+    ) -> Option<DiagramView> {
+        match self.level {
+            DetailLevel::Summary if may_close_rounds => return None,
+            DetailLevel::Overview
+                if chooser.request.level == DetailLevel::Automatic && !may_close_rounds =>
+            {
+                return None;
+            }
+            level if may_close_rounds || level == DetailLevel::Overview => {
+                self.hide_idle_lanes();
+                self.view = chooser.overview(&self.view, Compression::Outlines);
+            }
+            _ => self.trim(),
+        }
+        let row = Canvas {
+            width: self.view.width,
+            rows: 1,
+            label_room: LabelRoom::Readable,
+            fill: FILL_MAX,
+        };
+        let row = self.first_fitting(&[row])?;
+        (!chooser.is_tangled(&self.content())).then(|| self.fit_story_axis(row))
+    }
+
     fn content(&self) -> Content<'_> {
         Content::select(
             self.run,
@@ -473,12 +577,7 @@ impl Planner<'_> {
                 return;
             }
         }
-        for compression in [
-            Compression::Outlines,
-            Compression::ShortHeadings,
-            Compression::StaggeredHeadings,
-            Compression::Bars,
-        ] {
+        for compression in [Compression::Outlines, Compression::Bars] {
             self.view = chooser.overview(&base, compression);
             if self.request.size == FigureSize::Growing || self.fits() {
                 return;
@@ -501,8 +600,7 @@ impl Planner<'_> {
         self.first_fitting(&canvases).unwrap_or(largest)
     }
 
-    fn fit_story_axis(mut self) -> DiagramView {
-        let canvas = self.canvas();
+    fn fit_story_axis(mut self, canvas: Canvas) -> DiagramView {
         (self.view.width, self.view.rows) = (canvas.width, canvas.rows);
         let content = self.content();
         let mut spacing = Spacing::new(&content, None);
@@ -542,6 +640,9 @@ impl Planner<'_> {
         let height = |spacing: f32| rows * row_height(&lanes, view, spacing) + FOOTER_PX;
         self.view.height = match self.request.size {
             FigureSize::Preset(FigurePreset::Slide) => view.width * 9.0 / 16.0,
+            FigureSize::Preset(preset) if view.orientation == Orientation::Down => {
+                AXIS_SHARE_OF_PAGE * self.request.height_max_mm * view.width / preset.width_mm()
+            }
             FigureSize::Preset(preset) => {
                 let page = HEIGHT_MAX_MM * view.width / preset.width_mm();
                 height(spacing).min(if view.rows > 1 {

@@ -24,7 +24,7 @@ use crate::layout::{
 };
 use crate::legend::add_footer;
 use crate::scene::{Point, Rect, Scene};
-use crate::{Axis, DiagramIndex, DiagramView, Orientation};
+use crate::{Axis, DiagramIndex, DiagramView, Orientation, RunFigure};
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::frame::Frame;
@@ -77,6 +77,18 @@ pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
 
 /// Lays out a view of a run.
 pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
+    match view.step_rows() {
+        Some(_) => RunFigure::new(run, index, view, frame, None).scene,
+        None => lay_out_along_axis(run, index, view, frame),
+    }
+}
+
+pub(crate) fn lay_out_along_axis(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    frame: &Frame,
+) -> Scene {
     let rows = if view.orientation == Orientation::Right {
         view.rows.max(1)
     } else {
@@ -118,7 +130,10 @@ pub fn visible_records(
     index: &DiagramIndex,
     view: &DiagramView,
 ) -> (RecordId, RecordId) {
-    let records = Projection::new(trace, index, view, 0.0, 1.0, None).records();
+    let records = match view.step_rows() {
+        Some(paper) => paper.records.clone(),
+        None => Projection::new(trace, index, view, 0.0, 1.0, None).records(),
+    };
     (records.start, records.end)
 }
 
@@ -138,8 +153,8 @@ struct RunRow<'a> {
     spots: Vec<MarkSpot>,
     bands: Vec<BandSpan>,
     side_spans: Vec<partitions::SideSpan>,
-    /// The records that a violation cites, but that do not violate a rule themselves.
-    involved: Vec<RecordId>,
+    /// The lit records that violate a rule themselves.
+    offending: Vec<RecordId>,
     /// The number of the scene's items that lie behind all arrows, marks and text.
     backdrop_len: usize,
     /// The event whose past and future are shown.
@@ -224,6 +239,7 @@ impl<'a> RunRow<'a> {
             view,
             frame,
             projection,
+            offending: content.offending_records(),
             content,
             painter,
             plot,
@@ -231,7 +247,6 @@ impl<'a> RunRow<'a> {
             spots: Vec::new(),
             bands: Vec::new(),
             side_spans: Vec::new(),
-            involved: events::involved_records(run, &view.lit),
             backdrop_len: 0,
             focus,
         }

@@ -45,7 +45,8 @@ fn row_count(scene: &Scene) -> f32 {
 /// The row of a wrapped axis that a point is in, counted from 0.
 fn row_of(scene: &Scene, p: Point) -> f32 {
     let height = scene.clip.map_or(scene.height, |clip| clip.h);
-    (p.1 / height * row_count(scene))
+    let top = scene.clip.map_or(0.0, |clip| clip.y);
+    ((p.1 - top) / height * row_count(scene))
         .floor()
         .clamp(0.0, row_count(scene) - 1.0)
 }

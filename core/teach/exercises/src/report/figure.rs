@@ -239,11 +239,8 @@ impl FigureBuilder<'_> {
             ..whole
         };
         let request = FigureRequest {
-            size: FigureSize::FixedWidth,
-            range: Some((from, to)),
             may_skip: false,
-            shows_steps: true,
-            has_caption: false,
+            ..FigureRequest::story(FigureSize::FixedWidth, Some((from, to)))
         };
         let level = if self.is_overview {
             DetailLevel::Overview

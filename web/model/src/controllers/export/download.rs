@@ -62,10 +62,16 @@ pub(super) fn warn_about_text(page: &Page, scenes: &[&Scene], format: ExportForm
     }
 }
 
-pub(crate) fn save_pdf(page: &Page, scene: Scene, theme: Theme, title: String, file: FigureFile) {
+pub(crate) fn save_pdf(
+    page: &Page,
+    pages: Vec<Scene>,
+    theme: Theme,
+    title: String,
+    file: FigureFile,
+) {
     let on_error = page.callback(Message::error);
     page.platform
-        .download_pdf(scene, theme, title, file, on_error);
+        .download_pdf(pages, theme, title, file, on_error);
 }
 
 /// Tells the user if the image is too large.

@@ -24,9 +24,10 @@ pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: 
     let s = page.store.read();
     let link = caption_link(&s, &page.platform.base_url());
     let picture = lay_out_picture(&s, options, page.canvases.diagram_size(), link.as_deref());
-    let size = options.size.map(|preset| format!("-{}", preset.name()));
+    let size = options.size_name().map(|name| format!("-{name}"));
     let figure = Figure {
-        scene: picture.scene.clone(),
+        scene: picture.figure.scene.clone(),
+        paginate: Some(&|| picture.figure.pages()),
         title: &s.title(),
         stem: format!("{}{}", file_stem(&s), size.unwrap_or_default()),
         // The diagram's SVG has its scenario already, with speaker notes on request.
@@ -52,6 +53,7 @@ pub(super) fn export_view(
         page,
         Figure {
             scene,
+            paginate: None,
             title,
             stem,
             source: public_source(&page.store.read().scenario()),
@@ -82,6 +84,7 @@ pub(super) fn export_file(page: &mut Page, options: &ExportOptions, destination:
         page,
         Figure {
             scene,
+            paginate: None,
             title: &file.caption(),
             stem: file.file_stem(),
             source: None,
@@ -105,6 +108,7 @@ pub(crate) fn save_chart(page: &Page, results: &Results, format: ExportFormat) {
     };
     let figure = Figure {
         scene: lay_out_figure(results, options.size, None),
+        paginate: None,
         title: &results.title,
         stem: results.measures[0].key.clone(),
         source: Some(results.text.clone()),
@@ -115,6 +119,8 @@ pub(crate) fn save_chart(page: &Page, results: &Results, format: ExportFormat) {
 
 struct Figure<'a> {
     scene: Scene,
+    /// Divides the scene among the pages of a PDF. Without it, there is one page.
+    paginate: Option<&'a dyn Fn() -> Vec<Scene>>,
     title: &'a str,
     /// The file's name without its extension.
     stem: String,
@@ -126,6 +132,7 @@ struct Figure<'a> {
 fn deliver(page: &Page, figure: Figure<'_>, options: &ExportOptions, destination: Destination) {
     let Figure {
         scene,
+        paginate,
         title,
         stem,
         source,
@@ -147,7 +154,10 @@ fn deliver(page: &Page, figure: Figure<'_>, options: &ExportOptions, destination
         (Destination::File, ExportFormat::Png) => {
             save_png(page, &scene, theme, options.png_scale(&scene), file)
         }
-        (Destination::File, ExportFormat::Pdf) => save_pdf(page, scene, theme, title.into(), file),
+        (Destination::File, ExportFormat::Pdf) => {
+            let pages = paginate.map_or_else(|| vec![scene], |paginate| paginate());
+            save_pdf(page, pages, theme, title.into(), file)
+        }
         (Destination::File, _) => save_source(page, &scene, format, &text(), &file.name),
     }
 }

@@ -7,7 +7,6 @@ use crate::layout::{Emphasis, Font, MarkSpot, Size};
 use crate::scene::{Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_base::format::shorten;
-use lightcone_engine::Run;
 use lightcone_trace::{RecordId, RecordKind};
 
 /// With more marks than this, there is no room for notes.
@@ -20,36 +19,18 @@ const CALLOUT_COST_MAX: f32 = 0.9;
 /// A note on a track may cover its lane and its band.
 const INLINE_COST_MAX: f32 = 7.5;
 
-/// Those of the `lit` records that only lead up to a violation, which cites the offending one last.
-pub(super) fn involved_records(run: &Run, lit: &[RecordId]) -> Vec<RecordId> {
-    let violations = run.violations();
-    let offends = |id: &RecordId| {
-        violations
-            .iter()
-            .any(|found| found.events.last() == Some(id))
-    };
-    let cited = violations.iter().flat_map(|found| &found.events).copied();
-    cited
-        .filter(|id| lit.contains(id) && !offends(id))
-        .collect()
-}
-
 impl RunRow<'_> {
     pub(super) fn place_marks(&mut self) {
         let spot = |mark: &Mark| {
             let at = (self.projection.x_of(mark.id), self.lane_y(mark.lane));
             let extent = |clock: &Clock| self.painter.upright(clock.width(), clock.size + 4.0).w;
             MarkSpot {
-                kind: mark.kind,
-                lane: mark.lane,
-                x: at.0,
-                at,
-                ink: ColourRole::ink(mark.hue),
                 alpha: self.alpha_of(mark.id),
                 is_faint: mark.is_faint,
                 chip: mark.chip.clone(),
                 pin: (mark.chip.is_some() && self.view.axis == Axis::Time).then_some(at),
                 clock_px: mark.clock.as_ref().map_or(0.0, |clock| extent(clock) + 7.0),
+                ..MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue))
             }
         };
         self.spots = self.content.marks.iter().map(spot).collect();
@@ -122,19 +103,7 @@ impl RunRow<'_> {
 
     /// The emphasis of the records that a mark stands for.
     pub(super) fn emphasis(&self, represents: &dyn Fn(RecordId) -> bool) -> Emphasis {
-        let view = self.view;
-        let includes = |ids: &[RecordId]| ids.iter().copied().any(represents);
-        let mut chosen = view.chosen.into_iter().flatten().chain(view.focus);
-        let is_wrong = view
-            .lit
-            .iter()
-            .any(|id| represents(*id) && !self.involved.contains(id));
-        Emphasis {
-            is_selected: chosen.any(represents) || includes(&view.ringed),
-            is_wrong,
-            is_involved: !is_wrong && includes(&self.involved),
-            is_found: includes(&view.hits),
-        }
+        self.content.emphasis(&self.offending, represents)
     }
 
     pub(super) fn draw_clocks(&mut self) {

@@ -2,11 +2,13 @@
 
 use super::RunRow;
 use crate::content::Transmission;
+use crate::layout::footprint::{Footprint, FootprintIndex};
 use crate::layout::geometry::{centre, lerp};
+use crate::layout::routing::{CLEARANCE, Router};
 use crate::layout::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer};
 use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
-use crate::{Axis, LINK_LAYER};
+use crate::{Axis, LINK_LAYER, Orientation};
 use lightcone_trace::causality::path;
 use lightcone_trace::frame::InFlightFrame;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
@@ -17,6 +19,8 @@ use lightcone_trace::{DropReason, NONE, RecordId, RecordKind, drop_reason};
 const MINOR_ALPHA: f32 = 0.35;
 /// With more arrows than this on a screen, none is labelled.
 const LABELLED_ARROWS_MAX: usize = 900;
+/// Among more arrows, curves would only add to the clutter.
+const ROUTED_ARROWS_MAX: usize = 120;
 /// How far the arrow of a held message reaches towards its receiver.
 const HELD_FRACTION: f32 = 0.85;
 /// A still picture must show where a message in transit is going. So its arrow is at least this long
@@ -41,11 +45,100 @@ impl RunRow<'_> {
             .filter_map(|flight| self.growing_line(flight))
             .collect();
         lines.extend(growing);
+        if self.is_finished_figure() {
+            self.add_waiting_lines(&mut lines);
+        }
         lines.retain(|line| {
             line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot.right() + 8.0
         });
         self.move_crosses_off_arrows(&mut lines);
+        if self.is_finished_figure() && lines.len() <= ROUTED_ARROWS_MAX {
+            self.route_around_marks(&mut lines);
+        }
         lines
+    }
+
+    /// On screen and in a sequence of slides, messages travel along straight lines.
+    fn is_finished_figure(&self) -> bool {
+        self.view.footer && self.x_of_now().is_none()
+    }
+
+    /// Adds the messages that wait at a paused process, and so are not in transit.
+    fn add_waiting_lines(&self, lines: &mut Vec<ArrowLine>) {
+        for message in self.content.unreceived_messages() {
+            let mut flights = self.frame.in_flight.iter();
+            if flights.any(|flight| flight.message == Some(message.id)) {
+                continue;
+            }
+            let [sender, receiver] = message.lanes;
+            let (from, _) = self.end_point(message.send, sender, receiver);
+            let way = self.lane_y(receiver) - from.1;
+            let shortfall = (self.painter.band_half() + 2.0).copysign(way);
+            let hitbox = ArrowHitbox {
+                message: message.id,
+                copy: 1,
+                origin: message.send,
+                from,
+                to: (
+                    from.0 + 0.3 * way.abs().max(STILL_LENGTH_MIN),
+                    from.1 + way - shortfall,
+                ),
+                in_flight: true,
+                ..ArrowHitbox::default()
+            };
+            lines.push(ArrowLine {
+                dash: Some((4.0, 3.0)),
+                ..self.styled_line(hitbox, message.hint, ArrowEnd::Head(0.0))
+            });
+        }
+    }
+
+    /// Curves the arrows that would run through a foreign mark. Marks keep their places, which may
+    /// be their times.
+    fn route_around_marks(&self, lines: &mut [ArrowLine]) {
+        let mut marks = FootprintIndex::new(Orientation::Right);
+        for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
+            let area = self.painter.spot_rect(spot);
+            if spot.chip.is_some() {
+                marks.insert(Footprint::of_rect(area), None);
+            } else if mark.bar.is_none() && !self.is_in_box(spot.x, spot.lane) {
+                marks.insert(Footprint::disc(spot.at, 0.42 * area.w), Some(spot.at));
+            }
+        }
+        let transposed = |(x, y): Point| (y, x);
+        for line in lines {
+            let ArrowHitbox { from, to, .. } = line.hitbox;
+            // The painter gives a message to the sender's own lane its detour.
+            if (from.1 - to.1).abs() < 1.0 {
+                continue;
+            }
+            let count_touched = |path: &[Point]| {
+                let is_touching = |piece: &&[Point]| {
+                    let corridor = Footprint::of_segment(
+                        transposed(piece[0]),
+                        transposed(piece[1]),
+                        CLEARANCE,
+                    );
+                    marks.any_overlapping(&corridor, |mark, at| match at {
+                        Some(at) => at != from && at != to,
+                        // A chip at the end of the arrow cannot be avoided.
+                        None => mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
+                    })
+                };
+                usize::from(path.windows(2).any(|piece| is_touching(&piece)))
+            };
+            let router = Router {
+                lane_spacing: self.painter.lane_spacing,
+                height_price: 1.0,
+                count_touched: &count_touched,
+            };
+            let (_, path) = router.route(transposed(from), transposed(to));
+            line.bends = path[1..path.len() - 1]
+                .iter()
+                .copied()
+                .map(transposed)
+                .collect();
+        }
     }
 
     /// A cross on another message's arrow would make that message look lost.
@@ -157,10 +250,8 @@ impl RunRow<'_> {
             link: arrow.link,
         };
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
-        if drawn.start != arrow.origin
-            && let Some(shortest) = line.wordings.pop()
-        {
-            line.wordings = vec![format!("{shortest} resent"), "resent".into()];
+        if !line.wordings.is_empty() {
+            line.wordings = self.content.wordings_of(drawn);
         }
         let is_thin = drawn
             .lanes
@@ -193,23 +284,17 @@ impl RunRow<'_> {
         let is_labelled = !hitbox.link
             && alpha >= 1.0
             && self.content.arrows.len() <= self.painter.per_screen(LABELLED_ARROWS_MAX);
-        let mut wordings = match &hint.wordings {
-            _ if !is_labelled => Vec::new(),
-            _ if hitbox.copy > 1 => vec!["duplicate".into()],
-            Some(wordings) => wordings.clone(),
-            None => vec![self.run.display_message_label(hitbox.message)],
-        };
-        wordings.retain(|text| !text.is_empty());
+        let mut wordings = Vec::new();
+        if is_labelled {
+            wordings = self
+                .content
+                .message_wordings(hitbox.message, hitbox.copy, hint);
+        }
         let is_delayed = !hitbox.link
             && self
                 .index
                 .delayed()
                 .contains(&(hitbox.message, hitbox.copy));
-        if is_delayed && is_labelled {
-            let marked = wordings.iter().map(|text| format!("{text} (delayed)"));
-            let shortest = wordings.last().map_or("delayed", String::as_str);
-            wordings = marked.chain([shortest.into()]).collect();
-        }
         let is_heavy = is_backwards || is_delayed;
         ArrowLine {
             hitbox,

@@ -2,13 +2,13 @@
 //! since arrows between other lanes would seem to cross it.
 
 use super::RunRow;
+use crate::content::side_letter;
 use crate::layout::{FORBIDDEN, Font, Painter, Size};
 use crate::marks::rounded_rect;
-use crate::scene::{Point, Rect};
+use crate::scene::{Point, Rect, Shape};
 use crate::theme::ColourRole;
-use lightcone_protocol::episodes::FaultState;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
+use lightcone_trace::{Action, NodeId, RecordId};
 use std::ops::Range;
 
 /// The largest distance between a lane and the edge of its tint.
@@ -19,7 +19,6 @@ const CORNER_RADIUS: f32 = 4.0;
 const TAG_HEIGHT: f32 = 16.0;
 /// How far a tag may move along its lane to avoid marks.
 const TAG_SHIFTS: [f32; 7] = [0.0, -8.0, 8.0, -16.0, 16.0, 32.0, 48.0];
-const SIDE_LETTERS: [&str; 6] = ["X", "Y", "Z", "U", "V", "W"];
 const SIDE_HUES: [Hue; 4] = [Hue::Purple, Hue::Blue, Hue::Teal, Hue::Magenta];
 
 /// A stretch of a lane during which its processes, or some of them, are on a marked side.
@@ -29,14 +28,6 @@ pub(super) struct SideSpan {
     area: Rect,
     hue: Hue,
     tag: String,
-}
-
-fn side_letter(number: usize) -> String {
-    let letter = SIDE_LETTERS[number % SIDE_LETTERS.len()];
-    match number / SIDE_LETTERS.len() {
-        0 => letter.into(),
-        round => format!("{letter}{}", round + 1),
-    }
 }
 
 impl RunRow<'_> {
@@ -50,25 +41,14 @@ impl RunRow<'_> {
             .position(|group| group.contains(&self.content.lanes.all[lane].node))
     }
 
-    /// The sides of a partition without the largest. Empty for other records.
-    fn marked_sides(&self, id: RecordId) -> Vec<Vec<NodeId>> {
-        let Some(Action::Partition(groups)) = self.run.action_of(id) else {
-            return Vec::new();
-        };
-        let mut sides = FaultState::sides_of(groups, self.run.names().len());
-        sides.pop();
-        sides.sort_by_key(|side| side.iter().min().copied());
-        sides
-    }
-
     pub(super) fn draw_partitions(&mut self) {
         for &id in self.index.changes() {
-            let sides = self.marked_sides(id);
+            let sides = self.content.marked_sides(id);
             if sides.is_empty() {
                 continue;
             }
             let from = self.projection.x_of(id);
-            let end = self.end_of_partition(id);
+            let end = self.content.end_of_partition(id);
             let to = end.map_or(f32::MAX, |end| self.projection.x_of(end));
             if to <= self.plot.x || from >= self.plot.right() {
                 continue;
@@ -88,16 +68,6 @@ impl RunRow<'_> {
             self.projection.x_of(id),
             span.area.y + self.painter.band_half(),
         ))
-    }
-
-    fn end_of_partition(&self, id: RecordId) -> Option<RecordId> {
-        let ends_partition = |&later: &RecordId| match self.trace.record(later).kind {
-            RecordKind::Act => self.run.action_of(later) == Some(&Action::Settle),
-            kind => matches!(kind, RecordKind::Partition | RecordKind::Heal),
-        };
-        let landmarks = self.index.landmarks();
-        let next = landmarks.partition_point(|other| *other <= id);
-        landmarks[next..].iter().copied().find(ends_partition)
     }
 
     fn tint_side(
@@ -161,7 +131,9 @@ impl RunRow<'_> {
         self.side_spans.first()?;
         // All partitions count, so that the rows of a figure agree on one sentence.
         let changes = self.index.changes().iter();
-        let count = changes.map(|&id| self.marked_sides(id).len()).max()?;
+        let count = changes
+            .map(|&id| self.content.marked_sides(id).len())
+            .max()?;
         let letters = Vec::from_iter((0..count).map(side_letter)).join(", ");
         Some(if count == 1 {
             format!("{letters}: one side of the partition. Unmarked lanes form the other.")
@@ -174,7 +146,10 @@ impl RunRow<'_> {
 impl SideSpan {
     /// Draws the letter where the tint begins: on the lane or, if marks are in the way, at an edge.
     fn draw_tag(&self, painter: &mut Painter) {
-        let (area, font) = (self.area, Font::SMALL.bold().in_ink(ColourRole::Paper));
+        let (area, font) = (
+            self.area,
+            Font::SMALL.bold().in_ink(ColourRole::ink(self.hue)),
+        );
         let Size { w, h } = painter.upright(font.width(&self.tag) + 9.0, TAG_HEIGHT);
         let start = (area.x - TAG_HEIGHT / 2.0).max(painter.placer.bounds.x) + w / 2.0 + 0.1;
         // The edges must cost more than covering the lane does.
@@ -193,11 +168,8 @@ impl SideSpan {
             })
         });
         if let Some(rect) = painter.placer.place(&mut places, FORBIDDEN) {
-            painter.add(
-                rounded_rect(rect, CORNER_RADIUS),
-                ColourRole::ink(self.hue),
-                1.0,
-            );
+            // A filled box would look like the chip of a delivery.
+            painter.add(Shape::Fill(rect), ColourRole::Paper, 0.85);
             painter.write(rect, self.tag.clone(), font);
         }
     }

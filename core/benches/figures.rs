@@ -1,0 +1,82 @@
+//! Whether laying out a figure for a page takes linear time:
+//! `cargo bench -p lightcone-core --bench figures`.
+#![allow(clippy::disallowed_types, reason = "a benchmark measures wall time")]
+
+use lightcone_core::engine::{run, story::Story};
+use lightcone_core::labs::parse;
+use lightcone_diagram::{
+    Axis, Caption, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, RunFigure,
+    fit_figure,
+};
+use std::hint::black_box;
+use std::time::Instant;
+
+const REPETITIONS: usize = 5;
+/// For ten times the steps.
+const GROWTH_MAX: f64 = 15.0;
+
+/// The `number`th request in a lab: its process, its operation and its arguments.
+type Request = fn(usize) -> (String, &'static str, String);
+
+fn scenario_json(lab: &str, gap_ms: usize, count: usize, request: Request) -> String {
+    let act = |number: usize| {
+        let (node, op, args) = request(number);
+        let request = format!(r#"{{"node":"{node}","op":"{op}","args":{{{args}}}}}"#);
+        format!(
+            r#"{{"at_ms":{},"act":{{"request":{request}}}}}"#,
+            number * gap_ms
+        )
+    };
+    let acts = Vec::from_iter((1..=count).map(act)).join(",");
+    let until_ms = (count + 5) * gap_ms;
+    format!(r#"{{"format":"lightcone/1","lab":"{lab}","acts":[{acts}],"until_ms":{until_ms}}}"#)
+}
+
+/// The number of steps, and the shortest time to choose and draw their figure, in milliseconds.
+fn measure(json: &str) -> (f64, f64) {
+    let run = run(parse(json).expect("the scenario is valid"));
+    let index = DiagramIndex::of(&run);
+    let request = FigureRequest {
+        has_caption: true,
+        ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), None)
+    };
+    let mut shortest = f64::MAX;
+    for _ in 0..REPETITIONS {
+        let start = Instant::now();
+        let base = DiagramView::summary(&run, &index, Axis::Story);
+        let view = fit_figure(&run, &index, base, request);
+        let caption = Caption::of(&run, None);
+        black_box(RunFigure::new(
+            &run,
+            &index,
+            &view,
+            &run.frame(),
+            Some(&caption),
+        ));
+        shortest = shortest.min(1e3 * start.elapsed().as_secs_f64());
+    }
+    (Story::of(&run).steps.len() as f64, shortest)
+}
+
+fn report(lab: &str, gap_ms: usize, request: Request) {
+    let [(steps, small), (more_steps, large)] =
+        [20, 200].map(|count| measure(&scenario_json(lab, gap_ms, count, request)));
+    let growth = 10.0 * (large / more_steps) / (small / steps);
+    println!("| {lab} | {steps} and {more_steps} | {small:.0} ms | {growth:.1} |");
+    assert!(
+        growth <= GROWTH_MAX,
+        "{lab}: the layout does not take linear time"
+    );
+}
+
+fn main() {
+    println!("| Lab | Steps | Shorter run | Growth for ten times the steps |\n|---|---|---|---|");
+    report("vector-clocks", 40, |number| {
+        let args = format!(r#""to":"P{}","message":"m{number}""#, 1 + (number + 1) % 3);
+        (format!("P{}", 1 + number % 3), "send", args)
+    });
+    report("mesi", 120, |number| {
+        let args = format!(r#""key":"{}","value":{number}"#, ["x", "y"][number % 2]);
+        (format!("C{}", 1 + number % 3), "write", args)
+    });
+}

@@ -1,0 +1,144 @@
+//! The text around a figure: its title and settings above, and its steps and outcome below.
+
+use crate::layout::{Font, SMALL_FONT};
+use crate::scene::{Point, Scene, SceneItem, Shape};
+use crate::theme::ColourRole;
+use lightcone_engine::Run;
+use lightcone_engine::story::Story;
+
+const TITLE_FONT: Font = Font::PLAIN.sized(13.5).bold();
+const LINE_HEIGHT: f32 = 16.0;
+/// Room on both sides.
+const MARGIN: f32 = 6.0;
+/// Room for a step's number.
+const INDENT: f32 = 22.0;
+/// The distance between two steps, or two paragraphs.
+const PARAGRAPH_GAP: f32 = 3.0;
+const TITLE_GAP: f32 = 10.0;
+
+/// What stands above a figure.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Caption {
+    pub title: String,
+    /// The lab, what was run if it is unusual, the seed and an optional link.
+    pub settings: String,
+}
+
+impl Caption {
+    pub fn of(run: &Run, link: Option<&str>) -> Caption {
+        Caption::of_story(run, &Story::of(run), link)
+    }
+
+    /// A caption without a title.
+    pub fn plain(text: &str) -> Caption {
+        Caption {
+            title: String::new(),
+            settings: text.into(),
+        }
+    }
+
+    pub(crate) fn of_story(run: &Run, story: &Story, link: Option<&str>) -> Caption {
+        let scenario = run.scenario();
+        let mut title = story.title.clone();
+        let mut sentences = Vec::new();
+        if title == scenario.lab.spec().title {
+            title.clone_from(&story.variant);
+        } else {
+            sentences.push(story.variant.clone());
+        }
+        sentences.extend(story.conditions.iter().cloned());
+        sentences.push(format!("Seed {}", scenario.seed));
+        for sentence in &mut sentences {
+            if !sentence.ends_with(['.', '?', '!']) {
+                sentence.push('.');
+            }
+        }
+        sentences.extend(link.map(String::from));
+        Caption {
+            title,
+            settings: sentences.join(" "),
+        }
+    }
+
+    /// Adds the title and the settings below a scene. They share a line if they fit.
+    pub(crate) fn add_to(&self, scene: &mut Scene) {
+        let width = scene.width - 2.0 * MARGIN;
+        let indent = TITLE_FONT.width(&self.title) + TITLE_GAP;
+        let top = scene.height;
+        add_lines(
+            scene,
+            MARGIN,
+            TITLE_FONT.wrap(&self.title, width),
+            TITLE_FONT,
+        );
+        if !self.title.is_empty() && indent + Font::MUTED.width(&self.settings) <= width {
+            scene.height = top;
+            add_lines(
+                scene,
+                MARGIN + indent,
+                vec![self.settings.clone()],
+                Font::MUTED,
+            );
+        } else {
+            add_lines(
+                scene,
+                MARGIN,
+                Font::MUTED.wrap(&self.settings, width),
+                Font::MUTED,
+            );
+        }
+        scene.height += 2.0 * PARAGRAPH_GAP;
+    }
+}
+
+/// Adds a paragraph below a scene.
+pub(crate) fn add_paragraph(scene: &mut Scene, text: &str) {
+    let lines = Font::SMALL.wrap(text, scene.width - 2.0 * MARGIN);
+    add_lines(scene, MARGIN, lines, Font::SMALL);
+    scene.height += PARAGRAPH_GAP;
+}
+
+/// Adds numbered sentences below a scene, which run down each of its `columns`. Returns the upper
+/// edge of each.
+pub(crate) fn add_steps(scene: &mut Scene, steps: &[&str], columns: usize) -> Vec<f32> {
+    let top = scene.height;
+    let width = scene.width / columns as f32;
+    let per_column = steps.len().div_ceil(columns).max(1);
+    let mut edges = Vec::new();
+    let mut bottom = top;
+    for (column, texts) in steps.chunks(per_column).enumerate() {
+        let left = MARGIN + width * column as f32;
+        scene.height = top;
+        for text in texts {
+            edges.push(scene.height - PARAGRAPH_GAP / 2.0);
+            let centre = (left + LINE_HEIGHT / 2.0, scene.height + LINE_HEIGHT / 2.0);
+            scene.items.extend(number_badge(centre, edges.len()));
+            let lines = crate::layout::wrap_text(text, SMALL_FONT, width - INDENT - 2.0 * MARGIN);
+            add_lines(scene, left + INDENT, lines, Font::SMALL);
+            scene.height += PARAGRAPH_GAP;
+        }
+        bottom = bottom.max(scene.height);
+    }
+    scene.height = bottom;
+    edges
+}
+
+/// A numbered disc.
+fn number_badge(at: Point, number: usize) -> [SceneItem; 2] {
+    let r = LINE_HEIGHT / 2.0 + 0.5;
+    let font = Font::SMALL.bold().centred().in_ink(ColourRole::Paper);
+    [
+        SceneItem::new(Shape::Disc { at, r }, ColourRole::Text),
+        font.item((at.0, at.1 + SMALL_FONT / 3.0), number.to_string()),
+    ]
+}
+
+fn add_lines(scene: &mut Scene, left: f32, lines: Vec<String>, font: Font) {
+    for line in lines {
+        scene
+            .items
+            .push(font.item((left, scene.height + SMALL_FONT), line));
+        scene.height += LINE_HEIGHT;
+    }
+}

@@ -1,0 +1,344 @@
+//! Counts what would mislead the reader of a finished scene.
+//!
+//! It looks only at the shapes and their owners, so it judges every layout alike.
+
+use crate::font::text_width;
+use crate::layout::footprint::{Footprint, FootprintIndex};
+use crate::layout::geometry::distance;
+use crate::scene::{ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
+use crate::theme::ColourRole;
+use lightcone_trace::RecordId;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The share of a font's size that letters cover above the baseline, and below it.
+const INK_ABOVE: f32 = 0.72;
+const INK_BELOW: f32 = 0.18;
+/// Texts may touch, as the pieces of a clock do.
+const TEXT_TOLERANCE: f32 = 0.5;
+/// A longer line that belongs to an event points at it, and is no part of its mark.
+const MARK_STROKE_MAX: f32 = 20.0;
+
+/// The faults of a scene, by kind.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Defects {
+    /// Pairs of an arrow and a foreign mark that it touches, which reads as a relay.
+    pub arrows_through_marks: usize,
+    /// Ends of arrows that lie under a foreign mark or bar.
+    pub hidden_ends: usize,
+    /// Texts that lie on another text, a mark or an arrow.
+    pub covered_texts: usize,
+    /// Texts of an event, such as its clock, that are nearer to another mark.
+    pub misplaced_labels: usize,
+    /// Events that a sentence tells but the scene lacks, and labels and clocks without room.
+    pub missing: usize,
+}
+
+impl Defects {
+    /// `told` has the records that the scene's sentences mention.
+    pub fn of(scene: &Scene, told: &[RecordId]) -> Defects {
+        let inspector = Inspector::new(scene);
+        let mut defects = Defects {
+            missing: count_missing(scene, told),
+            ..Defects::default()
+        };
+        inspector.inspect_arrows(&mut defects);
+        inspector.inspect_texts(&mut defects);
+        defects
+    }
+
+    pub fn total(&self) -> usize {
+        self.arrows_through_marks
+            + self.hidden_ends
+            + self.covered_texts
+            + self.misplaced_labels
+            + self.missing
+    }
+}
+
+fn count_missing(scene: &Scene, told: &[RecordId]) -> usize {
+    let mut drawn = BTreeSet::from_iter(scene.events.iter().map(|event| event.id));
+    for arrow in &scene.arrows {
+        drawn.insert(arrow.origin);
+        drawn.extend(arrow.end);
+    }
+    let (labelled, rounds) = scene.named;
+    let undrawn = told.iter().filter(|id| !drawn.contains(id)).count();
+    undrawn + (rounds - labelled + scene.clockless) as usize
+}
+
+/// What covers an area.
+#[derive(Clone, Copy, PartialEq)]
+enum Ink {
+    Mark(RecordId),
+    /// The pale body of a bar. An arrow may cross it between its marks.
+    Bar(RecordId),
+    Arrow,
+    /// By its position among the scene's items.
+    Text(usize),
+}
+
+struct Inspector<'a> {
+    scene: &'a Scene,
+    inks: FootprintIndex<Ink>,
+    positions: BTreeMap<RecordId, Point>,
+    /// Chips and bars share the position of a mark without standing for it.
+    boxes: BTreeSet<RecordId>,
+}
+
+impl<'a> Inspector<'a> {
+    fn new(scene: &'a Scene) -> Inspector<'a> {
+        let mut inks = FootprintIndex::new(scene.orientation);
+        for (position, item) in scene.items.iter().enumerate() {
+            if let Some(ink) = ink_of(position, item) {
+                inks.insert(footprint_of(&item.shape), ink);
+            }
+        }
+        Inspector {
+            scene,
+            inks,
+            positions: scene.events.iter().map(|e| (e.id, e.at)).collect(),
+            boxes: scene.ballots.iter().map(|(_, id)| *id).collect(),
+        }
+    }
+
+    fn is_own(&self, mark: RecordId, arrow: &ArrowHitbox) -> bool {
+        let is_at_end = |at: &Point| distance(*at, arrow.from).min(distance(*at, arrow.to)) < 0.5;
+        mark == arrow.origin
+            || Some(mark) == arrow.end
+            || !self.boxes.contains(&mark) && self.positions.get(&mark).is_some_and(is_at_end)
+    }
+
+    fn inspect_arrows(&self, defects: &mut Defects) {
+        let mut touched = BTreeSet::new();
+        for item in &self.scene.items {
+            let Some(ShapeOwner::Arrow(number)) = item.part else {
+                continue;
+            };
+            if !matches!(item.shape, Shape::Line { .. }) {
+                continue;
+            }
+            let line = footprint_of(&item.shape);
+            self.inks.visit_overlapping(&line, |_, ink| {
+                if let Ink::Mark(mark) = ink
+                    && !self.is_own(mark, &self.scene.arrows[number])
+                {
+                    touched.insert((number, mark));
+                }
+            });
+        }
+        defects.arrows_through_marks = touched.len();
+
+        for arrow in &self.scene.arrows {
+            let hides = |_: &Footprint, ink: Ink| match ink {
+                Ink::Mark(mark) | Ink::Bar(mark) => !self.is_own(mark, arrow),
+                Ink::Arrow | Ink::Text(_) => false,
+            };
+            for end in [arrow.from, arrow.to] {
+                let is_hidden = self.inks.any_overlapping(&Footprint::disc(end, 1.0), hides);
+                defects.hidden_ends += usize::from(is_hidden);
+            }
+        }
+    }
+
+    fn inspect_texts(&self, defects: &mut Defects) {
+        // A clock is written in several pieces.
+        let mut corners_by_owner: BTreeMap<RecordId, Vec<Point>> = BTreeMap::new();
+        for (position, item) in self.scene.items.iter().enumerate() {
+            if ink_of(position, item) != Some(Ink::Text(position)) {
+                continue;
+            }
+            let text = footprint_of(&item.shape);
+            let owner = match item.part {
+                Some(ShapeOwner::Event(id)) => Some(id),
+                _ => None,
+            };
+            let is_covered = self.inks.any_overlapping(&text, |_, ink| match ink {
+                Ink::Mark(mark) | Ink::Bar(mark) => Some(mark) != owner,
+                Ink::Arrow => true,
+                Ink::Text(other) => other != position,
+            });
+            defects.covered_texts += usize::from(is_covered);
+            if let Some(owner) = owner {
+                let bounds = text.bounds();
+                let corners = [(bounds.x, bounds.y), (bounds.right(), bounds.bottom())];
+                corners_by_owner.entry(owner).or_default().extend(corners);
+            }
+        }
+        for (owner, corners) in corners_by_owner {
+            let text = Footprint::of_rect(bounds_of(&corners));
+            defects.misplaced_labels += usize::from(self.is_nearer_to_other_mark(&text, owner));
+        }
+    }
+
+    fn is_nearer_to_other_mark(&self, text: &Footprint, owner: RecordId) -> bool {
+        let Some(&own) = self.positions.get(&owner) else {
+            return false;
+        };
+        // A chip's text is inside its mark.
+        if self
+            .inks
+            .any_overlapping(text, |_, ink| ink == Ink::Mark(owner))
+        {
+            return false;
+        }
+        let own_distance = text.distance_to(own);
+        let surroundings = text.padded(own_distance, own_distance);
+        self.inks.any_overlapping(&surroundings, |mark, ink| {
+            matches!(ink, Ink::Mark(other) if other != owner)
+                && text.distance_to(mark.centre) < own_distance - 1.0
+        })
+    }
+}
+
+/// `None` for the background, for rings of emphasis, and for what is invisible.
+fn ink_of(position: usize, item: &SceneItem) -> Option<Ink> {
+    if item.alpha == 0.0 {
+        return None;
+    }
+    match (&item.shape, item.part) {
+        (Shape::Text { text, .. }, _) if text.trim().is_empty() => None,
+        (Shape::Text { .. }, _) => Some(Ink::Text(position)),
+        (_, None) => None,
+        (_, Some(ShapeOwner::Arrow(_))) => Some(Ink::Arrow),
+        (Shape::Path { .. } | Shape::Ring { filled: false, .. }, _) => None,
+        (Shape::Line { from, to, .. }, _) if distance(*from, *to) > MARK_STROKE_MAX => None,
+        (_, Some(ShapeOwner::Event(id))) => Some(match item.ink {
+            ColourRole::Band(_) => Ink::Bar(id),
+            _ => Ink::Mark(id),
+        }),
+    }
+}
+
+/// The area that a shape covers. For a polygon, this is the rectangle around it.
+pub(crate) fn footprint_of(shape: &Shape) -> Footprint {
+    match shape {
+        Shape::Line {
+            from, to, width, ..
+        } => Footprint::of_segment(*from, *to, *width),
+        Shape::Fill(rect) | Shape::Hatched(rect) => Footprint::of_rect(*rect),
+        Shape::Disc { at, r } | Shape::Ring { at, r, .. } => Footprint::disc(*at, *r),
+        Shape::Polygon(points) | Shape::Outline { points, .. } | Shape::Path { points, .. } => {
+            Footprint::of_rect(bounds_of(points))
+        }
+        Shape::Text {
+            at,
+            size,
+            bold,
+            anchor,
+            text,
+            along,
+            ..
+        } => {
+            let width = text_width(text, *size, *bold);
+            let (dx, dy) = along.unwrap_or((1.0, 0.0));
+            let forwards = match anchor {
+                TextAnchor::Start => width / 2.0,
+                TextAnchor::Middle => 0.0,
+                TextAnchor::End => -width / 2.0,
+            };
+            let upwards = size * (INK_ABOVE - INK_BELOW) / 2.0;
+            let centre = (
+                at.0 + dx * forwards + dy * upwards,
+                at.1 + dy * forwards - dx * upwards,
+            );
+            let height = size * (INK_ABOVE + INK_BELOW);
+            Footprint::rotated(centre, (dx, dy), width, height)
+                .padded(-TEXT_TOLERANCE, -TEXT_TOLERANCE)
+        }
+    }
+}
+
+fn bounds_of(points: &[Point]) -> Rect {
+    let first = points.first().copied().unwrap_or_default();
+    let mut low = first;
+    let mut high = first;
+    for &(x, y) in points {
+        low = (low.0.min(x), low.1.min(y));
+        high = (high.0.max(x), high.1.max(y));
+    }
+    Rect {
+        x: low.0,
+        y: low.1,
+        w: high.0 - low.0,
+        h: high.1 - low.1,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::layout::{ArrowEnd, ArrowLine, Emphasis, Font, MarkSpot, Painter};
+    use lightcone_trace::RecordKind;
+    use lightcone_trace::hints::Stroke;
+
+    /// An arrow from event 1 to event 2, and a third event.
+    fn painter(third: MarkSpot) -> Painter {
+        let area = Rect::around((100.0, 100.0), 200.0, 200.0);
+        let mut painter = Painter::new((200.0, 200.0), area, area, vec![20.0, 180.0], 80.0);
+        let ends = [(20.0, 20.0), (180.0, 180.0)];
+        let mut arrow = ArrowLine::along(&ends, ArrowEnd::Head(5.0), Stroke::Strong);
+        arrow.hitbox.origin = 1;
+        arrow.hitbox.end = Some(2);
+        painter.draw_arrow(&arrow);
+        for (id, spot) in [(1, mark(ends[0])), (2, mark(ends[1])), (3, third)] {
+            painter.draw_event(id, &spot, Emphasis::default());
+        }
+        painter
+    }
+
+    fn mark(at: Point) -> MarkSpot {
+        MarkSpot::new(RecordKind::Send, 0, at, ColourRole::Text)
+    }
+
+    fn with_text(at: Point, owner: Option<RecordId>) -> Defects {
+        let mut painter = painter(mark((160.0, 40.0)));
+        painter.write(
+            Rect::around((60.0, 150.0), 0.0, 0.0),
+            "a".into(),
+            Font::SMALL,
+        );
+        painter.owner = owner.map(ShapeOwner::Event);
+        painter.write(Rect::around(at, 0.0, 0.0), "(1,0)".into(), Font::SMALL);
+        Defects::of(&painter.finish(), &[1, 2, 3])
+    }
+
+    #[test]
+    fn an_arrow_through_a_foreign_mark_is_a_defect() {
+        let defects = |at| Defects::of(&painter(mark(at)).finish(), &[]);
+        assert_eq!(defects((103.0, 100.0)).arrows_through_marks, 1);
+        assert_eq!(defects((110.0, 100.0)).total(), 0);
+    }
+
+    #[test]
+    fn a_head_under_a_chip_is_hidden() {
+        let mut chip = mark((188.0, 180.0));
+        chip.chip = Some("album".into());
+        assert_eq!(Defects::of(&painter(chip).finish(), &[]).hidden_ends, 1);
+    }
+
+    #[test]
+    fn text_on_a_line_a_mark_or_a_text_is_covered() {
+        for (at, count) in [
+            ((100.0, 100.0), 1),
+            ((160.0, 42.0), 1),
+            ((65.0, 152.0), 2),
+            ((130.0, 60.0), 0),
+        ] {
+            let defects = with_text(at, None);
+            assert_eq!((defects.covered_texts, defects.total()), (count, count));
+        }
+    }
+
+    #[test]
+    fn a_clock_must_be_nearest_to_its_own_mark() {
+        assert_eq!(with_text((130.0, 40.0), Some(3)).total(), 0);
+        assert_eq!(with_text((130.0, 40.0), Some(1)).misplaced_labels, 1);
+    }
+
+    #[test]
+    fn a_told_event_without_a_mark_is_missing() {
+        let scene = painter(mark((160.0, 40.0))).finish();
+        assert_eq!(Defects::of(&scene, &[2, 3, 4]).missing, 1);
+    }
+}

@@ -1,0 +1,379 @@
+//! A run's diagram with its caption, as one picture or as pages.
+
+use crate::caption::{Caption, add_paragraph, add_steps};
+use crate::defects::{Defects, footprint_of};
+use crate::legend::add_footer;
+use crate::paper::VerticalLayout;
+use crate::scene::{Rect, Scene, SceneItem};
+use crate::sources::run::{lay_out_along_axis, visible_records};
+use crate::{DiagramIndex, DiagramView, FigurePreset};
+use lightcone_engine::Run;
+use lightcone_engine::story::Story;
+use lightcone_trace::frame::Frame;
+use lightcone_trace::{RecordId, RecordKind};
+use std::ops::Range;
+use std::sync::Arc;
+
+/// The share of a slide that the diagram keeps, however long the caption is.
+const SLIDE_DIAGRAM_FRACTION: f32 = 0.5;
+const BOTTOM_MARGIN: f32 = 3.0;
+/// A page rather cuts through something than stays emptier than this.
+const PAGE_FILL_MIN: f32 = 0.55;
+/// A shape of at most this height is a mark or a word, which a page must not cut.
+const SMALL_SHAPE_PX: f32 = 30.0;
+
+/// A finished figure.
+#[derive(Clone, Debug)]
+pub struct RunFigure {
+    pub scene: Scene,
+    height_max_mm: Option<f32>,
+    /// Where a page may end, from the top.
+    breaks: Vec<f32>,
+    /// If the steps are rows: the strip with the lanes' names, and the lower edge of each row.
+    names: Option<Range<f32>>,
+    row_ends: Vec<f32>,
+    /// The height that the figure would have if it ended after each row.
+    heights_by_step: Vec<f32>,
+    /// The records that must be drawn, because a sentence tells them.
+    told: Vec<RecordId>,
+}
+
+impl RunFigure {
+    /// With a caption, the figure also has the steps' sentences and the run's outcome.
+    pub fn new(
+        run: &Run,
+        index: &DiagramIndex,
+        view: &DiagramView,
+        frame: &Frame,
+        caption: Option<&Caption>,
+    ) -> RunFigure {
+        let mut view = view.clone();
+        view.excerpt.numbered |= caption.is_some();
+        let story = match &view.paper {
+            Some(paper) => Arc::clone(&paper.story),
+            None if caption.is_some() => Arc::new(Story::of(run)),
+            None => Arc::default(),
+        };
+        let mut heading = Scene {
+            width: view.width,
+            ..Scene::default()
+        };
+        if let Some(caption) = caption {
+            caption.add_to(&mut heading);
+        }
+        let mut figure = RunFigure {
+            scene: Scene::default(),
+            height_max_mm: view.paper.as_ref().map(|paper| paper.height_max_mm),
+            breaks: Vec::new(),
+            names: None,
+            row_ends: Vec::new(),
+            heights_by_step: Vec::new(),
+            told: told_records(run, index, &view, &story),
+        };
+        let mut below = TextBelow::default();
+        if caption.is_some() {
+            below = TextBelow::of(run, index, &view, &story);
+        }
+
+        if let Some(paper) = view.step_rows() {
+            let layout = VerticalLayout::new(run, index, &view, paper, caption.is_some());
+            let body = layout.draw();
+            if layout.has_sentences() {
+                below.steps.clear();
+            }
+            figure.scene = body.scene;
+            let names_end = figure.scene.plot.map_or(0.0, |plot| plot.y);
+            figure.names = Some(heading.height..heading.height + names_end);
+            figure
+                .row_ends
+                .extend(body.row_edges[1..].iter().map(|y| y + heading.height));
+            figure.add_heading(heading);
+            figure.add_text_below_rows(&below);
+        } else {
+            figure.lay_out_along_axis(run, index, view.clone(), frame, heading, &below);
+        }
+        figure
+    }
+
+    fn add_text_below_rows(&mut self, below: &TextBelow) {
+        let rows_end = self.scene.height;
+        let edges = below.add_to(&mut self.scene, 1);
+        add_footer(&mut self.scene);
+
+        let text_end = edges.last().copied().unwrap_or(0.0);
+        for (row, row_end) in self.row_ends.iter().enumerate() {
+            let later_text = edges.get(row + 1).map_or(0.0, |edge| text_end - edge);
+            self.heights_by_step
+                .push(self.scene.height - (rows_end - row_end) - later_text);
+        }
+        self.breaks = [self.row_ends.clone(), edges].concat();
+        // The legend does not get a page of its own.
+        self.breaks.pop();
+    }
+
+    fn lay_out_along_axis(
+        &mut self,
+        run: &Run,
+        index: &DiagramIndex,
+        mut view: DiagramView,
+        frame: &Frame,
+        heading: Scene,
+        below: &TextBelow,
+    ) {
+        // A slide has a fixed height, so its steps stand in two columns.
+        let is_slide = view.millimetres == Some(FigurePreset::Slide.width_mm());
+        let columns = if is_slide && below.steps.len() > 2 {
+            2
+        } else {
+            1
+        };
+        if is_slide {
+            let mut text = heading.clone();
+            below.add_to(&mut text, columns);
+            view.height -= text
+                .height
+                .min(view.height * (1.0 - SLIDE_DIAGRAM_FRACTION));
+        }
+        self.scene = lay_out_along_axis(run, index, &view, frame);
+        if heading.height > 0.0 {
+            add_footer(&mut self.scene);
+        }
+        self.add_heading(heading);
+        if let Some(clip) = self.scene.clip {
+            let rows = self.scene.rows.len() + 1;
+            let row_end = |row: usize| clip.y + clip.h * row as f32 / rows as f32;
+            self.breaks.extend((1..rows).map(row_end));
+        }
+        self.breaks.extend(below.add_to(&mut self.scene, columns));
+    }
+
+    fn add_heading(&mut self, heading: Scene) {
+        self.scene.shift_down(heading.height);
+        self.scene.items.extend(heading.items);
+    }
+
+    pub fn defects(&self) -> Defects {
+        Defects::of(&self.scene, &self.told)
+    }
+
+    /// The printed height, if the figure has a printed width.
+    pub fn height_mm(&self) -> Option<f32> {
+        Some(self.scene.millimetres? * self.scene.height / self.scene.width)
+    }
+
+    /// The height of a page in the scene's units, if the figure is taller.
+    fn exceeded_height(&self) -> Option<f32> {
+        let height = self.height_max_mm? * self.scene.width / self.scene.millimetres?;
+        (self.scene.height > height + 0.01).then_some(height)
+    }
+
+    pub fn fits_page(&self) -> bool {
+        self.exceeded_height().is_none()
+    }
+
+    /// Says how tall the figure is and what would fit, if it is too tall for its page. The
+    /// sentence lacks its capital letter and full stop.
+    pub fn overflow(&self) -> Option<String> {
+        let height_max = self.exceeded_height()?;
+        let mut text = format!(
+            "the figure is {} mm tall, which is more than {} mm",
+            self.height_mm()?.ceil(),
+            self.height_max_mm?
+        );
+        match self
+            .heights_by_step
+            .partition_point(|height| *height <= height_max)
+        {
+            0 => text += "; a shorter part of the run would fit",
+            1 => text += "; step 1 alone would fit",
+            count => text += &format!("; steps 1 to {count} would fit"),
+        }
+        Some(text + ", and a PDF continues on further pages")
+    }
+
+    /// The figure as pages that fit. Each further one repeats the lanes' names.
+    pub fn pages(&self) -> Vec<Scene> {
+        let Some(height_max) = self.exceeded_height() else {
+            return vec![self.scene.clone()];
+        };
+        let bounds = |item: &SceneItem| footprint_of(&item.shape).bounds();
+        let extents = Vec::from_iter(self.scene.items.iter().map(bounds));
+        let rows_end = self.row_ends.last().copied().unwrap_or(0.0);
+        let mut pages = Vec::new();
+        let mut start = 0.0;
+        while start < self.scene.height {
+            let names = self
+                .names
+                .clone()
+                .filter(|_| 0.0 < start && start < rows_end);
+            let room = height_max - names.as_ref().map_or(0.0, |names| names.end - names.start);
+            let end = self.end_of_page(&extents, start, room);
+            let mut page = Scene {
+                width: self.scene.width,
+                millimetres: self.scene.millimetres,
+                orientation: self.scene.orientation,
+                ..Scene::default()
+            };
+            if let Some(names) = names {
+                self.copy_strip(&extents, names, &mut page);
+                page.items.retain(|item| !item.clipped);
+            }
+            self.copy_strip(&extents, start..end, &mut page);
+            pages.push(page);
+            start = end;
+        }
+        pages
+    }
+
+    /// The last break that fits and cuts no mark or word. Without one, the last break that fits,
+    /// or the end of the room.
+    fn end_of_page(&self, extents: &[Rect], start: f32, room: f32) -> f32 {
+        if self.scene.height <= start + room {
+            return self.scene.height;
+        }
+        let cuts_nothing = |y: &f32| {
+            let is_cut = |rect: &Rect| rect.y + 1.0 < *y && *y < rect.bottom() - 1.0;
+            let is_small =
+                |rect: &&Rect| rect.h <= SMALL_SHAPE_PX && rect.w <= self.scene.width / 2.0;
+            !extents.iter().filter(is_small).any(is_cut)
+        };
+        let allowed = start + PAGE_FILL_MIN * room..=start + room;
+        let mut breaks = self
+            .breaks
+            .iter()
+            .copied()
+            .rev()
+            .filter(|y| allowed.contains(y));
+        let mut anywhere = (0..(room / 4.0) as u32).map(|step| start + room - step as f32);
+        let found = breaks.clone().find(cuts_nothing).or_else(|| breaks.next());
+        found
+            .or_else(|| anywhere.find(cuts_nothing))
+            .unwrap_or(start + room)
+    }
+
+    /// Adds a horizontal strip of the scene below a page. Bands and arrows are clipped to it.
+    fn copy_strip(&self, extents: &[Rect], strip: Range<f32>, page: &mut Scene) {
+        let shift = page.height - strip.start;
+        for (item, extent) in self.scene.items.iter().zip(extents) {
+            let is_inside = match item.clipped {
+                true => extent.y < strip.end && extent.bottom() > strip.start,
+                false => strip.contains(&(extent.y + extent.h / 2.0)),
+            };
+            if is_inside {
+                let mut item = item.clone();
+                item.shape.shift(0.0, shift);
+                item.part = None;
+                page.items.push(item);
+            }
+        }
+        page.clip = self.scene.clip.map(|clip| {
+            let top = clip.y.max(strip.start);
+            Rect {
+                y: top + shift,
+                h: (clip.bottom().min(strip.end) - top).max(0.0),
+                ..clip
+            }
+        });
+        page.height += strip.end - strip.start;
+    }
+}
+
+/// The sentences under a diagram.
+#[derive(Default)]
+struct TextBelow {
+    steps: Vec<String>,
+    outcome: Option<String>,
+}
+
+impl TextBelow {
+    fn of(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Story) -> TextBelow {
+        let mut steps = Vec::new();
+        if !view
+            .paper
+            .as_ref()
+            .is_some_and(|paper| paper.omits_sentences)
+        {
+            steps.extend(
+                view.excerpt
+                    .events
+                    .iter()
+                    .map(|event| event.step.says.clone()),
+            );
+        }
+        let outcome = closes_story(run, index, view, story).then(|| story.outcome.clone());
+        TextBelow { steps, outcome }
+    }
+
+    /// Returns the upper edge of each step, and then the lower edge of the last.
+    fn add_to(&self, scene: &mut Scene, columns: usize) -> Vec<f32> {
+        if self.steps.is_empty() && self.outcome.is_none() {
+            return Vec::new();
+        }
+        scene.height += BOTTOM_MARGIN;
+        let steps = Vec::from_iter(self.steps.iter().map(String::as_str));
+        let mut edges = add_steps(scene, &steps, columns);
+        edges.extend((!steps.is_empty()).then_some(scene.height));
+        if let Some(outcome) = &self.outcome {
+            add_paragraph(scene, outcome);
+        }
+        edges
+    }
+}
+
+/// False if the view ends before the story does, or a built-in scenario's steps already close it.
+fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Story) -> bool {
+    let scenario = run.scenario();
+    let is_prepared = scenario.own_steps().is_empty()
+        && scenario.subtitle().is_none()
+        && scenario.automatic_steps_from_us().is_none()
+        && !scenario.effective_steps().is_empty();
+    let (_, end) = visible_records(run.trace(), index, view);
+    let reaches_end =
+        story.steps.last().is_none_or(|last| last.first < end) || scenario.subtitle().is_some();
+    reaches_end && !is_prepared && index.filter().is_none()
+}
+
+/// The messages, losses and faults that the view's automatic steps mention. A bar stands for those
+/// of its round, and a group's lane for those within the group.
+fn told_records(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    story: &Story,
+) -> Vec<RecordId> {
+    let trace = run.trace();
+    let lanes = crate::lanes::Lanes::of(run, index, view);
+    let (first, end) = visible_records(trace, index, view);
+    let mut told = Vec::new();
+    for event in view
+        .excerpt
+        .events
+        .iter()
+        .filter(|event| event.is_automatic())
+    {
+        let step = story.step_at(event.id).map(|step| &story.steps[step]);
+        for clause in step
+            .iter()
+            .filter(|step| !step.is_folded)
+            .flat_map(|step| &step.clauses)
+        {
+            let id = clause.record;
+            let record = trace.record(id);
+            let is_drawable = match (record.kind, record.message_id()) {
+                (RecordKind::Send | RecordKind::Receive | RecordKind::Drop, Some(message)) => {
+                    let message = trace.message(message);
+                    lanes.of_node(message.from) != lanes.of_node(message.to)
+                }
+                (kind, _) => crate::index::changes_status(kind),
+            };
+            let is_in_bar = view
+                .overview
+                .as_ref()
+                .is_some_and(|plan| plan.bar_of(id).is_some());
+            if is_drawable && !is_in_bar && (first..end).contains(&id) && !index.excludes(id) {
+                told.push(id);
+            }
+        }
+    }
+    told
+}

@@ -1,0 +1,125 @@
+//! A figure whose time runs down the page, with each step as a row beside its sentences.
+//!
+//! It is made in four passes. [`graph`] lists what is drawn, without heights. [`placement`] puts
+//! each event as high as it can go, and routes the arrows around the marks. [`labels`] finds room
+//! for the words. [`repair`] pushes events down where some had none, and repeats the last two.
+
+mod columns;
+mod draw;
+mod graph;
+mod labels;
+mod placement;
+mod repair;
+mod rows;
+
+use crate::content::Content;
+use crate::scene::Scene;
+use crate::{DiagramIndex, DiagramView, FigurePreset, Orientation};
+use columns::Columns;
+use graph::{Graph, NodeKey};
+use lightcone_engine::Run;
+use lightcone_engine::story::Story;
+use lightcone_trace::RecordId;
+use rows::Row;
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+/// With more lanes, sentences beside them would leave no room for a word on each.
+const LANES_BESIDE_TEXT_MAX: usize = 9;
+
+/// How a figure is fitted to a page.
+#[derive(Clone, Debug)]
+pub struct Paper {
+    pub(crate) story: Arc<Story>,
+    pub(crate) records: Range<RecordId>,
+    pub(crate) height_max_mm: f32,
+    /// Whether the steps have only their numbers, although there is a caption.
+    pub(crate) omits_sentences: bool,
+    /// Whether it is laid out here, and not along an axis.
+    pub(crate) has_rows_of_steps: bool,
+    /// The factor on the least distances between events.
+    pub(crate) spacing: f32,
+    /// The share of the width that the lanes give up to the sentences, if these need less height then.
+    pub(crate) narrowing: f32,
+    /// How far the repair has pushed events down.
+    pub(crate) pushes: BTreeMap<NodeKey, f32>,
+}
+
+impl PartialEq for Paper {
+    fn eq(&self, other: &Paper) -> bool {
+        self.story.steps == other.story.steps
+            && self.records == other.records
+            && self.height_max_mm == other.height_max_mm
+            && self.omits_sentences == other.omits_sentences
+            && self.has_rows_of_steps == other.has_rows_of_steps
+            && self.narrowing == other.narrowing
+            && self.spacing == other.spacing
+            && self.pushes == other.pushes
+    }
+}
+
+impl DiagramView {
+    /// The paper, if the view's steps are rows.
+    pub(crate) fn step_rows(&self) -> Option<&Paper> {
+        let is_vertical = self.orientation == Orientation::Down;
+        let paper = self.paper.as_ref();
+        paper.filter(|paper| paper.has_rows_of_steps && is_vertical)
+    }
+}
+
+/// The drawn rows, without a legend.
+pub(crate) struct Body {
+    pub(crate) scene: Scene,
+    /// The upper edge of each row, and then the lower edge of the last. The lanes' names are above.
+    pub(crate) row_edges: Vec<f32>,
+}
+
+/// What a view draws, before anything has a height.
+pub(crate) struct VerticalLayout<'a> {
+    content: Content<'a>,
+    paper: &'a Paper,
+    columns: Columns,
+    rows: Vec<Row>,
+    graph: Graph,
+}
+
+impl<'a> VerticalLayout<'a> {
+    pub(crate) fn new(
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        view: &'a DiagramView,
+        paper: &'a Paper,
+        has_caption: bool,
+    ) -> VerticalLayout<'a> {
+        let mut content = Content::select(run, index, view, paper.records.clone(), usize::MAX);
+        for clock in content.marks.iter_mut().flat_map(|mark| &mut mark.clock) {
+            clock.size = clock.size.min(labels::CLOCK_FONT);
+        }
+        let has_sentences = has_caption
+            && !paper.omits_sentences
+            && view.millimetres != Some(FigurePreset::Column.width_mm())
+            && content.lanes.count() <= LANES_BESIDE_TEXT_MAX;
+        let columns = Columns::new(&content, has_sentences, paper.narrowing);
+        let rows = rows::divide(&content, &paper.story, &columns);
+        let graph = Graph::new(&content, &columns, &rows);
+        VerticalLayout {
+            content,
+            paper,
+            columns,
+            rows,
+            graph,
+        }
+    }
+
+    /// Whether the steps' sentences stand beside their rows.
+    pub(crate) fn has_sentences(&self) -> bool {
+        self.columns.text_width.is_some()
+    }
+
+    pub(crate) fn draw(&self) -> Body {
+        let placement = self.place(&self.paper.pushes);
+        let labels = self.label(&placement);
+        draw::draw(self, &placement, &labels)
+    }
+}

@@ -1,0 +1,571 @@
+//! Turns a placement and its labels into shapes.
+
+use super::columns::NUMBER_RADIUS;
+use super::graph::{BAR_HEIGHT, Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind};
+use super::labels::{BAND_WIDTH, Label, Labels, Subject, TAG_LINE_PX};
+use super::placement::Placement;
+use super::rows::{FIRST_LINE_PX, LEADING, Paragraph, TEXT_FONT, lines_height};
+use super::{Body, VerticalLayout};
+use crate::Orientation;
+use crate::content::{DrawnSymbols, Mark};
+use crate::layout::{ArrowLine, Font, MarkSpot, Painter};
+use crate::legend::DiagramNote;
+use crate::marks::{outline_points, rounded_rect};
+use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
+use crate::theme::ColourRole;
+use lightcone_trace::RecordId;
+use lightcone_trace::hints::{BandShape, Hue, Stroke};
+use std::collections::BTreeMap;
+
+/// At this distance between lanes, the painter draws marks at their full size.
+const FULL_SIZE_SPACING: f32 = 100.0;
+const SIDE_TINT_ALPHA: f32 = 0.55;
+/// The outline of each side of a partition, so that they differ in greyscale.
+const SIDE_DASHES: [Option<(f32, f32)>; 3] = [Some((5.0, 3.0)), None, Some((1.2, 2.4))];
+/// From the middle of a line of text to its baseline, as a share of the font's size.
+const BASELINE: f32 = 0.3;
+
+pub(super) fn draw(layout: &VerticalLayout, placement: &Placement, labels: &Labels) -> Body {
+    let columns = &layout.columns;
+    let size = (layout.content.view.width, placement.bottom() + 3.0);
+    let plot = Rect {
+        x: 0.0,
+        y: columns.top,
+        w: columns.lanes_right,
+        h: placement.bottom() - columns.top,
+    };
+    let clip = Rect { w: size.0, ..plot };
+    // The painter would transpose a vertical scene, so it gets the final coordinates as if time ran
+    // to the right.
+    let painter = Painter::new(size, plot, clip, columns.xs.clone(), FULL_SIZE_SPACING);
+    let mut artist = Artist {
+        layout,
+        placement,
+        labels,
+        painter,
+    };
+    artist.draw_headings();
+    artist.draw_background();
+    artist.draw_arrows();
+    artist.draw_marks();
+    artist.draw_labels();
+    for row in 0..layout.rows.len() {
+        artist.draw_step(row);
+    }
+    artist.describe();
+
+    let mut scene = artist.painter.finish();
+    scene.orientation = Orientation::Down;
+    scene.millimetres = layout.content.view.millimetres;
+    scene.named = labels.needed;
+    scene.clockless = labels.missing_clocks;
+    Body {
+        scene,
+        row_edges: placement.row_edges.clone(),
+    }
+}
+
+impl VerticalLayout<'_> {
+    /// Whether a row's step is about a violation. An author may leave out those that follow from
+    /// the first.
+    pub(super) fn tells_violation(&self, row: usize, violation: RecordId) -> bool {
+        let story = &self.paper.story;
+        let row = &self.rows[row];
+        let step = story.step_at(violation).map(|step| &story.steps[step]);
+        let is_cited =
+            step.is_some_and(|step| Some(step.first) == row.event && step.cites(violation));
+        row.event == Some(violation) || is_cited && !row.is_authored
+    }
+}
+
+fn band_fill(band: &Band) -> ColourRole {
+    match band.hint.shape {
+        // Marks stay visible on it, so it cannot be dark.
+        BandShape::Solid => ColourRole::tint(Hue::Black),
+        _ => ColourRole::tint(band.hint.hue),
+    }
+}
+
+struct Artist<'a> {
+    layout: &'a VerticalLayout<'a>,
+    placement: &'a Placement,
+    labels: &'a Labels,
+    painter: Painter,
+}
+
+impl<'a> Artist<'a> {
+    fn draw_headings(&mut self) {
+        let VerticalLayout {
+            columns, content, ..
+        } = self.layout;
+        for heading in &columns.headings {
+            let shape = heading.font.shape(heading.at, heading.text.clone());
+            self.painter.add_unclipped(shape, heading.font.ink, 1.0);
+            if let Some(lane) = heading.named_lane.map(|lane| &content.lanes.all[lane]) {
+                let middle = (heading.at.0, heading.at.1 - BASELINE * heading.font.size);
+                self.painter.scene.names.push(NameHitbox {
+                    node: lane.node,
+                    rect: Rect::around(
+                        middle,
+                        heading.font.width(&heading.text),
+                        heading.font.size,
+                    ),
+                    shortened: heading.text != lane.name,
+                    toggles_group: false,
+                });
+            }
+        }
+        for y in [columns.top - 0.5, self.placement.bottom() + 0.5] {
+            let rule = Shape::Line {
+                from: (0.0, y),
+                to: (content.view.width, y),
+                width: 0.7,
+                dash: None,
+            };
+            self.painter.add_unclipped(rule, ColourRole::Muted, 1.0);
+        }
+        let x_of = |node: usize| {
+            content
+                .lanes
+                .of_node(node as _)
+                .map_or(-1_000.0, |lane| columns.xs[lane])
+        };
+        self.painter.scene.lanes = (0..content.run.names().len()).map(x_of).collect();
+    }
+
+    fn draw_background(&mut self) {
+        let VerticalLayout {
+            columns,
+            content,
+            graph,
+            ..
+        } = self.layout;
+        self.draw_partitions();
+        let edges = &self.placement.row_edges;
+        for &y in &edges[1..edges.len() - 1] {
+            let ends = [(0.0, y), (content.view.width, y)];
+            self.painter.line(ends, 0.7, None, ColourRole::Lane, 0.3);
+        }
+        for &x in &columns.xs {
+            let ends = [(x, columns.top), (x, self.placement.bottom())];
+            self.painter.line(ends, 1.3, None, ColourRole::Lane, 0.55);
+        }
+        for band in &graph.bands {
+            self.draw_band(band);
+        }
+        self.draw_folds();
+        for &[start, bend, number] in &self.labels.leaders {
+            for ends in [[start, bend], [bend, number]] {
+                self.painter
+                    .line(ends, 1.0, Some((1.2, 2.4)), ColourRole::Bad, 1.0);
+            }
+        }
+        for cut in 0..graph.cuts.len() {
+            for ends in self.layout.cut_lines(self.placement, cut) {
+                self.painter
+                    .line(ends, 1.8, Some((5.0, 3.0)), ColourRole::Text, 0.9);
+            }
+        }
+    }
+
+    fn draw_partitions(&mut self) {
+        let columns = &self.layout.columns;
+        let padding = (0.45 * columns.pitch).min(32.0);
+        for side in &self.layout.graph.sides {
+            let [top, bottom] = self.layout.span_ys(self.placement, side.span);
+            let left = (columns.xs[side.lanes.start] - padding).max(1.0);
+            let right = (columns.xs[side.lanes.end - 1] + padding).min(columns.lanes_right);
+            let area = Rect {
+                x: left,
+                y: top,
+                w: right - left,
+                h: bottom - top,
+            };
+            self.painter.add(
+                Shape::Fill(area),
+                ColourRole::tint(Hue::Purple),
+                SIDE_TINT_ALPHA,
+            );
+            let corners = [
+                (left, top),
+                (right, top),
+                (right, bottom),
+                (left, bottom),
+                (left, top),
+            ];
+            let dash = SIDE_DASHES[side.number % SIDE_DASHES.len()];
+            for edge in corners.windows(2) {
+                self.painter.line(
+                    [edge[0], edge[1]],
+                    0.8,
+                    dash,
+                    ColourRole::ink(Hue::Purple),
+                    0.6,
+                );
+            }
+        }
+    }
+
+    fn draw_band(&mut self, band: &Band) {
+        let [top, bottom] = self.layout.span_ys(self.placement, band.span);
+        let x = self.layout.columns.xs[band.lane];
+        // A gap shows where one state follows another of the same colour.
+        let height = (bottom - top - 1.4).max(1.0);
+        let rect = Rect::around((x, f32::midpoint(top, bottom)), BAND_WIDTH, height);
+        self.painter
+            .add(rounded_rect(rect, 2.5), band_fill(band), 1.0);
+        if band.hint.shape == BandShape::Dashed {
+            for x in [rect.x, rect.right()] {
+                let ends = [(x, rect.y), (x, rect.bottom())];
+                self.painter.line(
+                    ends,
+                    0.9,
+                    Some((4.0, 3.0)),
+                    ColourRole::ink(band.hint.hue),
+                    0.7,
+                );
+            }
+        }
+    }
+
+    /// A repetition is a strip across the lanes, with its heading.
+    fn draw_folds(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        for (node, &y) in graph.nodes.iter().zip(&self.placement.ys) {
+            if let (NodeKind::Fold(section), Some(plan), Some(strip)) =
+                (node.kind, &content.view.overview, node.footprint(y))
+            {
+                let strip = strip.bounds();
+                self.painter.draw_box(strip, 4.0, Hue::Grey, 1.0);
+                self.painter.add_hitbox(node.key.0, (node.x, y), true);
+                let crossed = self
+                    .placement
+                    .paths
+                    .iter()
+                    .any(|path| path[0].1 < y && y < path[path.len() - 1].1);
+                // Beside the strip, the step's sentence says the same.
+                if !crossed {
+                    let heading =
+                        Font::MUTED.truncate(&plan.sections[section].heading, strip.w - 8.0);
+                    self.painter.write(strip, heading, Font::MUTED);
+                }
+            }
+        }
+    }
+
+    fn draw_arrows(&mut self) {
+        let links = self.layout.graph.links.iter().zip(&self.placement.paths);
+        let mut links = Vec::from_iter(links);
+        links.sort_by_key(|(link, _)| link.line.stroke != Stroke::Faint);
+        for (link, path) in links {
+            let mut line = ArrowLine {
+                bends: path[1..path.len() - 1].to_vec(),
+                ..link.line.clone()
+            };
+            line.hitbox.from = path[0];
+            line.hitbox.to = path[path.len() - 1];
+            self.painter.draw_arrow(&line);
+            for (node, at) in [(link.tail, line.hitbox.from), (link.head, line.hitbox.to)] {
+                if self.layout.graph.nodes[node].kind == NodeKind::Dot {
+                    self.painter
+                        .add(Shape::Disc { at, r: DOT_RADIUS }, line.ink, 1.0);
+                }
+            }
+        }
+    }
+
+    fn draw_marks(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let mut clocks = BTreeMap::new();
+        for label in &self.labels.placed {
+            if let Subject::Clock(node) = label.subject {
+                clocks.insert(node, label.area.bounds());
+            }
+        }
+        let offending = content.offending_records();
+        for (position, node) in graph.nodes.iter().enumerate() {
+            let NodeKind::Mark(mark) = node.kind else {
+                continue;
+            };
+            let mark = &content.marks[mark];
+            let at = (node.x, self.placement.ys[position]);
+            let mut spot = MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue));
+            spot.is_faint = mark.is_faint;
+            spot.chip = mark.chip.clone().filter(|_| mark.bar.is_none());
+            spot.chip_height = CHIP_HEIGHT;
+
+            // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
+            for &id in mark.shared.iter().filter(|id| content.is_pinned(**id)) {
+                self.painter.owner = Some(ShapeOwner::Event(id));
+                self.painter.draw_anchor(at);
+            }
+            self.painter.owner = Some(ShapeOwner::Event(mark.id));
+            if mark.bar.is_some() {
+                self.draw_bar(mark, at.1);
+            } else {
+                self.painter.draw_mark(&spot);
+            }
+            let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
+            self.painter
+                .draw_rings(&spot, content.emphasis(&offending, &represents));
+            if let (Some(clock), Some(rect)) = (&mark.clock, clocks.get(&position)) {
+                // The lane would strike through the digits.
+                if self.layout.columns.lanes_under(rect.x, rect.right()) > 0 {
+                    let owner = self.painter.owner.take();
+                    self.painter
+                        .add(Shape::Fill(*rect), ColourRole::Paper, 0.85);
+                    let items = &mut self.painter.scene.items;
+                    let group = items
+                        .iter()
+                        .rev()
+                        .skip(1)
+                        .take_while(|item| item.part == owner)
+                        .count();
+                    let start = items.len() - group - 1;
+                    items[start..].rotate_right(1);
+                    self.painter.owner = owner;
+                }
+                self.painter.write_clock(*rect, clock, 1.0);
+            }
+            self.painter.owner = None;
+
+            if spot.chip.is_some() {
+                let area = self.painter.spot_rect(&spot);
+                self.painter.scene.ballots.push((area, mark.id));
+            }
+            self.painter.add_hitbox(mark.id, at, false);
+            for &id in &mark.shared {
+                self.painter.add_hitbox(id, at, true);
+            }
+        }
+    }
+
+    /// A closed round, with a dot for each process that took part. The large one decided it.
+    fn draw_bar(&mut self, mark: &Mark, y: f32) {
+        let Some((members, hue)) = &mark.bar else {
+            return;
+        };
+        let xs = &self.layout.columns.xs;
+        let left = xs[members[0]];
+        let right = xs[members[members.len() - 1]];
+        let area = Rect::around(
+            (f32::midpoint(left, right), y),
+            right - left + 18.0,
+            BAR_HEIGHT,
+        );
+        self.painter.add(
+            rounded_rect(area, BAR_HEIGHT / 2.0),
+            ColourRole::tint(*hue),
+            1.0,
+        );
+        let points = outline_points(area, BAR_HEIGHT / 2.0);
+        self.painter.add(
+            Shape::Path { points, width: 1.1 },
+            ColourRole::ink(*hue),
+            1.0,
+        );
+        for &lane in members {
+            let r = if lane == mark.lane { 3.7 } else { 2.2 };
+            self.painter.add(
+                Shape::Disc {
+                    at: (xs[lane], y),
+                    r,
+                },
+                ColourRole::ink(*hue),
+                1.0,
+            );
+        }
+        self.painter.scene.ballots.push((area, mark.id));
+    }
+
+    fn draw_labels(&mut self) {
+        let VerticalLayout { graph, columns, .. } = self.layout;
+        for label in &self.labels.placed {
+            match label.subject {
+                Subject::Tag(band) => {
+                    // The tag reaches its band, even if its text stands at the side.
+                    let band = &graph.bands[band];
+                    let text = label.area.bounds();
+                    let left = text.x.min(columns.xs[band.lane]);
+                    let right = text.right().max(columns.xs[band.lane]);
+                    let rect = Rect {
+                        x: left,
+                        w: right - left,
+                        ..text
+                    };
+                    self.add_to_background(rounded_rect(rect, 3.0), band_fill(band));
+                }
+                Subject::Arrow(link) => {
+                    let hitbox = graph.links[link].line.hitbox;
+                    let area = label.area;
+                    let end = |side: f32| {
+                        let reach = side * area.half.0;
+                        (
+                            area.centre.0 + reach * area.along.0,
+                            area.centre.1 + reach * area.along.1,
+                        )
+                    };
+                    self.painter.scene.labels.push(LabelHitbox {
+                        of: (hitbox.message, hitbox.copy),
+                        line: (end(-1.0), end(1.0)),
+                        half: area.half.1,
+                    });
+                }
+                Subject::Clock(_) | Subject::Note(_) | Subject::Other => {}
+            }
+            self.write_label(label);
+        }
+    }
+
+    /// Adds a shape behind all arrows and marks.
+    fn add_to_background(&mut self, shape: Shape, ink: ColourRole) {
+        self.painter.add(shape, ink, 1.0);
+        let items = &mut self.painter.scene.items;
+        let first = items
+            .iter()
+            .position(|item| item.part.is_some())
+            .unwrap_or(items.len() - 1);
+        items[first..].rotate_right(1);
+    }
+
+    fn write_label(&mut self, label: &Label) {
+        let Label { area, font, .. } = label;
+        let is_upright = area.along == (1.0, 0.0);
+        for (number, line) in label.lines.iter().enumerate() {
+            let from_middle = number as f32 - (label.lines.len() - 1) as f32 / 2.0;
+            let down = from_middle * TAG_LINE_PX + BASELINE * font.size;
+            let at = (
+                area.centre.0 - down * area.along.1,
+                area.centre.1 + down * area.along.0,
+            );
+            let along = (!is_upright).then_some(area.along);
+            let shape = font.centred().shape_along(at, along, line.clone());
+            self.painter.add(shape, font.ink, 1.0);
+        }
+    }
+
+    /// Writes a step's number, its time and its sentences.
+    fn draw_step(&mut self, number: usize) {
+        let VerticalLayout {
+            columns,
+            content,
+            rows,
+            ..
+        } = self.layout;
+        let row = &rows[number];
+        let Some(event) = row.event.filter(|_| content.view.excerpt.numbered) else {
+            return;
+        };
+        let lines = self.arrange_text(number);
+        let first_y = lines.first().map_or(
+            self.placement.row_edges[number] + FIRST_LINE_PX,
+            |(y, _)| *y,
+        );
+        let is_violation = |&id: &RecordId| self.layout.tells_violation(number, id);
+        let ink = match content.index.violations().iter().any(is_violation) {
+            true => ColourRole::Bad,
+            false => ColourRole::Text,
+        };
+        let centre = (columns.lanes_right + NUMBER_RADIUS + 3.0, first_y);
+        self.painter
+            .draw_number(centre, NUMBER_RADIUS, number + 1, ink);
+        if content.mark_of(event).is_none() {
+            self.locate_step(event, centre);
+        }
+
+        self.write_line((columns.text_left, first_y), &row.time, Font::MUTED);
+        for (position, (y, line)) in lines.into_iter().enumerate() {
+            let indent = if position == 0 { row.indent } else { 0.0 };
+            self.write_line((columns.text_left + indent, y), line, TEXT_FONT);
+        }
+    }
+
+    /// Gives the event of a step without a mark a group in an SVG file, among the nodes of its
+    /// time.
+    fn locate_step(&mut self, event: RecordId, number: Point) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let near = graph.node_near(content, event);
+        let y = near.map_or(self.placement.row_edges[0], |node| self.placement.ys[node]);
+        let later = graph.nodes.iter().zip(&self.placement.ys);
+        let at_us = content.trace.record(event).at_us;
+        let earlier = later.take_while(|(node, _)| node.at_us < at_us);
+        let at = (number.0, earlier.fold(y, |y, (_, other)| y.max(*other)));
+        self.painter.owner = Some(ShapeOwner::Event(event));
+        self.painter.draw_anchor(at);
+        self.painter.owner = None;
+        self.painter.add_hitbox(event, at, true);
+    }
+
+    fn write_line(&mut self, middle_left: Point, text: &str, font: Font) {
+        if !text.is_empty() {
+            let at = (middle_left.0, middle_left.1 + BASELINE * font.size);
+            self.painter.add(font.shape(at, text.into()), font.ink, 1.0);
+        }
+    }
+
+    /// The middle of each line of a row. Where there is room, a sentence moves down to its event.
+    fn arrange_text(&self, number: usize) -> Vec<(f32, &'a str)> {
+        let layout = self.layout;
+        let row = &layout.rows[number];
+        let top = self.placement.row_edges[number];
+        let bottom = self.placement.row_edges[number + 1];
+        let count = |paragraphs: &[Paragraph]| paragraphs.iter().map(|text| text.lines.len()).sum();
+        let paragraphs = if lines_height(count(&row.spread)) <= bottom - top + 0.1 {
+            &row.spread
+        } else {
+            std::slice::from_ref(&row.compact)
+        };
+
+        let mut lines = Vec::new();
+        let mut y = top + FIRST_LINE_PX;
+        for (position, paragraph) in paragraphs.iter().enumerate() {
+            let lowest = bottom - lines_height(count(&paragraphs[position..])) + FIRST_LINE_PX;
+            let node = layout.graph.node_near(&layout.content, paragraph.record);
+            let wanted = node.map_or(y, |node| self.placement.ys[node]).min(lowest);
+            // A smaller step would only look like uneven leading.
+            if position > 0 && wanted > y + 6.0 {
+                y = wanted;
+            }
+            for line in &paragraph.lines {
+                lines.push((y, line.as_str()));
+                y += LEADING;
+            }
+        }
+        lines
+    }
+
+    /// Sets the legend and the note.
+    fn describe(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let marks = content.marks.iter().filter(|mark| mark.bar.is_none());
+        let lines = Vec::from_iter(graph.links.iter().map(|link| link.line.clone()));
+        self.painter.scene.legend = content.legend(&DrawnSymbols {
+            kinds: marks.map(|mark| mark.kind).collect(),
+            lines: &lines,
+            bands: graph.bands.iter().map(|band| &*band.hint).collect(),
+        });
+
+        let mut remarks = Vec::new();
+        if !content.run.scenario().setup.is_always_holding() {
+            remarks.push("Not to scale.".into());
+        }
+        if content.marks.iter().any(|mark| mark.bar.is_some()) {
+            remarks.push("A bar is a round of messages between the marked processes.".into());
+        }
+        if lines.iter().any(|line| line.hitbox.in_flight) {
+            remarks.push("Arrows that end between lanes have not been received.".into());
+        }
+        if !graph.sides.is_empty() {
+            remarks.push("Shaded: cut off from the other lanes.".into());
+        }
+        let cuts = content.index.hints.cuts().iter();
+        remarks.extend(cuts.filter_map(|cut| cut.error.clone()));
+        if let Some(rule) = content.view.excerpt.eventual_violation {
+            let name = content.run.scenario().lab.spec().plain_name(rule);
+            remarks.push(format!("The rule “{name}” is violated in the end."));
+        }
+        remarks.extend(content.remarks_on_marks(self.labels.missing_clocks));
+        let hidden = content.hidden_things();
+        self.painter.scene.note = DiagramNote { remarks, hidden };
+    }
+}

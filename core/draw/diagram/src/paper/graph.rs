@@ -1,0 +1,591 @@
+//! What a vertical figure draws, in the order of the trace and without heights: nodes, and the
+//! arrows, bands and areas between them.
+
+use super::columns::Columns;
+use super::rows::Row;
+use crate::content::{Content, Mark, Transmission};
+use crate::index::BandStart;
+use crate::layout::footprint::Footprint;
+use crate::layout::{ArrowEnd, ArrowLine, MARK_RADIUS, chip_width};
+use crate::overview::StepDetail;
+use crate::overview::bands::merge_idle_bands;
+use crate::scene::{ArrowHitbox, Point, Rect};
+use crate::theme::ColourRole;
+use lightcone_trace::hints::{BandHint, BandShape, Hue, MessageHint, Stroke};
+use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_reason};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+pub(super) const CHIP_HEIGHT: f32 = 17.0;
+pub(super) const BAR_HEIGHT: f32 = 11.0;
+/// How far a bar reaches beyond its outer lanes.
+const BAR_OVERHANG: f32 = 9.0;
+const FOLD_HEIGHT: f32 = 20.0;
+/// The radius of a mark with a ring, and that of the cross of a loss.
+const RINGED_RADIUS: f32 = 10.5;
+const CROSS_RADIUS: f32 = 5.0;
+pub(super) const DOT_RADIUS: f32 = 2.4;
+/// An arrow that does not arrive stops this share of the lanes' distance before its receiver.
+const SHORTFALL: f32 = 0.36;
+const SHORTFALL_MAX_PX: f32 = 30.0;
+
+/// Orders the nodes of one record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Slot {
+    /// The line of a cut, just before the record.
+    Cut(usize),
+    Network,
+    Mark,
+    Lane(usize),
+    Loss,
+    Unreceived(MessageId),
+}
+
+/// Identifies a node, also in another layout of the same run.
+pub(crate) type NodeKey = (RecordId, Slot);
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum NodeKind {
+    /// By its position among the content's marks.
+    Mark(usize),
+    /// The strip of a repetition, by its position among the overview's sections.
+    Fold(usize),
+    Cross,
+    /// The end of an arrow at a record without a mark, such as a retransmission.
+    Dot,
+    /// The end of an arrow between lanes, or a change of band or a cut on one lane.
+    Point,
+    /// The start or the end of a partition.
+    Boundary,
+}
+
+pub(super) struct Node {
+    pub(super) key: NodeKey,
+    pub(super) kind: NodeKind,
+    pub(super) at_us: u64,
+    pub(super) row: usize,
+    /// Where its arrows end.
+    pub(super) x: f32,
+    /// What it covers at a height of 0; `None` if it is invisible.
+    shape: Option<Footprint>,
+    /// The lanes on which it takes room.
+    pub(super) lanes: Range<usize>,
+    /// The arrows that end here.
+    pub(super) incoming: Vec<usize>,
+    pub(super) has_outgoing: bool,
+}
+
+impl Node {
+    pub(super) fn footprint(&self, y: f32) -> Option<Footprint> {
+        let mut shape = self.shape?;
+        shape.centre.1 = y;
+        Some(shape)
+    }
+
+    /// Half the width and the height.
+    pub(super) fn half(&self) -> Point {
+        self.shape.map_or((0.0, 0.0), |shape| shape.half)
+    }
+}
+
+pub(super) struct Link {
+    pub(super) tail: usize,
+    pub(super) head: usize,
+    /// Its style and its label. Its points are set when it is drawn.
+    pub(super) line: ArrowLine,
+}
+
+/// The stretch between two nodes. `None` is the top or the bottom of the figure.
+pub(super) type Span = [Option<usize>; 2];
+
+pub(super) struct Band {
+    pub(super) lane: usize,
+    pub(super) span: Span,
+    pub(super) hint: Arc<BandHint>,
+}
+
+/// Neighbouring lanes on one side of a partition.
+pub(super) struct Side {
+    pub(super) lanes: Range<usize>,
+    pub(super) span: Span,
+    /// Its position among the sides that are marked, and their number.
+    pub(super) number: usize,
+    pub(super) count: usize,
+}
+
+/// A lab's cut, such as a snapshot.
+pub(super) struct Cut {
+    pub(super) label: String,
+    /// For each lane, the node at which the line crosses it, if the lane has reached the cut.
+    pub(super) crossings: Vec<Option<usize>>,
+}
+
+#[derive(Default)]
+pub(super) struct Graph {
+    pub(super) nodes: Vec<Node>,
+    pub(super) links: Vec<Link>,
+    pub(super) bands: Vec<Band>,
+    pub(super) sides: Vec<Side>,
+    pub(super) cuts: Vec<Cut>,
+}
+
+impl Graph {
+    pub(super) fn new(content: &Content, columns: &Columns, rows: &[Row]) -> Graph {
+        let mut builder = GraphBuilder {
+            content,
+            columns,
+            rows,
+            offending: content.offending_records(),
+            graph: Graph::default(),
+            by_key: BTreeMap::new(),
+        };
+        for position in 0..content.marks.len() {
+            builder.add_mark(position);
+        }
+        builder.add_folds();
+        for transmission in &content.arrows {
+            builder.add_transmission(transmission);
+        }
+        builder.add_unreceived_messages();
+        for lane in 0..content.lanes.all.len() {
+            builder.add_bands(lane);
+        }
+        builder.add_partitions();
+        builder.add_cuts();
+        builder.graph.sorted()
+    }
+
+    /// Puts the nodes into the order of their keys.
+    fn sorted(mut self) -> Graph {
+        let keys = Vec::from_iter(self.nodes.iter().map(|node| node.key));
+        self.nodes.sort_by_key(|node| node.key);
+        let renumber = |node: &mut usize| {
+            *node = self.nodes.partition_point(|other| other.key < keys[*node]);
+        };
+        for link in &mut self.links {
+            renumber(&mut link.tail);
+            renumber(&mut link.head);
+        }
+        let bands = self.bands.iter_mut().flat_map(|band| &mut band.span);
+        let sides = self.sides.iter_mut().flat_map(|side| &mut side.span);
+        let cuts = self.cuts.iter_mut().flat_map(|cut| &mut cut.crossings);
+        bands.chain(sides).chain(cuts).flatten().for_each(renumber);
+        self
+    }
+
+    /// The node that stands for a record: its mark or its cross, or else the last node before it.
+    pub(super) fn node_near(&self, content: &Content, id: RecordId) -> Option<usize> {
+        let id = content
+            .mark_of(id)
+            .map_or(id, |mark| content.marks[mark].id);
+        let after = self.nodes.partition_point(|node| node.key.0 <= id);
+        after.checked_sub(1)
+    }
+}
+
+struct GraphBuilder<'a> {
+    content: &'a Content<'a>,
+    columns: &'a Columns,
+    rows: &'a [Row],
+    offending: Vec<RecordId>,
+    graph: Graph,
+    by_key: BTreeMap<NodeKey, usize>,
+}
+
+impl GraphBuilder<'_> {
+    /// Returns the node with this key, which is added if it is new.
+    fn add_node(
+        &mut self,
+        key: NodeKey,
+        kind: NodeKind,
+        x: f32,
+        lanes: Range<usize>,
+        shape: Option<Footprint>,
+    ) -> usize {
+        *self.by_key.entry(key).or_insert_with(|| {
+            self.graph.nodes.push(Node {
+                key,
+                kind,
+                at_us: self.content.trace.record(key.0).at_us,
+                row: self.rows.partition_point(|row| row.first <= key.0) - 1,
+                x,
+                shape,
+                lanes,
+                incoming: Vec::new(),
+                has_outgoing: false,
+            });
+            self.graph.nodes.len() - 1
+        })
+    }
+
+    fn add_point(&mut self, key: NodeKey, lane: usize) -> usize {
+        let x = self.columns.xs[lane];
+        self.add_node(key, NodeKind::Point, x, lane..lane + 1, None)
+    }
+
+    /// The rectangle across some lanes.
+    fn across(&self, lanes: &Range<usize>, overhang: f32, height: f32) -> Footprint {
+        let left = self.columns.xs[lanes.start];
+        let right = self.columns.xs[lanes.end - 1];
+        let middle = (f32::midpoint(left, right), 0.0);
+        Footprint::of_rect(Rect::around(middle, right - left + 2.0 * overhang, height))
+    }
+
+    fn add_mark(&mut self, position: usize) {
+        let mark = &self.content.marks[position];
+        let x = self.columns.xs[mark.lane];
+        let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
+        let emphasis = self.content.emphasis(&self.offending, &represents);
+        let ring = if emphasis.has_ring() { 5.0 } else { 0.0 };
+        let mut lanes = mark.lane..mark.lane + 1;
+        let shape = if let Some((members, _)) = &mark.bar {
+            lanes = members[0]..members[members.len() - 1] + 1;
+            self.across(&lanes, BAR_OVERHANG, BAR_HEIGHT)
+                .padded(0.0, ring)
+        } else if let Some(text) = &mark.chip {
+            let chip = Rect::around((x, 0.0), chip_width(text), CHIP_HEIGHT);
+            Footprint::of_rect(chip.padded(ring, ring))
+        } else if emphasis.has_ring() {
+            Footprint::disc((x, 0.0), RINGED_RADIUS)
+        } else {
+            Footprint::disc((x, 0.0), mark_radius(mark))
+        };
+        let kind = NodeKind::Mark(position);
+        self.add_node((mark.id, Slot::Mark), kind, x, lanes, Some(shape));
+    }
+
+    fn add_folds(&mut self) {
+        let lanes = 0..self.content.lanes.all.len();
+        let Some(plan) = self
+            .content
+            .view
+            .overview
+            .as_ref()
+            .filter(|_| !lanes.is_empty())
+        else {
+            return;
+        };
+        for (position, section) in plan.sections.iter().enumerate() {
+            if section.detail == StepDetail::Folded && self.content.records.contains(&section.first)
+            {
+                let strip = self.across(&lanes, 2.0 * BAR_OVERHANG, FOLD_HEIGHT);
+                let key = (section.first, Slot::Network);
+                let kind = NodeKind::Fold(position);
+                self.add_node(key, kind, strip.centre.0, lanes.clone(), Some(strip));
+            }
+        }
+    }
+
+    /// The mark of a record, or else a point on a lane. A record before the figure is at its start.
+    fn end_of_arrow(&mut self, id: RecordId, lane: usize) -> usize {
+        match self.content.mark_of(id) {
+            Some(mark) => self.by_key[&(self.content.marks[mark].id, Slot::Mark)],
+            None => {
+                let earliest = self.content.records.start.saturating_sub(1);
+                let key = (id.max(earliest), Slot::Lane(lane));
+                let x = self.columns.xs[lane];
+                let dot = Some(Footprint::disc((x, 0.0), DOT_RADIUS));
+                self.add_node(key, NodeKind::Dot, x, lane..lane + 1, dot)
+            }
+        }
+    }
+
+    /// Where an arrow stops that does not reach its receiver.
+    fn short_of(&self, sender: usize, receiver: usize) -> f32 {
+        let gap = (SHORTFALL * self.columns.pitch).min(SHORTFALL_MAX_PX);
+        let tracks = self.content.lanes.tracks_around(receiver);
+        if sender < tracks.start {
+            self.columns.xs[tracks.start] - gap
+        } else {
+            self.columns.xs[tracks.end - 1] + gap
+        }
+    }
+
+    fn add_transmission(&mut self, drawn: &Transmission) {
+        let arrow = drawn.arrow;
+        let [sender, receiver] = drawn.lanes;
+        let records = &self.content.records;
+        if drawn.start >= records.end || arrow.end < records.start {
+            return;
+        }
+        let tail = self.end_of_arrow(drawn.start, sender);
+        let mut line = self.styled_line(arrow.message, arrow.copy, &drawn.hint);
+        line.hitbox.origin = arrow.origin;
+        line.hitbox.link = arrow.link;
+        line.wordings = self.content.wordings_of(drawn);
+        // Along an axis, the box at one of its ends would say what the arrow carries.
+        if line.wordings.is_empty()
+            && !arrow.link
+            && drawn.lanes.iter().any(|&lane| self.has_boxes(lane))
+        {
+            line.wordings = vec![self.content.run.display_message_label(arrow.message)];
+        }
+        if arrow.link {
+            line.dash = Some((1.5, 3.0));
+        }
+        if arrow.end >= records.end {
+            return self.add_unreceived(tail, drawn.lanes, line);
+        }
+
+        line.hitbox.end = Some(arrow.end);
+        let end = self.content.trace.record(arrow.end);
+        let head = if end.kind == RecordKind::Drop {
+            line.end = ArrowEnd::Lost;
+            let (x, lanes) = match drop_reason(end) {
+                DropReason::Crashed => (self.columns.xs[receiver], receiver..receiver + 1),
+                _ => (self.short_of(sender, receiver), 0..0),
+            };
+            let cross = Some(Footprint::disc((x, 0.0), CROSS_RADIUS));
+            self.add_node((arrow.end, Slot::Loss), NodeKind::Cross, x, lanes, cross)
+        } else {
+            let head = self.end_of_arrow(arrow.end, receiver);
+            let radius = self.graph.nodes[head].half().1.min(MARK_RADIUS);
+            line.end = ArrowEnd::Head(radius + 0.8);
+            head
+        };
+        self.add_link(Link { tail, head, line });
+    }
+
+    fn has_boxes(&self, lane: usize) -> bool {
+        let Content {
+            index,
+            lanes,
+            records,
+            ..
+        } = self.content;
+        let mut bands = index
+            .hints
+            .lane_bands(&lanes.all[lane], records)
+            .iter()
+            .flat_map(|start| &start.band);
+        bands
+            .next()
+            .is_some_and(|band| band.shape == BandShape::Solid)
+    }
+
+    fn add_unreceived_messages(&mut self) {
+        for message in self.content.unreceived_messages() {
+            let tail = self.end_of_arrow(message.send, message.lanes[0]);
+            let mut line = self.styled_line(message.id, 1, message.hint);
+            line.hitbox.origin = message.send;
+            self.add_unreceived(tail, message.lanes, line);
+        }
+    }
+
+    fn add_unreceived(&mut self, tail: usize, lanes: [usize; 2], mut line: ArrowLine) {
+        line.hitbox.in_flight = true;
+        line.dash = Some((4.0, 3.0));
+        let key = (
+            self.graph.nodes[tail].key.0,
+            Slot::Unreceived(line.hitbox.message),
+        );
+        let x = self.short_of(lanes[0], lanes[1]);
+        let head = self.add_node(key, NodeKind::Point, x, 0..0, None);
+        self.add_link(Link { tail, head, line });
+    }
+
+    fn styled_line(&self, message: MessageId, copy: u16, hint: &MessageHint) -> ArrowLine {
+        let is_delayed = self.content.index.delayed().contains(&(message, copy));
+        let stroke = if is_delayed {
+            Stroke::Strong
+        } else {
+            hint.stroke
+        };
+        ArrowLine {
+            hitbox: ArrowHitbox {
+                message,
+                copy,
+                ..ArrowHitbox::default()
+            },
+            ink: ColourRole::ink(hint.hue),
+            dash: (copy > 1).then_some((7.0, 3.0)),
+            is_heavy: is_delayed,
+            wordings: self.content.message_wordings(message, copy, hint),
+            ..ArrowLine::along(&[(0.0, 0.0); 2], ArrowEnd::Head(0.0), stroke)
+        }
+    }
+
+    fn add_link(&mut self, link: Link) {
+        // A process's message to itself may end at the mark from which it starts.
+        if self.graph.nodes[link.tail].key < self.graph.nodes[link.head].key {
+            self.graph.nodes[link.head]
+                .incoming
+                .push(self.graph.links.len());
+            self.graph.nodes[link.tail].has_outgoing = true;
+            self.graph.links.push(link);
+        }
+    }
+
+    fn add_bands(&mut self, lane: usize) {
+        let content = self.content;
+        let row = &content.lanes.all[lane];
+        if row.is_thin {
+            return;
+        }
+        let starts = merge_idle_bands(content.index.hints.lane_bands(row, &content.records));
+        let mut changes: Vec<(Option<usize>, Option<Arc<BandHint>>)> = Vec::new();
+        for (position, start) in starts.iter().enumerate() {
+            let next = starts.get(position + 1);
+            if next.is_some_and(|next| self.is_instant(start, next, lane)) {
+                continue;
+            }
+            let node = self.start_of_band(start.record, lane);
+            // Of several changes at one node, only the last can be seen.
+            changes.pop_if(|(previous, _)| *previous == node);
+            if changes.last().is_none_or(|(_, hint)| *hint != start.band) {
+                changes.push((node, start.band.clone()));
+            }
+        }
+        for (position, (from, hint)) in changes.iter().enumerate() {
+            let to = changes.get(position + 1).and_then(|(node, _)| *node);
+            if let Some(hint) = hint {
+                self.graph.bands.push(Band {
+                    lane,
+                    span: [*from, to],
+                    hint: Arc::clone(hint),
+                });
+            }
+        }
+    }
+
+    /// Whether a state ends at the time at which it began. A cache line's states count even then,
+    /// if marks of their own begin them, because all accesses may happen at one instant.
+    fn is_instant(&self, start: &BandStart, next: &BandStart, lane: usize) -> bool {
+        let [from_us, to_us] = [start, next].map(|at| self.content.time_of(at.record));
+        let [first, second] = [start, next].map(|at| self.mark_causing(at.record, lane));
+        let is_letter = start.band.as_deref().is_some_and(is_letter);
+        from_us == to_us && (!is_letter || first.is_none() || first == second)
+    }
+
+    /// The mark on a lane whose handler has written a record.
+    fn mark_causing(&self, id: RecordId, lane: usize) -> Option<usize> {
+        let marks = &self.content.marks;
+        let first = marks.partition_point(|mark| mark.step.end <= id);
+        let handler = marks[first..]
+            .iter()
+            .take_while(|mark| mark.step.start <= id);
+        let mut found = None;
+        for (position, mark) in (first..).zip(handler) {
+            let is_on_lane = match &mark.bar {
+                Some((members, _)) => members.contains(&lane),
+                None => mark.lane == lane,
+            };
+            if is_on_lane && (found.is_none() || mark.id <= id) {
+                found = Some(position);
+            }
+        }
+        found
+    }
+
+    /// `None` for the state with which the figure begins.
+    fn start_of_band(&mut self, id: RecordId, lane: usize) -> Option<usize> {
+        let content = self.content;
+        if let Some(mark) = self.mark_causing(id, lane) {
+            return Some(self.by_key[&(content.marks[mark].id, Slot::Mark)]);
+        }
+        let first_mark = content.marks.first().map_or(RecordId::MAX, |mark| mark.id);
+        let first_step = self.rows[0].event.unwrap_or(RecordId::MAX);
+        if id < content.records.start || id < first_mark.min(first_step) {
+            return None;
+        }
+        let fold = content
+            .view
+            .overview
+            .as_ref()
+            .and_then(|plan| plan.fold_at(id));
+        let strip = fold.and_then(|fold| self.by_key.get(&(fold.first, Slot::Network)));
+        strip
+            .copied()
+            .or_else(|| Some(self.add_point((id, Slot::Lane(lane)), lane)))
+    }
+
+    fn add_partitions(&mut self) {
+        let content = self.content;
+        for &id in content.index.changes() {
+            let sides = content.marked_sides(id);
+            if sides.is_empty() || id >= content.records.end {
+                continue;
+            }
+            let end = content.end_of_partition(id);
+            if end.is_some_and(|end| end < content.records.start) {
+                continue;
+            }
+            let span = [Some(id), end].map(|id| {
+                let id = id.filter(|id| content.records.contains(id))?;
+                Some(self.add_node((id, Slot::Network), NodeKind::Boundary, 0.0, 0..0, None))
+            });
+            for (number, members) in sides.iter().enumerate() {
+                for lanes in self.neighbouring_lanes(members) {
+                    self.graph.sides.push(Side {
+                        lanes,
+                        span,
+                        number,
+                        count: sides.len(),
+                    });
+                }
+            }
+        }
+    }
+
+    /// The lanes of some processes, joined where they lie side by side.
+    fn neighbouring_lanes(&self, members: &[NodeId]) -> Vec<Range<usize>> {
+        let mut ranges: Vec<Range<usize>> = Vec::new();
+        for (position, lane) in self.content.lanes.all.iter().enumerate() {
+            if !members.contains(&lane.node) {
+                continue;
+            }
+            match ranges.last_mut() {
+                Some(range) if range.end == position => range.end += 1,
+                _ => ranges.push(position..position + 1),
+            }
+        }
+        ranges
+    }
+
+    fn add_cuts(&mut self) {
+        let content = self.content;
+        for cut in content
+            .index
+            .hints
+            .cuts()
+            .iter()
+            .filter(|cut| cut.error.is_none())
+        {
+            let mut crossings = Vec::new();
+            for (position, lane) in content.lanes.all.iter().enumerate() {
+                let outside = cut.first_outside.get(&lane.node).copied();
+                let outside = outside.filter(|id| content.records.contains(id));
+                crossings.push(outside.map(|id| {
+                    let id = content
+                        .mark_of(id)
+                        .map_or(id, |mark| content.marks[mark].id);
+                    self.add_point((id, Slot::Cut(position)), position)
+                }));
+            }
+            let label = cut.label.clone();
+            self.graph.cuts.push(Cut { label, crossings });
+        }
+    }
+}
+
+fn mark_radius(mark: &Mark) -> f32 {
+    match mark.kind {
+        RecordKind::Send | RecordKind::Receive => MARK_RADIUS + 0.3,
+        // The corners of a diamond or a cross reach further.
+        _ => MARK_RADIUS * 1.55,
+    }
+}
+
+impl Band {
+    /// An idle state gets its word only if there is room to spare.
+    pub(super) fn needs_tag(&self) -> bool {
+        !self.hint.wordings.is_empty() && (self.hint.hue != Hue::Grey || is_letter(&self.hint))
+    }
+}
+
+fn is_letter(band: &BandHint) -> bool {
+    band.wordings
+        .last()
+        .is_some_and(|word| word.chars().count() == 1)
+}

@@ -1,0 +1,762 @@
+//! Finds a free place for each word among the lanes. Those that can move least choose first:
+//! clocks, then the tags of states, and then the labels of arrows.
+//!
+//! A word never covers anything. If it has no place, it is reported, so that the repair can make
+//! room.
+
+use super::VerticalLayout;
+use super::columns::{Columns, NUMBER_RADIUS};
+use super::graph::{Band, Link, NodeKind, Span};
+use super::placement::Placement;
+use super::rows::FIRST_LINE_PX;
+use crate::Orientation;
+use crate::layout::footprint::{Footprint, FootprintIndex};
+use crate::layout::geometry::{direction, distance, distance_to_segment, lerp};
+use crate::layout::{ArrowEnd, Font, SMALL_FONT};
+use crate::scene::Point;
+use crate::theme::ColourRole;
+use lightcone_trace::RecordKind;
+use lightcone_trace::hints::{Hue, Stroke};
+
+pub(super) const CLOCK_FONT: f32 = 13.0;
+pub(super) const TAG_LINE_PX: f32 = 12.5;
+pub(super) const BAND_WIDTH: f32 = 11.0;
+const TAG_PADDING: f32 = 3.5;
+/// A tag beside its band stays this far from the next band.
+const SIDE_TAG_CLEARANCE: f32 = 8.0;
+/// A longer tag gives way to a shorter wording, since the sentences say the rest.
+const TAG_LENGTH_PX: f32 = 105.0;
+/// A narrower text is never split into two lines.
+const SPLIT_WIDTH_MIN: f32 = 52.0;
+/// A label follows an arrow that is flatter than 30°.
+const FLAT_SINE_MAX: f32 = 0.5;
+/// Where along its arrow a label may be, best first.
+const ARROW_SHARES: [f32; 9] = [0.5, 0.42, 0.58, 0.33, 0.67, 0.25, 0.75, 0.17, 0.83];
+/// The number of a group's arrows that its label tries.
+const ARROWS_TRIED: usize = 4;
+
+// Prices of a place, in about the pixels of height that avoiding them is worth.
+const SHORTER_WORDING: f32 = 14.0;
+/// For each pixel.
+const LONG_TAG: f32 = 0.45;
+const SECOND_LINE: f32 = 5.0;
+const TAG_OVER_LANE: f32 = 22.0;
+const TEXT_OVER_LANE: f32 = 3.0;
+/// The prices of leaving a word out: a clock, another that the figure needs, and a minor one.
+const MISSING_CLOCK: f32 = 200.0;
+const MISSING_WORD: f32 = 70.0;
+const MISSING_MINOR_WORD: f32 = 14.0;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Subject {
+    /// By their positions among the nodes.
+    Clock(usize),
+    Note(usize),
+    /// By its position among the bands.
+    Tag(usize),
+    /// By its position among the links.
+    Arrow(usize),
+    Other,
+}
+
+#[derive(Clone)]
+pub(super) struct Label {
+    pub(super) subject: Subject,
+    pub(super) area: Footprint,
+    pub(super) lines: Vec<String>,
+    pub(super) font: Font,
+}
+
+/// A word that has no place, or a poor one.
+pub(super) struct Fault {
+    pub(super) cost: f32,
+    /// The nodes that may make room if they move down. The first one gives the row.
+    pub(super) movers: Vec<usize>,
+}
+
+#[derive(Default)]
+pub(super) struct Labels {
+    pub(super) placed: Vec<Label>,
+    pub(super) faults: Vec<Fault>,
+    /// The dotted lines from violations to their steps.
+    pub(super) leaders: Vec<[Point; 3]>,
+    pub(super) missing_clocks: u32,
+    /// The words that the figure needs: (written, all).
+    pub(super) needed: (u32, u32),
+}
+
+/// One way to write a text.
+struct Form {
+    price: f32,
+    lines: Vec<String>,
+    width: f32,
+    height: f32,
+}
+
+/// A possible place for one of a label's forms.
+struct Place {
+    price: f32,
+    form: usize,
+    area: Footprint,
+    subject: Subject,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Obstacle {
+    Node(usize),
+    Link(usize),
+    Other,
+}
+
+/// Each wording on one line and, if it is long, on two.
+fn forms_of(wordings: &[String], font: Font) -> Vec<Form> {
+    let mut forms = Vec::new();
+    for (shortening, text) in wordings.iter().enumerate() {
+        let text = text.replace(char::is_control, " ");
+        let mut add = |price: f32, lines: Vec<String>| {
+            forms.push(Form {
+                price: price + SHORTER_WORDING * shortening as f32,
+                width: lines
+                    .iter()
+                    .fold(0.0, |widest, line| font.width(line).max(widest)),
+                height: TAG_LINE_PX * lines.len() as f32 - 0.5,
+                lines,
+            });
+        };
+        if font.width(&text) > SPLIT_WIDTH_MIN
+            && let Some(halves) = halves(&text)
+        {
+            add(SECOND_LINE, halves);
+        }
+        add(0.0, vec![text]);
+    }
+    forms
+}
+
+/// Splits a text at the space that is nearest to its middle.
+fn halves(text: &str) -> Option<Vec<String>> {
+    let spaces = text.match_indices(' ').map(|(at, _)| at);
+    let space = spaces.min_by_key(|at| (2 * at).abs_diff(text.len()))?;
+    Some(vec![text[..space].into(), text[space + 1..].into()])
+}
+
+fn tag_font(band: &Band) -> Font {
+    match band.hint.hue {
+        Hue::Grey => Font::MUTED,
+        hue => Font::SMALL.bold().in_hue(hue),
+    }
+}
+
+/// The lines that a band's tag needs at least, if it is to stay off the neighbouring lanes.
+pub(super) fn tag_lines(band: &Band, columns: &Columns) -> usize {
+    let shortest = band.hint.wordings.last().map_or("", String::as_str);
+    let is_wide = tag_font(band).width(shortest) > 2.0 * (columns.pitch - BAND_WIDTH);
+    1 + usize::from(is_wide && shortest.contains(' '))
+}
+
+impl VerticalLayout<'_> {
+    pub(super) fn label(&self, placement: &Placement) -> Labels {
+        let mut labeller = Labeller {
+            layout: self,
+            placement,
+            obstacles: FootprintIndex::new(Orientation::Down),
+            labels: Labels::default(),
+        };
+        labeller.add_obstacles();
+        labeller.add_leaders();
+        labeller.place_clocks();
+        labeller.place_tags(|band| band.span[0].is_none() || band.needs_tag());
+        let groups = labeller.arrow_groups();
+        labeller.place_arrow_labels(&groups, true);
+        labeller.place_notes();
+        labeller.place_names_of_areas();
+        labeller.place_arrow_labels(&groups, false);
+        labeller.place_tags(|band| band.span[0].is_some() && !band.needs_tag());
+        labeller.labels
+    }
+
+    /// The heights at which a span starts and ends.
+    pub(super) fn span_ys(&self, placement: &Placement, span: Span) -> [f32; 2] {
+        let top = span[0].map_or(self.columns.top, |node| placement.ys[node]);
+        let bottom = span[1].map_or(placement.bottom(), |node| placement.ys[node]);
+        [top, bottom.max(top)]
+    }
+
+    /// The line of a cut, which is broken at the lanes that have not reached it.
+    pub(super) fn cut_lines(&self, placement: &Placement, cut: usize) -> Vec<[Point; 2]> {
+        let reach = (0.25 * self.columns.pitch).min(16.0);
+        let mut lines = Vec::new();
+        for part in self.graph.cuts[cut].crossings.split(Option::is_none) {
+            let mut points = Vec::new();
+            for &node in part.iter().flatten() {
+                let x = self.graph.nodes[node].x;
+                points.extend([x - reach, x + reach].map(|x| (x, placement.ys[node])));
+            }
+            lines.extend(points.windows(2).map(|pair| [pair[0], pair[1]]));
+        }
+        lines
+    }
+}
+
+struct Labeller<'a> {
+    layout: &'a VerticalLayout<'a>,
+    placement: &'a Placement,
+    obstacles: FootprintIndex<Obstacle>,
+    labels: Labels,
+}
+
+impl Labeller<'_> {
+    fn point_of(&self, node: usize) -> Point {
+        (self.layout.graph.nodes[node].x, self.placement.ys[node])
+    }
+
+    fn add_obstacles(&mut self) {
+        let graph = &self.layout.graph;
+        for (position, node) in graph.nodes.iter().enumerate() {
+            if let Some(footprint) = node.footprint(self.placement.ys[position]) {
+                self.obstacles.insert(footprint, Obstacle::Node(position));
+            }
+        }
+        for (position, path) in self.placement.paths.iter().enumerate() {
+            let line = &graph.links[position].line;
+            let width = if line.is_heavy { 4.0 } else { 2.4 };
+            for piece in path.windows(2) {
+                let footprint = Footprint::of_segment(piece[0], piece[1], width);
+                self.obstacles.insert(footprint, Obstacle::Link(position));
+            }
+            if let (ArrowEnd::Head(gap), [.., before, end]) = (line.end, path.as_slice()) {
+                let (dx, dy) = direction(*before, *end);
+                let middle = (end.0 - dx * (gap + 5.0), end.1 - dy * (gap + 5.0));
+                self.obstacles
+                    .insert(Footprint::disc(middle, 6.0), Obstacle::Link(position));
+            }
+        }
+        for cut in 0..graph.cuts.len() {
+            for [from, to] in self.layout.cut_lines(self.placement, cut) {
+                self.obstacles
+                    .insert(Footprint::of_segment(from, to, 3.0), Obstacle::Other);
+            }
+        }
+    }
+
+    /// Joins the event that completes each violation to the number of the step that tells it.
+    fn add_leaders(&mut self) {
+        let VerticalLayout {
+            content,
+            graph,
+            columns,
+            rows,
+            ..
+        } = self.layout;
+        for violation in content.run.violations() {
+            let row = rows.partition_point(|row| row.first <= violation.id) - 1;
+            let offending = violation
+                .events
+                .last()
+                .filter(|id| content.mark_of(**id).is_some());
+            let node = offending.and_then(|id| graph.node_near(content, *id));
+            let (Some(node), true) = (node, self.layout.tells_violation(row, violation.id)) else {
+                continue;
+            };
+            let (x, y) = self.point_of(node);
+            let number = (
+                columns.lanes_right + 2.0,
+                self.placement.row_edges[row] + FIRST_LINE_PX,
+            );
+            let start = (x + graph.nodes[node].half().1 + 1.0, y);
+            let bend = ((columns.lanes_right - 2.0 * NUMBER_RADIUS).max(start.0), y);
+            if !self.labels.leaders.contains(&[start, bend, number]) {
+                self.labels.leaders.push([start, bend, number]);
+                self.obstacles
+                    .insert(Footprint::of_segment(start, bend, 1.0), Obstacle::Other);
+            }
+        }
+    }
+
+    fn is_free(&self, area: &Footprint) -> bool {
+        let bounds = area.bounds();
+        bounds.x >= 0.5
+            && bounds.right() <= self.layout.columns.lanes_right + 1.0
+            && bounds.y >= self.layout.columns.top
+            && bounds.bottom() <= self.placement.bottom()
+            && !self.obstacles.any_overlapping(area, |_, _| true)
+    }
+
+    /// Whether the reader would take a text for that of its own subject.
+    fn is_unambiguous(&self, place: &Place) -> bool {
+        match place.subject {
+            Subject::Clock(node) | Subject::Note(node) => self.is_nearest_mark(&place.area, node),
+            Subject::Arrow(link) => self.is_nearest_arrow(&place.area, link),
+            Subject::Tag(_) | Subject::Other => true,
+        }
+    }
+
+    /// Measured from both the text's edge and its middle.
+    fn is_nearest_mark(&self, area: &Footprint, node: usize) -> bool {
+        let own = self.point_of(node);
+        let from_edge = area.distance_to(own);
+        let from_middle = distance(area.centre, own);
+        let surroundings = area.padded(from_middle, from_middle);
+        !self
+            .obstacles
+            .any_overlapping(&surroundings, |other, obstacle| {
+                matches!(obstacle, Obstacle::Node(other) if other != node)
+                    && (area.distance_to(other.centre) < from_edge + 1.0
+                        || distance(area.centre, other.centre) < from_middle)
+            })
+    }
+
+    /// Arrows with the same label do not matter.
+    fn is_nearest_arrow(&self, area: &Footprint, link: usize) -> bool {
+        let links = &self.layout.graph.links;
+        let distance_to = |link: usize| {
+            let pieces = self.placement.paths[link].windows(2);
+            let distances =
+                pieces.map(|piece| distance_to_segment(area.centre, piece[0], piece[1]));
+            distances.fold(f32::MAX, f32::min)
+        };
+        let own = distance_to(link);
+        let surroundings = Footprint::disc(area.centre, own);
+        !self
+            .obstacles
+            .any_overlapping(&surroundings, |_, obstacle| {
+                matches!(obstacle, Obstacle::Link(other)
+                if links[other].line.wordings != links[link].line.wordings
+                    && distance_to(other) < own)
+            })
+    }
+
+    /// Takes the cheapest free place. Returns whether there was one.
+    fn choose(
+        &mut self,
+        mut places: Vec<Place>,
+        forms: &[Form],
+        font: Font,
+        mut fault: Fault,
+    ) -> bool {
+        places.sort_by(|a, b| a.price.total_cmp(&b.price));
+        let cheapest = places.first().map_or(0.0, |place| place.price);
+        let mut places = places.into_iter();
+        let found = places.find(|place| self.is_free(&place.area) && self.is_unambiguous(place));
+        if let Some(place) = &found {
+            // A poor place is a smaller fault than none.
+            fault.cost = (place.price - cheapest).min(0.5 * fault.cost);
+            // A tag has its own padding.
+            let gap = if matches!(place.subject, Subject::Tag(_)) {
+                1.0
+            } else {
+                2.5
+            };
+            self.obstacles
+                .insert(place.area.padded(gap, 0.0), Obstacle::Other);
+            self.labels.placed.push(Label {
+                subject: place.subject,
+                area: place.area,
+                lines: forms[place.form].lines.clone(),
+                font,
+            });
+        }
+        if fault.cost > 0.0 && !fault.movers.is_empty() {
+            self.labels.faults.push(fault);
+        }
+        found.is_some()
+    }
+
+    fn count_needed(&mut self, is_written: bool) {
+        self.labels.needed.0 += u32::from(is_written);
+        self.labels.needed.1 += 1;
+    }
+
+    /// A node, the next one on its lane, and the next of all.
+    fn movers_around(&self, node: usize) -> Vec<usize> {
+        let nodes = &self.layout.graph.nodes;
+        let lane = nodes[node].lanes.start;
+        let mut later = (node + 1..nodes.len()).take(12);
+        let mut movers = vec![node];
+        movers.extend(
+            later
+                .clone()
+                .find(|next| nodes[*next].lanes.contains(&lane)),
+        );
+        movers.extend(later.next());
+        movers.dedup();
+        movers
+    }
+
+    fn lanes_under(&self, area: &Footprint) -> f32 {
+        let bounds = area.bounds().padded(BAND_WIDTH / 2.0, 0.0);
+        self.layout.columns.lanes_under(bounds.x, bounds.right()) as f32
+    }
+
+    /// The places to the left and right of a node. The outer side is better, as no arrow is there.
+    fn places_beside(&self, node: usize, forms: &[Form], subject: Subject) -> Vec<Place> {
+        let (x, y) = self.point_of(node);
+        let reach = self.layout.graph.nodes[node].half().0.max(BAND_WIDTH / 2.0) + 2.5;
+        let outwards = (x - self.layout.columns.lanes_right / 2.0).signum();
+        let mut places = Vec::new();
+        for (number, form) in forms.iter().enumerate() {
+            let sides = [0.0, 11.0, 24.0]
+                .into_iter()
+                .flat_map(|gap| [(outwards, gap), (-outwards, gap)]);
+            for (side, gap) in sides {
+                for dy in [0.0, -4.0, 4.0, -8.0, 8.0, -11.0, 11.0, -14.0, 14.0_f32] {
+                    let centre = (x + side * (reach + gap + form.width / 2.0), y + dy);
+                    let area = Footprint::rotated(centre, (1.0, 0.0), form.width, form.height);
+                    let price = 0.5 * dy.abs() + gap + f32::from(side != outwards);
+                    places.push(Place {
+                        price: form.price + price + 3.0 * TEXT_OVER_LANE * self.lanes_under(&area),
+                        form: number,
+                        area,
+                        subject,
+                    });
+                }
+            }
+        }
+        places
+    }
+
+    fn place_clocks(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        for (position, node) in graph.nodes.iter().enumerate() {
+            let NodeKind::Mark(mark) = node.kind else {
+                continue;
+            };
+            let Some(clock) = &content.marks[mark].clock else {
+                continue;
+            };
+            let forms = [Form {
+                price: 0.0,
+                lines: Vec::new(),
+                width: clock.width(),
+                height: clock.size + 0.5,
+            }];
+            let places = self.places_beside(position, &forms, Subject::Clock(position));
+            let fault = Fault {
+                cost: MISSING_CLOCK,
+                movers: self.movers_around(position),
+            };
+            if !self.choose(places, &forms, Font::MUTED, fault) {
+                self.labels.missing_clocks += 1;
+            }
+        }
+    }
+
+    fn place_tags(&mut self, is_due: fn(&Band) -> bool) {
+        for (position, band) in self.layout.graph.bands.iter().enumerate() {
+            if !is_due(band) || band.hint.wordings.is_empty() {
+                continue;
+            }
+            let font = tag_font(band);
+            let forms = forms_of(&band.hint.wordings, font);
+            let mut places = Vec::new();
+            for (number, form) in forms.iter().enumerate() {
+                self.add_tag_places(position, form, number, &mut places);
+            }
+            let mut movers = band.span[0].map_or(Vec::new(), |node| self.movers_around(node));
+            movers.extend(band.span[1].filter(|end| !movers.contains(end)));
+            let cost = if band.needs_tag() {
+                MISSING_WORD
+            } else {
+                MISSING_MINOR_WORD
+            };
+            let is_written = self.choose(places, &forms, font, Fault { cost, movers });
+            if band.needs_tag() {
+                self.count_needed(is_written);
+            }
+        }
+    }
+
+    /// On the band or at one of its sides, as near to its start as possible.
+    fn add_tag_places(&self, position: usize, form: &Form, number: usize, places: &mut Vec<Place>) {
+        let VerticalLayout {
+            graph,
+            columns,
+            content,
+            ..
+        } = self.layout;
+        let band = &graph.bands[position];
+        let [top, bottom] = self.layout.span_ys(self.placement, band.span);
+        let x = columns.xs[band.lane];
+        let below_mark = band.span[0].map_or(0.0, |node| graph.nodes[node].half().1) + 0.5;
+        // The first states of all lanes stand side by side.
+        let padding = if band.span[0].is_some() {
+            TAG_PADDING
+        } else {
+            0.5
+        };
+        let width = (form.width + 2.0 * padding).max(BAND_WIDTH + 3.0);
+        let length: f32 = form
+            .lines
+            .iter()
+            .map(|line| tag_font(band).width(line))
+            .sum();
+        let length_price = LONG_TAG * (length - TAG_LENGTH_PX).max(0.0);
+        let height = form.height + 1.0;
+        // Beside an inner track, a tag would belong to its neighbour just as well.
+        let tracks = content.lanes.tracks_around(band.lane);
+        let sides = [
+            (0.0, true),
+            (1.0, band.lane + 1 == tracks.end && band.span[0].is_some()),
+            (-1.0, band.lane == tracks.start && band.span[0].is_some()),
+        ];
+        for (side, _) in sides.into_iter().filter(|(_, is_allowed)| *is_allowed) {
+            let mut centre_x = x + side * (width / 2.0 + BAND_WIDTH / 2.0 + 2.0);
+            let mut y = top;
+            if side == 0.0 {
+                centre_x = x
+                    .min(columns.lanes_right - width / 2.0)
+                    .max(width / 2.0 + 0.6);
+                y += below_mark;
+            }
+            let first_y = y;
+            while y == first_y || y + height / 2.0 <= bottom && y <= first_y + 75.0 {
+                let area =
+                    Footprint::rotated((centre_x, y + height / 2.0), (1.0, 0.0), width, height);
+                let own_lanes = f32::from(side == 0.0);
+                let reach = if side == 0.0 { -2.0 } else { 0.0 };
+                let mut surroundings = area.padded(reach, 0.0);
+                surroundings.centre.0 += side * SIDE_TAG_CLEARANCE;
+                let covered = (self.lanes_under(&surroundings) - own_lanes).max(0.0);
+                // A tag that touches two lanes from the side belongs to neither.
+                if covered == 0.0 || side == 0.0 && y + height <= bottom + 2.0 {
+                    let price = 3.0 * side.abs() + 0.45 * (y - first_y) + TAG_OVER_LANE * covered;
+                    places.push(Place {
+                        price: form.price + length_price + price,
+                        form: number,
+                        area,
+                        subject: Subject::Tag(position),
+                    });
+                }
+                y += 3.0;
+            }
+        }
+    }
+
+    /// The arrows that share a label: those of a multicast, and equal replies to it.
+    fn arrow_groups(&self) -> Vec<Vec<usize>> {
+        let graph = &self.layout.graph;
+        let mut order = Vec::from_iter(0..graph.links.len());
+        order.retain(|&link| !graph.links[link].line.wordings.is_empty());
+        order.sort_by_key(|&link| graph.links[link].tail);
+        let mut groups: Vec<Vec<usize>> = Vec::new();
+        for link in order {
+            let new = &graph.links[link];
+            let is_same = |old: &Link| {
+                let [old_tail, new_tail] = [old.tail, new.tail].map(|node| &graph.nodes[node]);
+                let is_multicast = old_tail.x == new_tail.x && old_tail.at_us == new_tail.at_us;
+                let is_reply = old_tail.x != new_tail.x
+                    && old_tail.row == new_tail.row
+                    && graph.nodes[old.head].x == graph.nodes[new.head].x
+                    && (new.tail < old.head || new.line.stroke == Stroke::Faint);
+                let shares_end = is_multicast || is_reply;
+                shares_end && old.line.ink == new.line.ink && old.line.wordings == new.line.wordings
+            };
+            let mut recent = groups.iter_mut().rev().take(12);
+            match recent.find(|group| group.iter().any(|&old| is_same(&graph.links[old]))) {
+                Some(group) => group.push(link),
+                None => groups.push(vec![link]),
+            }
+        }
+        // A single arrow has the fewest places.
+        groups.sort_by_key(Vec::len);
+        groups
+    }
+
+    fn place_arrow_labels(&mut self, groups: &[Vec<usize>], are_needed: bool) {
+        let links = &self.layout.graph.links;
+        for group in groups {
+            let is_strong = group
+                .iter()
+                .any(|&link| links[link].line.stroke != Stroke::Faint);
+            if is_strong != are_needed {
+                continue;
+            }
+            let first = &links[group[0]];
+            let ink = match first.line.ink {
+                ink if ink == ColourRole::ink(Hue::Grey) => ColourRole::Muted,
+                ink => ink,
+            };
+            let font = Font::SMALL.bold_if(is_strong).in_ink(ink).with_halo();
+            let forms = forms_of(&first.line.wordings, font);
+            let mut places = Vec::new();
+            for &link in group.iter().take(ARROWS_TRIED) {
+                for (number, form) in forms.iter().enumerate() {
+                    self.add_arrow_places(link, form, number, &mut places);
+                }
+            }
+            let mut movers = vec![first.tail, first.head];
+            movers.extend(self.movers_around(first.tail).into_iter().skip(1));
+            let cost = if is_strong {
+                MISSING_WORD
+            } else {
+                MISSING_MINOR_WORD
+            };
+            let is_written = self.choose(places, &forms, font, Fault { cost, movers });
+            if is_strong {
+                self.count_needed(is_written);
+            }
+        }
+    }
+
+    /// Along a flat arrow, above or below it, and upright beside a steep one.
+    fn add_arrow_places(&self, link: usize, form: &Form, number: usize, places: &mut Vec<Place>) {
+        let path = &self.placement.paths[link];
+        let line = &self.layout.graph.links[link].line;
+        let length = distance(path[0], path[path.len() - 1]);
+        let gap = if line.is_heavy { 2.6 } else { 1.8 };
+        let minor = f32::from(line.stroke == Stroke::Faint || line.end == ArrowEnd::Lost);
+        for share in ARROW_SHARES {
+            let position = share * (path.len() - 1) as f32;
+            let [from, to] = [path[position as usize], path[position as usize + 1]];
+            let at = lerp(from, to, position.fract());
+            let (dx, dy) = direction(from, to);
+            let price = form.price + 5.0 * (share - 0.45).abs() + 2.0 * minor;
+            let mut add = |price: f32, centre: Point, along: Point| {
+                let area = Footprint::rotated(centre, along, form.width, form.height);
+                places.push(Place {
+                    price: price + TEXT_OVER_LANE * self.lanes_under(&area),
+                    form: number,
+                    area,
+                    subject: Subject::Arrow(link),
+                });
+            };
+            if dy.abs() < FLAT_SINE_MAX {
+                let along = if dx < 0.0 { (-dx, -dy) } else { (dx, dy) };
+                let overhang = (form.width / 2.0 + 6.0 - share.min(1.0 - share) * length).max(0.0);
+                // A label that overhangs, or follows a curve, may have to step back.
+                for (side, lift) in [(1.0, 0.0), (-1.0, 0.0), (1.0, 3.5), (-1.0, 3.5_f32)] {
+                    let offset = side * (form.height / 2.0 + gap + lift);
+                    let centre = (at.0 + offset * along.1, at.1 - offset * along.0);
+                    let below = 4.0 * f32::from(side < 0.0);
+                    add(price + below + lift + 0.4 * overhang, centre, along);
+                }
+            }
+            if dy.abs() > 0.6 * FLAT_SINE_MAX {
+                let offset =
+                    form.width / 2.0 + (form.height / 2.0 * dx.abs() + gap + 1.0) / dy.abs();
+                for side in [1.0, -1.0] {
+                    add(price + 3.0, (at.0 + side * offset, at.1), (1.0, 0.0));
+                }
+            }
+        }
+    }
+
+    /// Writes the names of bars, and what the lab says about single events.
+    fn place_notes(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        for (position, node) in graph.nodes.iter().enumerate() {
+            let NodeKind::Mark(mark) = node.kind else {
+                continue;
+            };
+            let mark = &content.marks[mark];
+            if let (Some((_, hue)), Some(plan)) = (&mark.bar, &content.view.overview) {
+                self.place_name_of_bar(position, &plan.bars[&mark.id].name, *hue);
+                continue;
+            }
+            // Where a sentence stands beside the mark, only one without an arrow needs a callout.
+            let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
+                && content.trace.record(mark.id).code == 0;
+            let callout = mark
+                .callout
+                .as_ref()
+                .filter(|_| is_lone || !self.layout.has_sentences());
+            let texts = [
+                (mark.note.as_ref(), Font::MUTED, 2.0 * MISSING_MINOR_WORD),
+                (callout, Font::SMALL.bold(), MISSING_MINOR_WORD),
+            ];
+            for (text, font, cost) in texts {
+                let Some(text) = text else { continue };
+                let forms = forms_of(std::slice::from_ref(text), font);
+                let places = self.places_beside(position, &forms, Subject::Note(position));
+                let movers = self.movers_around(position);
+                self.choose(places, &forms, font.with_halo(), Fault { cost, movers });
+            }
+        }
+    }
+
+    fn place_name_of_bar(&mut self, node: usize, name: &str, hue: Hue) {
+        let y = self.placement.ys[node];
+        let Some(bar) = self.layout.graph.nodes[node]
+            .footprint(y)
+            .map(|bar| bar.bounds())
+        else {
+            return;
+        };
+        let font = Font::SMALL.in_hue(hue).with_halo();
+        let forms = forms_of(&[name.into()], font);
+        let mut places = Vec::new();
+        for (number, form) in forms.iter().enumerate() {
+            let beside = form.width / 2.0 + 3.0;
+            let mut centres = vec![(0.0, (bar.right() + beside, y)), (1.0, (bar.x - beside, y))];
+            let across = (bar.h + form.height) / 2.0 + 0.5;
+            for x in (0..)
+                .map(|step| bar.x + 8.0 * step as f32)
+                .take_while(|x| *x <= bar.right())
+            {
+                let overhang = (form.width / 2.0 - (x - bar.x).min(bar.right() - x)).max(0.0);
+                let price = 2.0 + 0.3 * overhang;
+                centres.extend([(price, (x, y - across)), (price + 2.0, (x, y + across))]);
+            }
+            for (price, centre) in centres {
+                let area = Footprint::rotated(centre, (1.0, 0.0), form.width, form.height);
+                places.push(Place {
+                    price: form.price + price + TEXT_OVER_LANE * self.lanes_under(&area),
+                    form: number,
+                    area,
+                    subject: Subject::Other,
+                });
+            }
+        }
+        let fault = Fault {
+            cost: MISSING_WORD,
+            movers: self.movers_around(node),
+        };
+        let is_written = self.choose(places, &forms, font, fault);
+        self.count_needed(is_written);
+    }
+
+    /// Names the lab's cuts, and the sides of a partition that has more than two.
+    fn place_names_of_areas(&mut self) {
+        let graph = &self.layout.graph;
+        for side in graph.sides.iter().filter(|side| side.count > 1) {
+            let [top, bottom] = self.layout.span_ys(self.placement, side.span);
+            let x = self.layout.columns.xs[side.lanes.start];
+            let ys = (0..20).map(|step| top + SMALL_FONT / 2.0 + 1.0 + 6.0 * step as f32);
+            let anchors = Vec::from_iter(ys.take_while(|y| *y < bottom).map(|y| (x, y)));
+            let name = format!("Side {}", crate::content::side_letter(side.number));
+            let font = Font::SMALL.in_hue(Hue::Purple);
+            self.place_near(&anchors, name, font, side.span[0]);
+        }
+        for cut in &graph.cuts {
+            let mut anchors = Vec::new();
+            for &node in cut.crossings.iter().flatten() {
+                let (x, y) = self.point_of(node);
+                anchors.extend([(x, y - 8.5), (x, y + 8.5)]);
+            }
+            let mover = cut.crossings.iter().flatten().next().copied();
+            self.place_near(&anchors, cut.label.clone(), Font::SMALL.bold(), mover);
+        }
+    }
+
+    /// Writes a text at or beside the first of some points that has room.
+    fn place_near(&mut self, anchors: &[Point], text: String, font: Font, mover: Option<usize>) {
+        let forms = forms_of(&[text], font);
+        let mut places = Vec::new();
+        for (number, form) in forms.iter().enumerate() {
+            for (rank, &(x, y)) in anchors.iter().enumerate() {
+                for side in [0.0, 1.0, -1.0_f32] {
+                    let centre = (x + side * (form.width / 2.0 + 7.0), y);
+                    places.push(Place {
+                        price: form.price + rank as f32 + 4.0 * side.abs(),
+                        form: number,
+                        area: Footprint::rotated(centre, (1.0, 0.0), form.width, form.height),
+                        subject: Subject::Other,
+                    });
+                }
+            }
+        }
+        let movers = mover.map_or(Vec::new(), |node| self.movers_around(node));
+        let cost = MISSING_WORD;
+        self.choose(places, &forms, font.with_halo(), Fault { cost, movers });
+    }
+}

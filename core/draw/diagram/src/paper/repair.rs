@@ -1,0 +1,144 @@
+//! Pushes events down until every word has room.
+//!
+//! Rows hardly affect each other. So each round tries one push in every faulty row at once, and
+//! keeps those that helped their row. The work is then linear in the length of the figure.
+
+use super::VerticalLayout;
+use super::graph::NodeKey;
+use super::labels::Fault;
+use std::collections::BTreeMap;
+
+const ROUNDS_MAX: usize = 24;
+/// A fault that costs less is not worth another round.
+const FAULT_COST_MIN: f32 = 12.0;
+const COLLISION_COST: f32 = 150.0;
+/// The cost of a pixel of height.
+const HEIGHT_COST: f32 = 0.6;
+/// About one line of text, two lines, half of one, and enough to pass a bundle of arrows.
+const PUSHES: [f32; 4] = [13.0, 26.0, 6.0, 45.0];
+
+type Pushes = BTreeMap<NodeKey, f32>;
+
+/// A placement with its labels, judged row by row.
+struct Trial {
+    height: f32,
+    row_costs: Vec<f32>,
+    /// The faults of each row that are worth repairing, the worst first.
+    faults: Vec<Vec<Fault>>,
+}
+
+impl Trial {
+    fn cost(&self) -> f32 {
+        self.row_costs.iter().sum()
+    }
+}
+
+impl VerticalLayout<'_> {
+    /// The pushes that remove most faults, without making the body taller than `height_max`.
+    pub(crate) fn repair(&self, height_max: f32) -> Pushes {
+        let mut pushes = Pushes::new();
+        let mut current = self.judge(&pushes);
+        let height_max = height_max.max(current.height);
+        // How many pushes have failed in each row since one last helped.
+        let mut attempts = vec![0; self.rows.len()];
+        for _ in 0..ROUNDS_MAX {
+            let moves = self.next_moves(&current, &attempts, height_max - current.height);
+            if moves.is_empty() {
+                break;
+            }
+            let trial = self.judge(&with_moves(&pushes, &moves));
+            let mut helpful = Vec::new();
+            for &(row, key, push) in &moves {
+                attempts[row] += 1;
+                if local_cost(&trial, &moves, row) < local_cost(&current, &moves, row) {
+                    helpful.push((row, key, push));
+                }
+            }
+            if helpful.is_empty() {
+                continue;
+            }
+
+            let kept = with_moves(&pushes, &helpful);
+            let trial = if helpful.len() == moves.len() {
+                trial
+            } else {
+                self.judge(&kept)
+            };
+            if trial.cost() < current.cost() && trial.height <= height_max {
+                helpful.iter().for_each(|&(row, ..)| attempts[row] = 0);
+                pushes = kept;
+                current = trial;
+            }
+        }
+        pushes
+    }
+
+    fn judge(&self, pushes: &Pushes) -> Trial {
+        let placement = self.place(pushes);
+        let mut faults = self.label(&placement).faults;
+        for &node in &placement.collisions {
+            let incoming = self.graph.nodes[node].incoming.iter();
+            let tails = incoming.map(|&link| self.graph.links[link].tail);
+            faults.push(Fault {
+                cost: COLLISION_COST,
+                movers: [node].into_iter().chain(tails).collect(),
+            });
+        }
+        faults.sort_by(|a, b| b.cost.total_cmp(&a.cost));
+
+        let heights = placement.row_edges.windows(2).map(|row| row[1] - row[0]);
+        let mut trial = Trial {
+            height: placement.bottom(),
+            row_costs: heights.map(|height| HEIGHT_COST * height).collect(),
+            faults: self.rows.iter().map(|_| Vec::new()).collect(),
+        };
+        for fault in faults {
+            let row = self.graph.nodes[fault.movers[0]].row;
+            trial.row_costs[row] += fault.cost;
+            if fault.cost >= FAULT_COST_MIN {
+                trial.faults[row].push(fault);
+            }
+        }
+        trial
+    }
+
+    /// For each faulty row, the first push that it has not tried, as far as `room` allows.
+    fn next_moves(&self, trial: &Trial, attempts: &[usize], mut room: f32) -> Vec<Move> {
+        let mut rows = Vec::from_iter(0..self.rows.len());
+        rows.retain(|&row| !trial.faults[row].is_empty());
+        rows.sort_by(|&a, &b| trial.faults[b][0].cost.total_cmp(&trial.faults[a][0].cost));
+        let mut moves = Vec::new();
+        for row in rows {
+            let mut options = Vec::new();
+            for fault in &trial.faults[row] {
+                for push in PUSHES {
+                    options.extend(fault.movers.iter().map(|&node| (node, push)));
+                }
+            }
+            let mut untried = options.into_iter().skip(attempts[row]);
+            if let Some((node, push)) = untried.find(|(_, push)| *push <= room) {
+                room -= push;
+                moves.push((row, self.graph.nodes[node].key, push));
+            }
+        }
+        moves
+    }
+}
+
+/// A row, one of its nodes, and how far that is pushed.
+type Move = (usize, NodeKey, f32);
+
+fn with_moves(pushes: &Pushes, moves: &[Move]) -> Pushes {
+    let mut pushes = pushes.clone();
+    for &(_, key, push) in moves {
+        *pushes.entry(key).or_default() += push;
+    }
+    pushes
+}
+
+/// The cost of a row, and of those neighbours that have no move of their own.
+fn local_cost(trial: &Trial, moves: &[Move], row: usize) -> f32 {
+    let rows = row.saturating_sub(1)..(row + 2).min(trial.row_costs.len());
+    let counts = |other: &usize| *other == row || moves.iter().all(|(moved, ..)| moved != other);
+    rows.filter(counts).map(|row| trial.row_costs[row]).sum()
+}

@@ -1,0 +1,176 @@
+//! Gives each step a row, and wraps its sentences.
+
+use super::columns::Columns;
+use crate::KeyEvent;
+use crate::content::Content;
+use crate::layout::Font;
+use lightcone_base::format::with_thousands;
+use lightcone_base::json::millis_text;
+use lightcone_engine::story::Story;
+use lightcone_trace::RecordId;
+
+pub(super) const TEXT_FONT: Font = Font::SMALL.sized(12.5);
+pub(super) const LEADING: f32 = 15.5;
+/// From a row's upper edge to the middle of its first line.
+pub(super) const FIRST_LINE_PX: f32 = 11.0;
+const TIME_GAP: f32 = 6.0;
+
+/// Some lines of a row's text, and the record that they stand beside if there is room.
+#[derive(Clone)]
+pub(super) struct Paragraph {
+    pub(super) record: RecordId,
+    pub(super) lines: Vec<String>,
+}
+
+pub(super) struct Row {
+    /// The first record that is drawn in it.
+    pub(super) first: RecordId,
+    /// The step's event. `None` in a figure without steps.
+    pub(super) event: Option<RecordId>,
+    pub(super) is_authored: bool,
+    pub(super) time: String,
+    /// Where the first line starts, after the time.
+    pub(super) indent: f32,
+    /// The text as one paragraph, which takes the least room.
+    pub(super) compact: Paragraph,
+    /// The text with a paragraph for each sentence.
+    pub(super) spread: Vec<Paragraph>,
+}
+
+impl Row {
+    /// The least height that the text needs.
+    pub(super) fn text_height(&self) -> f32 {
+        lines_height(self.compact.lines.len().max(1))
+    }
+}
+
+pub(super) fn lines_height(count: usize) -> f32 {
+    count as f32 * LEADING + 7.0
+}
+
+/// At least one row. The first begins with the view's first record.
+pub(super) fn divide(content: &Content, story: &Story, columns: &Columns) -> Vec<Row> {
+    let mut rows: Vec<Row> = Vec::new();
+    for event in &content.view.excerpt.events {
+        let first = match rows.last().and_then(|row| row.event) {
+            Some(previous) => first_record(content, story, event, previous),
+            None => 0,
+        };
+        rows.push(step_row(content, story, columns, event, first));
+    }
+    if rows.is_empty() {
+        rows.push(Row {
+            first: 0,
+            event: None,
+            is_authored: false,
+            time: String::new(),
+            indent: 0.0,
+            compact: Paragraph {
+                record: 0,
+                lines: Vec::new(),
+            },
+            spread: Vec::new(),
+        });
+    }
+    rows
+}
+
+/// An automatic step begins with its event, or with the send that it receives. An author's names
+/// the outcome, so it also covers what led to that since the `previous` step's event.
+fn first_record(
+    content: &Content,
+    story: &Story,
+    event: &KeyEvent,
+    previous: RecordId,
+) -> RecordId {
+    let mark = content.mark_of(event.id).map(|mark| content.marks[mark].id);
+    let mut starts = vec![event.id];
+    starts.extend(mark);
+    let cause = content.trace.record(mark.unwrap_or(event.id)).cause_id();
+    if event.is_automatic() {
+        let told_until = story
+            .step_at(previous)
+            .map(|step| story.steps[step].told_until);
+        starts.extend(cause.filter(|cause| Some(*cause) > told_until));
+    } else {
+        let episode = story.log.owner(event.id).map(|id| story.log.episode(id));
+        starts.extend(episode.map(|episode| episode.first));
+        starts.extend(cause);
+    }
+    // A mark that stands for the previous event has to stay in that row.
+    let previous_mark = content.mark_of(previous).map(|mark| content.marks[mark].id);
+    starts.retain(|start| *start > previous && Some(*start) > previous_mark);
+    starts.into_iter().min().unwrap_or(event.id)
+}
+
+fn step_row(
+    content: &Content,
+    story: &Story,
+    columns: &Columns,
+    event: &KeyEvent,
+    first: RecordId,
+) -> Row {
+    let mut time = String::new();
+    let mut indent = 0.0;
+    if columns.shows_times {
+        time = format_time(content.trace.record(event.id).at_us);
+        indent = Font::MUTED.width(&time) + TIME_GAP;
+    }
+    let paragraph = |record: RecordId, text: &str, indent: f32| Paragraph {
+        record,
+        lines: match columns.text_width {
+            Some(width) => wrap_indented(text, width, indent),
+            None => Vec::new(),
+        },
+    };
+    let compact = paragraph(event.id, &event.step.says, indent);
+
+    // An author or a script may have replaced the story's sentences.
+    let step = story.step_at(event.id).map(|step| &story.steps[step]);
+    let mut spread = Vec::new();
+    for sentence in step
+        .iter()
+        .filter(|step| step.text == event.step.says)
+        .flat_map(|step| &step.sentences)
+    {
+        let indent = if spread.is_empty() { indent } else { 0.0 };
+        spread.push(paragraph(sentence.record, &sentence.text, indent));
+    }
+    if spread.is_empty() {
+        spread.push(compact.clone());
+    }
+    Row {
+        first,
+        event: Some(event.id),
+        is_authored: !event.is_automatic(),
+        time,
+        indent,
+        compact,
+        spread,
+    }
+}
+
+/// Wraps a text whose first line is shorter by `indent`.
+fn wrap_indented(text: &str, width: f32, indent: f32) -> Vec<String> {
+    let mut words = text.split_whitespace().peekable();
+    let mut first = String::new();
+    while let Some(word) = words.peek() {
+        let longer = format!("{first} {word}").trim_start().to_string();
+        if TEXT_FONT.width(&longer) > width - indent {
+            break;
+        }
+        first = longer;
+        words.next();
+    }
+    let mut lines = vec![first];
+    lines.extend(TEXT_FONT.wrap(&Vec::from_iter(words).join(" "), width));
+    lines
+}
+
+/// In milliseconds, with a decimal only below 100.
+fn format_time(us: u64) -> String {
+    match us {
+        ..100_000 => format!("{} ms", millis_text((us + 50) / 100 * 100)),
+        _ => format!("{} ms", with_thousands((us + 500) / 1_000)),
+    }
+}

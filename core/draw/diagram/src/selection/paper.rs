@@ -1,0 +1,400 @@
+//! Chooses the direction, the detail and the spacing of a figure for a report.
+//!
+//! A run that is clean in one row stays horizontal. Any other goes down the page, and closes rounds
+//! into bars only until it fits.
+
+use super::detail::DetailChooser;
+use super::figure::{FigureRequest, Planner};
+use super::framing::idle_lanes;
+use super::highlights::RangeFinder;
+use super::{DetailLevel, FigurePreset};
+use crate::caption::Caption;
+use crate::content::Content;
+use crate::figure::RunFigure;
+use crate::overview::{OverviewPlan, StepDetail};
+use crate::paper::{Paper, VerticalLayout};
+use crate::scene::{Scene, Shape, ShapeOwner};
+use crate::{DiagramView, Orientation};
+use lightcone_engine::story::StoryStep;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// More marks fill over ten pages, and are drawn along an axis instead.
+const MARKS_MAX: usize = 1_500;
+/// With more of these, one row is hard to read although it has no defect.
+const PLAIN_STEPS_MAX: usize = 8;
+const PLAIN_CURVES_MAX: usize = 1;
+/// From the most generous to the tightest.
+const STYLES: [Style; 7] = [
+    Style::new(2.2, 0.0, 0.4),
+    Style::new(1.4, 0.0, 0.8),
+    Style::PLAIN,
+    Style::new(0.7, 0.0, 0.97),
+    Style::new(0.7, 0.06, 0.98),
+    Style::new(0.5, 0.06, 1.0),
+    Style::new(0.5, 0.12, 1.0),
+];
+/// The share of the page that is left for repairs when the detail is chosen.
+const REPAIR_SHARE: f32 = 0.06;
+/// The size of the smallest text in a vertical figure, and the least in any figure.
+const TYPE_PT: f32 = 8.0;
+
+/// How generously a vertical figure is spaced. See [`Paper`].
+#[derive(Clone, Copy)]
+struct Style {
+    spacing: f32,
+    narrowing: f32,
+    /// The share of the page that the figure may fill before its repair.
+    fill_max: f32,
+}
+
+impl Style {
+    const PLAIN: Style = Style::new(1.0, 0.0, 0.97);
+
+    const fn new(spacing: f32, narrowing: f32, fill_max: f32) -> Style {
+        Style {
+            spacing,
+            narrowing,
+            fill_max,
+        }
+    }
+
+    fn apply(self, view: &DiagramView) -> DiagramView {
+        let mut view = view.clone();
+        if let Some(paper) = &mut view.paper {
+            paper.spacing = self.spacing;
+            paper.narrowing = self.narrowing;
+        }
+        view
+    }
+}
+
+/// A view with the figure that it gives.
+struct Candidate {
+    view: DiagramView,
+    fits: bool,
+    defects: usize,
+    lacks_clocks: bool,
+    /// Whether it has few steps and straight arrows, like a textbook's figure.
+    is_plain: bool,
+}
+
+impl Candidate {
+    fn is_clean(&self) -> bool {
+        self.fits && self.defects == 0
+    }
+}
+
+pub(super) struct PaperPlanner<'a> {
+    pub(super) chooser: &'a DetailChooser<'a>,
+    /// It has the whole range, and has not been fitted yet.
+    pub(super) planner: &'a Planner<'a>,
+    pub(super) preset: FigurePreset,
+    /// `None` if the figure has no caption.
+    pub(super) caption: Option<Caption>,
+}
+
+impl PaperPlanner<'_> {
+    /// `None` if the run is too long for rows of steps, or its clocks have no room in them.
+    pub(super) fn choose(&self) -> Option<DiagramView> {
+        let request = self.planner.request;
+        let mut omissions = vec![false];
+        if request.has_caption && request.height_max_mm < FigureRequest::PAGE_HEIGHT_MM {
+            omissions.push(true);
+        }
+        // If nothing fits, the pages may as well have the sentences.
+        let mut too_tall = None;
+        for omits_sentences in omissions {
+            let row = self.one_row(omits_sentences, false);
+            if let Some(row) = row.as_ref().filter(|row| row.is_clean() && row.is_plain) {
+                return Some(row.view.clone());
+            }
+            let vertical = self.vertical(omits_sentences)?;
+            if let Some(row) = row.filter(|row| row.fits && rank(row) < rank(&vertical)) {
+                return Some(row.view);
+            }
+            // Rows along an axis can always make room for a clock.
+            if vertical.lacks_clocks && request.orientation.is_none() {
+                return None;
+            }
+            if vertical.fits {
+                return Some(vertical.view);
+            }
+            // On half a page, bars in one row may still fit.
+            if let Some(row) = self
+                .one_row(omits_sentences, true)
+                .filter(Candidate::is_clean)
+            {
+                return Some(row.view);
+            }
+            too_tall.get_or_insert(vertical.view);
+        }
+        too_tall
+    }
+
+    fn paper(&self, omits_sentences: bool) -> Paper {
+        Paper {
+            omits_sentences,
+            ..self.planner.paper(self.chooser)
+        }
+    }
+
+    fn figure(&self, view: &DiagramView) -> RunFigure {
+        let DetailChooser { run, index, .. } = self.chooser;
+        RunFigure::new(run, index, view, &run.frame(), self.caption.as_ref())
+    }
+
+    fn judge(&self, view: DiagramView) -> Candidate {
+        let figure = self.figure(&view);
+        Candidate {
+            fits: figure.fits_page(),
+            defects: figure.defects().total(),
+            lacks_clocks: figure.scene.clockless > 0,
+            is_plain: view.excerpt.events.len() <= PLAIN_STEPS_MAX
+                && count_curves(&figure.scene) <= PLAIN_CURVES_MAX,
+            view,
+        }
+    }
+
+    /// `None` if a row is too short, or another direction was asked for.
+    fn one_row(&self, omits_sentences: bool, may_close_rounds: bool) -> Option<Candidate> {
+        if self.planner.request.orientation.is_some() {
+            return None;
+        }
+        let with_type = |type_pt: f32| {
+            let mut planner = self.planner.clone();
+            planner.view.width = self.width_for(type_pt);
+            let mut view = planner.fit_one_row(self.chooser, may_close_rounds)?;
+            view.paper = Some(self.paper(omits_sentences));
+            Some(self.judge(view))
+        };
+        let usual = with_type(self.preset.type_pt())?;
+        if usual.is_clean() || self.preset.type_pt() == TYPE_PT {
+            return Some(usual);
+        }
+        // Smaller type leaves more room between the words.
+        [Some(usual), with_type(TYPE_PT)]
+            .into_iter()
+            .flatten()
+            .min_by_key(rank)
+    }
+
+    /// The width in picture units at which the smallest text has this size.
+    fn width_for(&self, type_pt: f32) -> f32 {
+        self.preset.width() * self.preset.type_pt() / type_pt
+    }
+
+    fn vertical(&self, omits_sentences: bool) -> Option<Candidate> {
+        let mut base = self.planner.view.clone();
+        base.orientation = Orientation::Down;
+        base.width = self.width_for(TYPE_PT);
+        base.paper = Some(Paper {
+            has_rows_of_steps: true,
+            ..self.paper(omits_sentences)
+        });
+        let level = self.chooser.level(&base);
+        let is_authored = base.excerpt.is_authored(self.chooser.run);
+        if level == DetailLevel::Summary || level == DetailLevel::Automatic && is_authored {
+            let summary = self.finish(self.with_range(base.clone()));
+            let is_good = summary.as_ref().is_some_and(Candidate::is_clean);
+            if is_good || level == DetailLevel::Summary {
+                return summary;
+            }
+            let closed = self.with_closed_rounds(&base);
+            return [summary, closed].into_iter().flatten().min_by_key(rank);
+        }
+        self.with_closed_rounds(&base)
+    }
+
+    /// Closes the fewest rounds with which the figure fits, and more if that removes defects.
+    fn with_closed_rounds(&self, base: &DiagramView) -> Option<Candidate> {
+        let closings = self.closings();
+        let view = |count: usize| self.with_range(self.with_plan(base, &closings[..count]));
+        let outlines = closings.partition_point(|(_, detail)| *detail == StepDetail::Outline);
+        let counts = Vec::from_iter(match self.chooser.request.level {
+            DetailLevel::Overview => outlines..=closings.len(),
+            _ => 0..=closings.len(),
+        });
+
+        let least = view(counts[0]);
+        let room = self.room(&view(outlines))?;
+        let is_too_tall = |view: &DiagramView| {
+            self.with_layout(view, |layout| layout.height())
+                .is_none_or(|height| height > (1.0 - REPAIR_SHARE) * room)
+        };
+        let mut count = counts[0];
+        if is_too_tall(&least) {
+            let too_tall = counts.partition_point(|&count| is_too_tall(&view(count)));
+            count = counts[too_tall.min(counts.len() - 1)];
+        }
+        let first = self.finish(view(count))?;
+        if first.is_clean() {
+            return Some(first);
+        }
+        let second = match first.fits {
+            true if count < outlines => outlines,
+            true if count < closings.len() => closings.len(),
+            // If it needs several pages anyway, it can keep the featured arrows.
+            false if count > outlines => outlines,
+            _ => return Some(first),
+        };
+        let second = self.finish(view(second))?;
+        Some(if !first.fits || rank(&second) < rank(&first) {
+            second
+        } else {
+            first
+        })
+    }
+
+    /// The steps in the order in which they give up detail: repeats first, and first occurrences
+    /// last. All become outlines before any becomes a bar.
+    fn closings(&self) -> Vec<(usize, StepDetail)> {
+        let story = self.chooser.story;
+        let open = self.chooser.open_steps();
+        let mut seen = BTreeSet::new();
+        let mut ranked = Vec::new();
+        for (position, step) in story.steps.iter().enumerate() {
+            let is_new = self.has_new_kind(step, &mut seen);
+            let is_election = step
+                .episodes
+                .iter()
+                .any(|&id| story.log.episode(id).kind.expands_group);
+            if !step.is_folded
+                && !open.contains(&position)
+                && self.planner.records.contains(&step.first)
+            {
+                ranked.push((is_new, is_election, std::cmp::Reverse(position)));
+            }
+        }
+        ranked.sort();
+        let mut closings = Vec::new();
+        for detail in [StepDetail::Outline, StepDetail::Bars] {
+            closings.extend(ranked.iter().map(|(.., position)| (position.0, detail)));
+        }
+        closings
+    }
+
+    /// Whether a step decides a kind of episode that no earlier one has.
+    fn has_new_kind(&self, step: &StoryStep, seen: &mut BTreeSet<&'static str>) -> bool {
+        let mut is_new = false;
+        for &id in &step.episodes {
+            let episode = self.chooser.story.log.episode(id);
+            if (step.first..=step.end).contains(&episode.deciding) {
+                is_new |= seen.insert(episode.kind.singular);
+            }
+        }
+        is_new
+    }
+
+    fn with_plan(&self, base: &DiagramView, closings: &[(usize, StepDetail)]) -> DiagramView {
+        let DetailChooser {
+            run, index, story, ..
+        } = self.chooser;
+        let closed = BTreeMap::from_iter(closings.iter().copied());
+        let plan = OverviewPlan::for_paper(run, index, story, &self.chooser.open_steps(), &closed);
+        self.chooser.with_groups_between_clients(DiagramView {
+            overview: Some(Arc::new(plan)),
+            ..base.clone()
+        })
+    }
+
+    /// Limits a view to an author's story, and hides its idle lanes.
+    fn with_range(&self, mut view: DiagramView) -> DiagramView {
+        let DetailChooser { run, index, .. } = self.chooser;
+        let mut records = self.planner.records.clone();
+        if self.planner.may_trim() {
+            let content = Content::select(run, index, &view, records, usize::MAX);
+            records = RangeFinder::new(&content).story(&view.excerpt.events);
+        }
+        if view.folded {
+            view.left_out = idle_lanes(&Content::select(
+                run,
+                index,
+                &view,
+                records.clone(),
+                MARKS_MAX,
+            ));
+        }
+        if let Some(last) = records.clone().next_back() {
+            view.from = index.units(view.axis, run.trace(), records.start);
+            view.to = index
+                .units(view.axis, run.trace(), last)
+                .max(view.from + 1.0);
+        }
+        if let Some(paper) = &mut view.paper {
+            paper.records = records;
+        }
+        view
+    }
+
+    /// `None` if the view has too many marks.
+    fn with_layout<T>(
+        &self,
+        view: &DiagramView,
+        work: impl FnOnce(&VerticalLayout) -> T,
+    ) -> Option<T> {
+        let DetailChooser { run, index, .. } = self.chooser;
+        let paper = view.paper.as_ref()?;
+        if Content::select(run, index, view, paper.records.clone(), MARKS_MAX).is_dense {
+            return None;
+        }
+        Some(work(&VerticalLayout::new(
+            run,
+            index,
+            view,
+            paper,
+            self.caption.is_some(),
+        )))
+    }
+
+    /// The height that the caption and the legend leave for the rows.
+    fn room(&self, view: &DiagramView) -> Option<f32> {
+        let body = self.with_layout(view, |layout| layout.height())?;
+        let page = self.planner.request.height_max_mm * view.width / self.preset.width_mm();
+        Some(page - (self.figure(view).scene.height - body))
+    }
+
+    /// Takes the most generous style that has room, and repairs the figure. If defects remain, a
+    /// tighter one may leave more room for the repair.
+    fn finish(&self, view: DiagramView) -> Option<Candidate> {
+        let room = self.room(&view)?;
+        let has_room = |style: &Style| {
+            let height = self.with_layout(&style.apply(&view), |layout| layout.height());
+            height.is_some_and(|height| height <= style.fill_max * room)
+        };
+        let mut styles = STYLES.into_iter().filter(has_room);
+        let Some(style) = styles.next() else {
+            return self.repaired(Style::PLAIN.apply(&view), f32::MAX);
+        };
+        let first = self.repaired(style.apply(&view), room)?;
+        if first.defects == 0 {
+            return Some(first);
+        }
+        let second = styles
+            .next()
+            .and_then(|style| self.repaired(style.apply(&view), room));
+        [Some(first), second].into_iter().flatten().min_by_key(rank)
+    }
+
+    fn repaired(&self, mut view: DiagramView, height_max: f32) -> Option<Candidate> {
+        let pushes = self.with_layout(&view, |layout| layout.repair(height_max))?;
+        view.paper.as_mut()?.pushes = pushes;
+        Some(self.judge(view))
+    }
+}
+
+/// The better of two candidates has the lower rank.
+fn rank(candidate: &Candidate) -> (bool, bool, usize) {
+    (candidate.lacks_clocks, !candidate.fits, candidate.defects)
+}
+
+/// The number of arrows that are drawn in more pieces than a bend around their own lane takes.
+fn count_curves(scene: &Scene) -> usize {
+    let mut pieces = vec![0; scene.arrows.len()];
+    for item in &scene.items {
+        if let (Some(ShapeOwner::Arrow(arrow)), Shape::Line { .. }) = (item.part, &item.shape) {
+            pieces[arrow] += 1;
+        }
+    }
+    pieces.into_iter().filter(|&count| count > 4).count()
+}

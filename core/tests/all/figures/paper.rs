@@ -1,0 +1,192 @@
+//! Figures for a page or a column choose their direction, fit, and have no defects.
+
+use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
+use crate::common::{
+    for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
+};
+use lightcone_core::engine::{Run, story::Story};
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{
+    Axis, Caption, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation,
+    RunFigure, fit_figure,
+};
+
+const PAGE: FigureRequest = FigureRequest {
+    has_caption: true,
+    ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), None)
+};
+/// A run with more steps may need a second page.
+const STEPS_MAX: usize = 20;
+/// The aim is 95. Most of the others are runs of `total-order` with many losses.
+const CLEAN_PERCENT_MIN: usize = 90;
+
+fn figure(run: &Run, index: &DiagramIndex, request: FigureRequest) -> RunFigure {
+    let base = DiagramView::summary(run, index, Axis::Story);
+    let view = fit_figure(run, index, base, request);
+    let caption = request.has_caption.then(|| Caption::of(run, None));
+    RunFigure::new(run, index, &view, &run.frame(), caption.as_ref())
+}
+
+fn height_mm(scene: &Scene) -> f32 {
+    scene.millimetres.unwrap() * scene.height / scene.width
+}
+
+/// A scene's words, whatever lines they are on.
+fn words(scene: &Scene) -> String {
+    scene_texts(scene).join(" ")
+}
+
+fn assert_time_runs_down(run: &Run, scene: &Scene, name: &str) {
+    let mut marks = Vec::from_iter(
+        scene
+            .events
+            .iter()
+            .map(|event| (run.trace().record(event.id).at_us, event.at.1)),
+    );
+    marks.sort_by(|a, b| a.1.total_cmp(&b.1));
+    assert!(
+        marks.is_sorted_by_key(|(at_us, _)| *at_us),
+        "{name}: {marks:?}"
+    );
+    for arrow in &scene.arrows {
+        assert!(arrow.from.1 < arrow.to.1, "{name}: {arrow:?}");
+    }
+}
+
+#[test]
+fn overlapping_runs_fit_a_page_without_defects() {
+    let (mut judged, mut faulty) = (0, Vec::new());
+    for seed in 0..scaled_cases(25).max(3) {
+        for lab in LAB_IDS {
+            let name = format!("{lab}, seed {seed}");
+            let (run, index) = run_with_index(&overlapping_scenario_json(lab, seed));
+            let figure = figure(&run, &index, PAGE);
+            let defects = figure.defects();
+            assert_eq!(defects.misplaced_labels, 0, "{name}");
+            if figure.scene.orientation == Orientation::Down {
+                assert_time_runs_down(&run, &figure.scene, &name);
+            }
+            if Story::of(&run).steps.len() <= STEPS_MAX {
+                judged += 1;
+                let height = height_mm(&figure.scene);
+                if defects.total() > 0 || height > 240.01 {
+                    faulty.push(format!("{name}: {height:.0} mm, {defects:?}"));
+                }
+            }
+        }
+    }
+    assert!(judged >= 2 * LAB_IDS.len());
+    assert!(
+        100 * (judged - faulty.len()) >= CLEAN_PERCENT_MIN * judged,
+        "of {judged}: {faulty:#?}"
+    );
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn built_in_scenarios_stay_inside_a_page_and_a_column() {
+    let column = FigureRequest {
+        size: FigureSize::Preset(FigurePreset::Column),
+        ..PAGE
+    };
+    for_sampled_scenarios(|name, run, index| {
+        for request in [PAGE, column] {
+            let figure = figure(run, index, request);
+            assert_eq!(super::overflowing_texts(&figure.scene), [""; 0], "{name}");
+            assert!(
+                figure.pages().iter().all(|page| height_mm(page) <= 240.01),
+                "{name}"
+            );
+            if figure.scene.orientation == Orientation::Down {
+                assert_time_runs_down(run, &figure.scene, name);
+            }
+        }
+    });
+}
+
+#[test]
+fn a_run_that_is_clean_in_one_row_stays_horizontal() {
+    let (run, index) = run_builtin_with_index("vector-clocks", "textbook");
+    let chosen = figure(&run, &index, PAGE);
+    assert_eq!(chosen.scene.orientation, Orientation::Right);
+    assert_eq!(chosen.defects().total(), 0);
+
+    let down = FigureRequest {
+        orientation: Some(Orientation::Down),
+        ..PAGE
+    };
+    assert_eq!(
+        figure(&run, &index, down).scene.orientation,
+        Orientation::Down
+    );
+}
+
+#[test]
+fn a_longer_run_goes_down_the_page_with_all_its_sentences() {
+    let (run, index) = run_with_index(&overlapping_scenario_json("raft-lock", 1));
+    let scene = figure(&run, &index, PAGE).scene;
+    assert_eq!(scene.orientation, Orientation::Down);
+    let (text, story) = (words(&scene), Story::of(&run));
+    for sentence in story.steps.iter().flat_map(|step| &step.sentences) {
+        assert!(text.contains(&sentence.text), "{}: {text}", sentence.text);
+    }
+
+    let right = FigureRequest {
+        orientation: Some(Orientation::Right),
+        ..PAGE
+    };
+    assert_eq!(
+        figure(&run, &index, right).scene.orientation,
+        Orientation::Right
+    );
+}
+
+#[test]
+fn half_a_page_gives_up_the_sentences_last() {
+    let half = FigureRequest {
+        height_max_mm: FigureRequest::HALF_PAGE_HEIGHT_MM,
+        ..PAGE
+    };
+    let (run, index) = run_builtin_with_index("vector-clocks", "textbook");
+    let scene = figure(&run, &index, half).scene;
+    assert!(height_mm(&scene) <= 120.0);
+    assert!(words(&scene).contains("sets its clock"));
+
+    let (run, index) = run_with_index(&overlapping_scenario_json("causal-multicast", 1));
+    let sentence = &Story::of(&run).steps[0].sentences[0].text;
+    assert!(words(&figure(&run, &index, PAGE).scene).contains(sentence));
+    let scene = figure(&run, &index, half).scene;
+    assert!(height_mm(&scene) <= 120.0, "{}", height_mm(&scene));
+    assert!(!words(&scene).contains(sentence));
+}
+
+#[test]
+fn pages_repeat_the_names_and_lose_no_text() {
+    let (run, index) = run_with_index(&overlapping_scenario_json("causal-kv", 1));
+    let request = FigureRequest {
+        height_max_mm: 70.0,
+        ..PAGE
+    };
+    let figure = figure(&run, &index, request);
+    let overflow = figure.overflow().unwrap();
+    let height = height_mm(&figure.scene).ceil();
+    assert!(
+        overflow.starts_with(&format!(
+            "the figure is {height} mm tall, which is more than 70 mm; steps 1 to"
+        )),
+        "{overflow}"
+    );
+
+    let pages = figure.pages();
+    assert!(pages.len() > 1);
+    let mut printed = Vec::new();
+    for page in &pages {
+        assert!(height_mm(page) <= 70.01);
+        assert!(scene_texts(page).contains(&"node2"));
+        printed.extend(scene_texts(page));
+    }
+    for text in scene_texts(&figure.scene) {
+        let position = printed.iter().position(|other| *other == text);
+        printed.swap_remove(position.unwrap_or_else(|| panic!("no page has \"{text}\"")));
+    }
+}
