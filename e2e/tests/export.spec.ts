@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, hash, openFile, save, still, text, toEnd as seekToEnd } from '../helpers.ts';
+import { atEnd, hash, openFile, save, start, still, text, toEnd as seekToEnd } from '../helpers.ts';
 import { button, headerCommand } from '../screen.ts';
 
 async function toEnd(page: Page): Promise<string> {
@@ -60,6 +60,18 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
   }, bytes.toString('base64'));
   expect([seen.w, seen.h]).toEqual(seen.on.map((n) => 2 * n));
   expect(seen.colours).toBeGreaterThan(20);
+});
+
+test('a figure that is too tall for half a page says so, and its PDF has several pages', async ({ page }) => {
+  await start(page, '#lab=raft-lock&scenario=figure-8');
+  await headerCommand(page, 'Export…');
+  const dialog = page.getByRole('dialog', { name: 'Export' });
+  for (const name of ['Half page', 'Down']) await button(dialog, name).click();
+  await expect(dialog.locator('figcaption')).toContainText(/The figure is \d+ mm tall, which is more than 120 mm; steps 1 to \d+ would fit/);
+  await button(dialog, 'PDF').click();
+  const [download] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
+  expect(download.suggestedFilename()).toBe('figure-8-half.pdf');
+  expect((await text(download)).match(/\/MediaBox/g)?.length).toBeGreaterThan(1);
 });
 
 test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@phone' }, async ({ page }) => {
