@@ -7,8 +7,8 @@ use crate::common::{
 use lightcone_core::engine::{Run, story::Story};
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{
-    Axis, Caption, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation,
-    RunFigure, fit_figure,
+    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
+    FigureRequest, FigureSize, Orientation, RunFigure, fit_figure, fit_story_figure,
 };
 
 const PAGE: FigureRequest = FigureRequest {
@@ -138,6 +138,27 @@ fn a_longer_run_goes_down_the_page_with_all_its_sentences() {
     assert_eq!(
         figure(&run, &index, right).scene.orientation,
         Orientation::Right
+    );
+}
+
+#[test]
+fn a_server_that_only_takes_part_in_bars_keeps_its_lane() {
+    let (run, index) = run_builtin_with_index("raft-lock", "leader-crash");
+    let base = DiagramView::summary(&run, &index, Axis::Story);
+    let request = FigureRequest {
+        orientation: Some(Orientation::Down),
+        ..PAGE
+    };
+    let bars = DetailRequest::new(DetailLevel::Overview, Vec::new());
+    let view = fit_story_figure(&run, &index, base, request, &bars);
+    let scene = RunFigure::new(&run, &index, &view, &run.frame(), None).scene;
+    assert!(!scene.ballots.is_empty());
+    assert_eq!(
+        scene_texts(&scene)
+            .into_iter()
+            .filter(|text| ["S3", "S5"].contains(text))
+            .count(),
+        2
     );
 }
 

@@ -227,10 +227,12 @@ pub(super) fn idle_lanes(content: &Content) -> Vec<NodeId> {
                 .is_some_and(|message| content.hides(message).is_none())
     });
     let targets = in_flight.filter_map(|flight| content.lanes.of_node(flight.to));
+    let bars = content.marks.iter().flat_map(|mark| &mark.bar);
     content
         .marks
         .iter()
         .map(|mark| mark.lane)
+        .chain(bars.flat_map(|(members, _)| members.iter().copied()))
         .chain(ends)
         .chain(targets)
         .for_each(|lane| is_active[lane] = true);

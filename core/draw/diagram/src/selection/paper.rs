@@ -21,6 +21,8 @@ use std::sync::Arc;
 
 /// More marks fill over ten pages, and are drawn along an axis instead.
 const MARKS_MAX: usize = 1_500;
+/// The same before repetitions are folded. What remains of such a load is slow to repair.
+const UNFOLDED_MARKS_MAX: usize = 10_000;
 /// With more of these, one row is hard to read although it has no defect.
 const PLAIN_STEPS_MAX: usize = 8;
 const PLAIN_CURVES_MAX: usize = 1;
@@ -74,6 +76,8 @@ struct Candidate {
     view: DiagramView,
     fits: bool,
     defects: usize,
+    /// Whether a defect is worse than a word without room.
+    misleads: bool,
     lacks_clocks: bool,
     /// Whether it has few steps and straight arrows, like a textbook's figure.
     is_plain: bool,
@@ -97,7 +101,16 @@ pub(super) struct PaperPlanner<'a> {
 impl PaperPlanner<'_> {
     /// `None` if the run is too long for rows of steps, or its clocks have no room in them.
     pub(super) fn choose(&self) -> Option<DiagramView> {
-        let request = self.planner.request;
+        let DetailChooser { run, index, .. } = self.chooser;
+        let Planner {
+            request,
+            view,
+            records,
+            ..
+        } = self.planner;
+        if Content::select(run, index, view, records.clone(), UNFOLDED_MARKS_MAX).is_dense {
+            return None;
+        }
         let mut omissions = vec![false];
         if request.has_caption && request.height_max_mm < FigureRequest::PAGE_HEIGHT_MM {
             omissions.push(true);
@@ -146,9 +159,11 @@ impl PaperPlanner<'_> {
 
     fn judge(&self, view: DiagramView) -> Candidate {
         let figure = self.figure(&view);
+        let defects = figure.defects();
         Candidate {
             fits: figure.fits_page(),
-            defects: figure.defects().total(),
+            defects: defects.total(),
+            misleads: defects.total() > defects.missing,
             lacks_clocks: figure.scene.clockless > 0,
             is_plain: view.excerpt.events.len() <= PLAIN_STEPS_MAX
                 && count_curves(&figure.scene) <= PLAIN_CURVES_MAX,
@@ -196,7 +211,10 @@ impl PaperPlanner<'_> {
         let is_authored = base.excerpt.is_authored(self.chooser.run);
         if level == DetailLevel::Summary || level == DetailLevel::Automatic && is_authored {
             let summary = self.finish(self.with_range(base.clone()));
-            let is_good = summary.as_ref().is_some_and(Candidate::is_clean);
+            // An author's steps speak of the arrows, so these matter more than a word.
+            let is_good = summary
+                .as_ref()
+                .is_some_and(|all| all.fits && !all.misleads && !all.lacks_clocks);
             if is_good || level == DetailLevel::Summary {
                 return summary;
             }
