@@ -21,11 +21,13 @@ type Request = fn(usize) -> (String, &'static str, String);
 fn scenario_json(lab: &str, gap_ms: usize, count: usize, request: Request) -> String {
     let act = |number: usize| {
         let (node, op, args) = request(number);
-        let request = format!(r#"{{"node":"{node}","op":"{op}","args":{{{args}}}}}"#);
-        format!(
-            r#"{{"at_ms":{},"act":{{"request":{request}}}}}"#,
-            number * gap_ms
-        )
+        // Requests alone would be folded into a few steps.
+        let action = match number % 4 {
+            1 => format!(r#""pause":{{"node":"{}"}}"#, request(number).0),
+            3 => format!(r#""resume":{{"node":"{}"}}"#, request(number - 2).0),
+            _ => format!(r#""request":{{"node":"{node}","op":"{op}","args":{{{args}}}}}"#),
+        };
+        format!(r#"{{"at_ms":{},"act":{{{action}}}}}"#, number * gap_ms)
     };
     let acts = Vec::from_iter((1..=count).map(act)).join(",");
     let until_ms = (count + 5) * gap_ms;
@@ -63,6 +65,7 @@ fn report(lab: &str, gap_ms: usize, request: Request) {
         [20, 200].map(|count| measure(&scenario_json(lab, gap_ms, count, request)));
     let growth = 10.0 * (large / more_steps) / (small / steps);
     println!("| {lab} | {steps} and {more_steps} | {small:.0} ms | {growth:.1} |");
+    assert!(more_steps >= 5.0 * steps, "{lab}: the longer run is folded");
     assert!(
         growth <= GROWTH_MAX,
         "{lab}: the layout does not take linear time"
