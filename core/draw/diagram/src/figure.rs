@@ -202,10 +202,12 @@ impl RunFigure {
         let mut pages = Vec::new();
         let mut start = 0.0;
         while start < self.scene.height {
-            let names = self
-                .names
-                .clone()
-                .filter(|_| 0.0 < start && start < rows_end);
+            let continues_rows = 0.0 < start && start < rows_end;
+            let names = if continues_rows {
+                self.names.clone()
+            } else {
+                None
+            };
             let room = height_max - names.as_ref().map_or(0.0, |names| names.end - names.start);
             let end = self.end_of_page(&extents, start, room);
             let mut page = Scene {

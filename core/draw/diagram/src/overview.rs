@@ -526,11 +526,14 @@ fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) 
     }
     // Beside the arrows of a request and its reply, the bar is only the round between them.
     let is_part = detail == StepDetail::Outline && episode.request.is_some();
-    let label = traffic.plain_label.clone().filter(|_| is_part);
+    let name = match &traffic.plain_label {
+        Some(label) if is_part => label.clone(),
+        _ => episode.kind.singular.into(),
+    };
     Some(Bar {
         hue,
         members,
-        name: label.unwrap_or_else(|| episode.kind.singular.into()),
+        name,
         caption: (episode.round == Some(Hue::Grey)).then_some(episode.kind.singular),
     })
 }

@@ -291,7 +291,9 @@ impl<'a> Artist<'a> {
             let at = (node.x, self.placement.ys[position]);
             let mut spot = MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue));
             spot.is_faint = mark.is_faint;
-            spot.chip = mark.chip.clone().filter(|_| mark.bar.is_none());
+            if mark.bar.is_none() {
+                spot.chip.clone_from(&mark.chip);
+            }
             spot.chip_height = CHIP_HEIGHT;
 
             // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
@@ -453,7 +455,10 @@ impl<'a> Artist<'a> {
             ..
         } = self.layout;
         let row = &rows[number];
-        let Some(event) = row.event.filter(|_| content.view.excerpt.numbered) else {
+        if !content.view.excerpt.numbered {
+            return;
+        }
+        let Some(event) = row.event else {
             return;
         };
         let lines = self.arrange_text(number);

@@ -257,13 +257,10 @@ impl GraphBuilder<'_> {
 
     fn add_folds(&mut self) {
         let lanes = 0..self.content.lanes.all.len();
-        let Some(plan) = self
-            .content
-            .view
-            .overview
-            .as_ref()
-            .filter(|_| !lanes.is_empty())
-        else {
+        if lanes.is_empty() {
+            return;
+        }
+        let Some(plan) = &self.content.view.overview else {
             return;
         };
         for (position, section) in plan.sections.iter().enumerate() {

@@ -656,10 +656,12 @@ impl Labeller<'_> {
             // Where a sentence stands beside the mark, only one without an arrow needs a callout.
             let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
                 && content.trace.record(mark.id).code == 0;
-            let callout = mark
-                .callout
-                .as_ref()
-                .filter(|_| is_lone || !self.layout.has_sentences());
+            let needs_callout = is_lone || !self.layout.has_sentences();
+            let callout = if needs_callout {
+                mark.callout.as_ref()
+            } else {
+                None
+            };
             let texts = [
                 (mark.note.as_ref(), Font::MUTED, 2.0 * MISSING_MINOR_WORD),
                 (callout, Font::SMALL.bold(), MISSING_MINOR_WORD),

@@ -273,7 +273,9 @@ impl<'a> Placer<'a> {
         for footprint in self.solid_parts(position, y) {
             self.obstacles.insert(footprint, Obstacle::Node(position));
         }
-        if let Some(body) = node.footprint(y).filter(|_| node.lanes.len() > 1) {
+        if node.lanes.len() > 1
+            && let Some(body) = node.footprint(y)
+        {
             self.obstacles.insert(body, Obstacle::Body);
         }
         for (&link, path) in node.incoming.iter().zip(paths) {

@@ -146,10 +146,8 @@ impl RunRow<'_> {
 impl SideSpan {
     /// Draws the letter where the tint begins: on the lane or, if marks are in the way, at an edge.
     fn draw_tag(&self, painter: &mut Painter) {
-        let (area, font) = (
-            self.area,
-            Font::SMALL.bold().in_ink(ColourRole::ink(self.hue)),
-        );
+        let area = self.area;
+        let font = Font::SMALL.bold().in_ink(ColourRole::ink(self.hue));
         let Size { w, h } = painter.upright(font.width(&self.tag) + 9.0, TAG_HEIGHT);
         let start = (area.x - TAG_HEIGHT / 2.0).max(painter.placer.bounds.x) + w / 2.0 + 0.1;
         // The edges must cost more than covering the lane does.
