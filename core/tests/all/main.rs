@@ -45,6 +45,7 @@ mod payloads;
 mod python_rpc;
 mod queue;
 mod raft_lock;
+mod reasons;
 mod regressions;
 mod released_forms;
 mod released_panels;

@@ -12,7 +12,8 @@ mod writer;
 
 pub use facts::{Blocker, Fact, FactKind, ItemIndex, NodeSet, Route, TrackedItem};
 pub use phrases::{
-    agree, because_of_switch, group_nodes, name_in_sentence, sentences, short_list, vector_remark,
+    agree, because_of_switch, group_nodes, name_in_sentence, peer_request_purpose, sentences,
+    short_list, vector_remark,
 };
 pub use tracker::ItemTracker;
 pub use writer::{ItemWriter, Vocabulary};

@@ -10,6 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const CHIP_CHARS_MAX: usize = 12;
 /// A band counts more items than this instead of naming them.
 const NAMED_MAX: usize = 3;
+/// The wording that all of these bands share, so that a crowded figure can join them.
+const ANY_WAIT: &str = "Waiting";
 /// This many items take their colours in turn. Later ones take them from their ids, so that a panel
 /// need not read a whole long run to find a colour.
 const COLOURED_IN_TURN_MAX: usize = 240;
@@ -143,7 +145,7 @@ impl HeldBack {
         if count > NAMED_MAX {
             return Some(BandHint::new(
                 Hue::Amber,
-                &[&format!("{count} messages wait"), &counted],
+                &[&format!("{count} messages wait"), &counted, ANY_WAIT],
             ));
         }
         let mut names: Vec<&str> = waiting
@@ -169,6 +171,7 @@ impl HeldBack {
                 .flatten()
                 .chain([sentence])
                 .chain(shortest)
+                .chain([ANY_WAIT.into()])
                 .collect(),
             hue: Hue::Amber,
             ..BandHint::default()

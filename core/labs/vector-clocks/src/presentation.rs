@@ -16,7 +16,7 @@ use lightcone_spec::Value;
 use lightcone_trace::explanation::{Explanation, Question, Topic};
 use lightcone_trace::frame::{Cell, Field, Highlight, Panel};
 use lightcone_trace::hints::{Hint, RunHints};
-use lightcone_trace::{NodeId, RecordKind};
+use lightcone_trace::{NodeId, Record, RecordKind};
 
 impl Presentation for VectorClocks {
     const SCRIPT_PROFILE: ScriptProfile = crate::spec::PROFILE;
@@ -214,6 +214,15 @@ impl Presentation for VectorClocks {
 /// Nobody refers to later events of a process by name, and a million names would take 100 MB.
 const NAMED_EVENTS_MAX: u32 = 999;
 
+/// P1's events are a1, a2 and so on; P2's are b1, b2.
+fn event_name(record: &Record) -> Option<String> {
+    if !record.kind.ticks() || record.tick > NAMED_EVENTS_MAX {
+        return None;
+    }
+    let letter = ('a'..='z').nth(usize::from(record.node))?;
+    Some(format!("{letter}{}", record.tick))
+}
+
 /// Large clocks, and a name for every event.
 #[derive(Clone)]
 struct Hints;
@@ -226,13 +235,7 @@ impl DiagramHints<VectorClocks> for Hints {
         }
     }
 
-    /// P1's events are a1, a2 and so on; P2's are b1, b2.
     fn observe(&mut self, cx: &HintContext<'_, VectorClocks>, hints: &mut Vec<Hint>) {
-        if cx.record.kind.ticks()
-            && cx.record.tick <= NAMED_EVENTS_MAX
-            && let Some(letter) = ('a'..='z').nth(usize::from(cx.record.node))
-        {
-            hints.push(Hint::Name(format!("{letter}{}", cx.record.tick)));
-        }
+        hints.extend(event_name(cx.record).map(Hint::Name));
     }
 }

@@ -104,3 +104,29 @@ pub fn rewrite_by_template(text: &str, from: &str, to: &str) -> Option<String> {
     }
     rest.is_empty().then_some(result)
 }
+
+/// Replaces whole words and phrases in one pass. Where several start at one place, the longest wins.
+pub fn replace_words(text: &str, replacements: &[(impl AsRef<str>, impl AsRef<str>)]) -> String {
+    let is_in_word = |c: char| c.is_alphanumeric() || c == '_';
+    let splits_word =
+        |at: usize| text[..at].ends_with(is_in_word) && text[at..].starts_with(is_in_word);
+    let mut result = String::new();
+    let mut start = 0;
+    while let Some(next) = text[start..].chars().next() {
+        let is_here = |old: &str| {
+            !old.is_empty()
+                && text[start..].starts_with(old)
+                && !splits_word(start)
+                && !splits_word(start + old.len())
+        };
+        let found = replacements.iter().filter(|(old, _)| is_here(old.as_ref()));
+        if let Some((old, new)) = found.max_by_key(|(old, _)| old.as_ref().len()) {
+            result += new.as_ref();
+            start += old.as_ref().len();
+        } else {
+            result.push(next);
+            start += next.len_utf8();
+        }
+    }
+    result
+}

@@ -22,6 +22,7 @@ use lightcone_protocol::episodes::{
 use lightcone_protocol::erased::DynNarrator;
 use lightcone_trace::RecordId;
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// A part of the trace, and what is said about it.
@@ -92,6 +93,12 @@ impl Story {
         StoryBuilder::new(run).build(run)
     }
 
+    /// The story up to the end of some records. Its title names only what happens in them, and its
+    /// closing sentence says how things stand after them.
+    pub fn of_part(run: &Run, records: Range<RecordId>) -> Story {
+        StoryBuilder::new(run).build_part(run, records)
+    }
+
     /// The variant and the conditions as sentences.
     pub fn describe_setup(&self) -> String {
         sentences(&[format!("{}.", self.variant), self.conditions.join(" ")])
@@ -146,14 +153,19 @@ impl StoryBuilder {
 
     /// Reads the new records, and tells the story so far. The run must have discarded none.
     pub fn build(&mut self, run: &Run) -> Story {
-        self.read_new_records(run);
+        self.build_part(run, 0..RecordId::MAX)
+    }
+
+    fn build_part(&mut self, run: &Run, part: Range<RecordId>) -> Story {
+        self.read_new_records(run, part.end);
         let writer = StepWriter {
             run,
+            part,
             log: &self.log,
             narrator: &self.narrator,
         };
         let passages = writer.passages(grouping::group_episodes(run, &self.log));
-        let steps = division::divide(run, &self.log, &passages);
+        let steps = division::divide(&writer, &passages);
         let (variant, conditions) = conditions::describe(run);
         Story {
             variant,
@@ -173,11 +185,12 @@ impl StoryBuilder {
             && *handler_of(run.trace(), next).start() < next
     }
 
-    fn read_new_records(&mut self, run: &Run) {
+    fn read_new_records(&mut self, run: &Run, end_max: RecordId) {
         let end = run
             .trace()
             .count_until(run.scenario().until_us)
-            .min(Story::RECORDS_MAX);
+            .min(Story::RECORDS_MAX)
+            .min(end_max);
         if self.trace_revision != run.trace().revision()
             || end < self.log.record_count()
             || self.has_half_a_handler(run, end)
@@ -199,11 +212,21 @@ impl StoryBuilder {
 /// Collects the narrator's words and the engine's.
 struct StepWriter<'a> {
     run: &'a Run,
+    /// The records that the title and the closing sentence are about.
+    part: Range<RecordId>,
     log: &'a EpisodeLog,
     narrator: &'a AnyNarrator,
 }
 
 impl StepWriter<'_> {
+    /// As in the diagram, the user's names replace all of the lab's.
+    fn name_event(&self, id: RecordId) -> Option<String> {
+        if self.run.has_event_names() {
+            return self.run.event_name(id).map(String::from);
+        }
+        Some(self.ask(NarratorQuery::EventName(id))?.text)
+    }
+
     fn ask(&self, query: NarratorQuery<'_>) -> Option<Wording> {
         let store = &self.run.store;
         match self.narrator {

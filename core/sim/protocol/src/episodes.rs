@@ -19,7 +19,7 @@ pub use wording::{
 
 use crate::{CheckContext, Protocol};
 use dyn_clone::DynClone;
-use lightcone_trace::{MessageId, Record, RecordId};
+use lightcone_trace::{MessageId, Record, RecordId, RequestAction};
 
 /// Finds a lab's episodes and words them.
 ///
@@ -94,6 +94,25 @@ pub trait Narrator<P: Protocol>: DynClone {
         None
     }
 
+    /// What follows "P1's request", such as "to write x = 2". `None` lists its arguments.
+    fn request_purpose(
+        &self,
+        _cx: &CheckContext<'_, P>,
+        _request: &RequestAction,
+    ) -> Option<String> {
+        None
+    }
+
+    /// The name that the lab's diagram gives an event, which its sentences then start with.
+    fn name_event(&self, _cx: &CheckContext<'_, P>, _event: RecordId) -> Option<String> {
+        None
+    }
+
+    /// A violation's explanation in the words of the steps, if it uses others.
+    fn reword_violation(&self, _cx: &CheckContext<'_, P>, _explanation: &str) -> Option<String> {
+        None
+    }
+
     /// How things stand, including what still waits and for what. The engine adds lasting faults
     /// and violations.
     fn outcome(&self, cx: &CheckContext<'_, P>, log: &EpisodeLog) -> String;
@@ -112,6 +131,9 @@ pub enum NarratorQuery<'a> {
     MessageName(MessageId),
     Outcome,
     Arrival(RecordId),
+    RequestPurpose(&'a RequestAction),
+    EventName(RecordId),
+    Violation(&'a str),
 }
 
 impl NarratorQuery<'_> {
@@ -134,6 +156,9 @@ impl NarratorQuery<'_> {
                 return Some(Wording::of("", narrator.arrival_clauses(cx, log, receive)?));
             }
             NarratorQuery::MessageName(message) => narrator.name_message(cx, message)?,
+            NarratorQuery::RequestPurpose(request) => narrator.request_purpose(cx, request)?,
+            NarratorQuery::EventName(event) => narrator.name_event(cx, event)?,
+            NarratorQuery::Violation(explanation) => narrator.reword_violation(cx, explanation)?,
             NarratorQuery::Outcome => narrator.outcome(cx, log),
         };
         Some(Wording::new("", text))

@@ -11,7 +11,7 @@ use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, RequestAction};
 use requests::{Progress, Session};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -303,6 +303,10 @@ impl Narrator<CausalKv> for Episodes {
             Message::Replicate(_) => self.writer(cx).item(self.tracker.item_of(message)?),
             Message::Digest { .. } | Message::Repair { .. } => "an anti-entropy message".into(),
         })
+    }
+
+    fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        Some(wording::purpose(&wording::parse_request(cx, request)?))
     }
 
     fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {

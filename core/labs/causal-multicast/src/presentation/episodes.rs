@@ -9,13 +9,16 @@ use crate::protocol::{
 use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::episodes::{
     Blocker, Fact, FactKind, ItemTracker, ItemWriter, Vocabulary, because_of_switch,
-    name_in_sentence, sentences, vector_remark,
+    name_in_sentence, peer_request_purpose, sentences, short_list, vector_remark,
 };
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Narrator, Wording};
-use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
 
 type Cx<'a> = CheckContext<'a, CausalMulticast>;
+
+/// A multicast is compared with this many before it, which keeps a long run's story linear.
+const COMPARED_MAX: u32 = 64;
 
 #[derive(Clone)]
 pub(crate) struct Episodes {
@@ -140,17 +143,26 @@ impl Episodes {
         ))
     }
 
-    /// Names the previous multicast if the two are concurrent, which explains different orders of
-    /// delivery.
+    /// Names the earlier multicasts that are concurrent with this one, which explains different
+    /// orders of delivery.
     fn concurrency_remark(&self, cx: &Cx<'_>, send: &Record) -> Option<String> {
         let message = message_of(cx, send)?;
-        let item = self.tracker.find(message.id())?.checked_sub(1)?;
-        let previous = message_of(cx, cx.history.trace.record(self.tracker.item(item).record))?;
+        let item = self.tracker.find(message.id())?;
         let is_unaware = |a: &Message, b: &Message| {
             b.is_multicast() && a.timestamp[usize::from(b.origin)] < b.seq()
         };
-        let is_concurrent = is_unaware(message, previous) && is_unaware(previous, message);
-        is_concurrent.then(|| format!(", concurrently with {}", self.writer(cx).item(item)))
+        let mut concurrent = Vec::from_iter(item.saturating_sub(COMPARED_MAX)..item);
+        concurrent.retain(|&earlier| {
+            let record = cx.history.trace.record(self.tracker.item(earlier).record);
+            message_of(cx, record)
+                .is_some_and(|earlier| is_unaware(message, earlier) && is_unaware(earlier, message))
+        });
+        if concurrent.is_empty() {
+            return None;
+        }
+        let writer = self.writer(cx);
+        let names = short_list(&mut concurrent.into_iter().map(|item| writer.item(item)));
+        Some(format!(", concurrently with {names}"))
     }
 
     /// What the oldest message in a process's buffer waits for.
@@ -225,6 +237,10 @@ impl Narrator<CausalMulticast> for Episodes {
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
         Some(self.writer(cx).item(self.tracker.item_of(message)?))
+    }
+
+    fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        Some(peer_request_purpose(&cx.ctx.names, request, "payload"))
     }
 
     fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {

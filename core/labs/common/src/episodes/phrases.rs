@@ -1,9 +1,11 @@
 //! Small parts of sentences.
 
 use super::NodeSet;
+use crate::labels::shorten_message;
 use lightcone_base::clock::format_vector;
 pub use lightcone_protocol::episodes::{agree, sentences, short_list};
-use lightcone_trace::NodeId;
+use lightcone_spec::Values;
+use lightcone_trace::{NodeId, RequestAction};
 
 /// Vectors with more components than this are too long for a sentence.
 const COMPONENTS_MAX: usize = 8;
@@ -51,4 +53,23 @@ pub fn group_nodes<T: PartialEq>(
         }
     }
     groups
+}
+
+/// The purpose of a request in a group of peers, whose messages are in the argument `payload_key`.
+pub fn peer_request_purpose(
+    names: &[String],
+    request: &RequestAction,
+    payload_key: &str,
+) -> String {
+    let args = Values::new(request.operation.args, &request.args);
+    let item = || name_in_sentence(&shorten_message(&args.json(payload_key).display_text()));
+    match request.operation.name {
+        "send" => format!(
+            "to send {} to {}",
+            item(),
+            names[usize::from(args.node("to"))]
+        ),
+        "multicast" => format!("to multicast {}", item()),
+        _ => "for a local event".into(),
+    }
 }

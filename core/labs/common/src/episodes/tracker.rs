@@ -96,6 +96,14 @@ impl ItemTracker {
         self.messages.get(message as usize)?.item
     }
 
+    /// Whether a process has had an item before a record.
+    pub fn has_arrived(&self, item: ItemIndex, node: NodeId, before: RecordId) -> bool {
+        self.facts_backwards(self.item(item).episode).any(|fact| {
+            let is_arrival = matches!(fact.kind, FactKind::Created | FactKind::Received(_));
+            is_arrival && fact.item == item && fact.node == node && fact.record < before
+        })
+    }
+
     pub fn is_lost(&self, message: MessageId) -> bool {
         self.messages
             .get(message as usize)

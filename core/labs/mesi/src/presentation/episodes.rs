@@ -2,16 +2,16 @@
 
 mod wording;
 
-use crate::protocol::note::{ChangeCause, LineChange};
-use crate::protocol::{Mesi, Message, Note};
+use crate::protocol::note::{ChangeCause, LineChange, ServedAccess};
+use crate::protocol::{Mesi, Message, Note, setup};
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
 use lightcone_trace::frame::Status;
-use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
-use std::collections::{BTreeMap, VecDeque};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
 type Cx<'a> = CheckContext<'a, Mesi>;
@@ -38,6 +38,10 @@ enum Fact {
     /// What a cache does in response to a snoop, if the protocol is broken on purpose.
     KeptCopy(NodeId),
     WithheldData(NodeId),
+    /// A write that hits has invalidated the copy of a cache that had used the same word, or only
+    /// others.
+    InvalidatedUser(NodeId),
+    InvalidatedNeighbour(NodeId),
 }
 
 /// A read or a write, or the bus's rescue of a line whose owner has crashed.
@@ -46,6 +50,10 @@ struct Progress {
     facts: Vec<(RecordId, Fact)>,
     /// The serial number of its latest request that has reached the bus.
     arrived_serial: u32,
+    /// The latest response of each cache to its snoops.
+    responses: BTreeMap<NodeId, RecordId>,
+    /// The caches whose copies it has invalidated, with the words that they had used.
+    invalidated: Vec<(NodeId, BTreeSet<Rc<str>>)>,
 }
 
 /// What a cache loses in a crash.
@@ -80,6 +88,8 @@ pub(crate) struct Episodes {
     last_fault: RecordId,
     /// The valid copies.
     copies: BTreeMap<(Rc<str>, NodeId), LineState>,
+    /// The words of each copy that its cache has read or written since it got the copy.
+    used_words: BTreeMap<(Rc<str>, NodeId), BTreeSet<Rc<str>>>,
 }
 
 fn is_snooped(change: &LineChange) -> bool {
@@ -148,6 +158,9 @@ impl Episodes {
         match note {
             Some(Note::Changed(change)) => {
                 let copy = (Rc::clone(&change.line.name), record.node);
+                if change.from == LineState::I {
+                    self.used_words.remove(&copy);
+                }
                 match change.to {
                     LineState::I => self.copies.remove(&copy),
                     state => self.copies.insert(copy, state),
@@ -257,6 +270,35 @@ impl Episodes {
         }
     }
 
+    /// Only a miss has its kind of sharing in its note. An upgrade is judged by what the caches that
+    /// lose the line have used of it.
+    fn classify_sharing(
+        &mut self,
+        episode: EpisodeId,
+        id: RecordId,
+        cache: NodeId,
+        served: &ServedAccess,
+        log: &mut EpisodeLog,
+    ) {
+        let copy = (Rc::clone(&served.line.name), cache);
+        self.used_words
+            .entry(copy)
+            .or_default()
+            .insert(Rc::clone(&served.key));
+
+        let invalidated = &self.progress.get(episode).expect(HAS_PROGRESS).invalidated;
+        let user = invalidated
+            .iter()
+            .find(|(_, words)| words.contains(&served.key));
+        let fact = match (user, invalidated.first()) {
+            _ if !served.hit => return,
+            (Some((user, _)), _) => Fact::InvalidatedUser(*user),
+            (None, Some((neighbour, _))) => Fact::InvalidatedNeighbour(*neighbour),
+            (None, None) => return,
+        };
+        self.tell(episode, id, fact, log);
+    }
+
     fn on_progress(&mut self, cx: &Cx<'_>, id: RecordId, episode: EpisodeId, log: &mut EpisodeLog) {
         let (history, record) = (&cx.history, cx.history.trace.record(id));
         let progress = self.progress.get_mut(episode).expect(HAS_PROGRESS);
@@ -280,17 +322,37 @@ impl Episodes {
             (RecordKind::Receive, _, Some(Message::Grant { .. })) if is_pending(record.node) => {
                 log.feature(id)
             }
+            (RecordKind::Receive, _, Some(Message::Answer { .. })) => {
+                let cache = history.trace.message(record.message).from;
+                progress.responses.insert(cache, id);
+            }
             (RecordKind::Drop, _, Some(_)) => {
                 let message = history.trace.message(record.message);
                 // The bus comes after all caches.
                 self.tell(episode, id, Fact::Lost(message.from.min(message.to)), log);
             }
-            (_, Some(note @ (Note::Changed(_) | Note::Committed(_))), _) => {
+            (_, Some(Note::Changed(change)), _) => {
+                let copy = (Rc::clone(&change.line.name), record.node);
+                if is_snooped(change) && change.to == LineState::I {
+                    let words = self.used_words.remove(&copy).unwrap_or_default();
+                    progress.invalidated.push((record.node, words));
+                }
                 self.tell(episode, id, Fact::Noted, log);
                 log.decide(episode, id);
-                if matches!(note, Note::Changed(change) if is_snooped(change)) {
+                if is_snooped(change) {
                     log.feature(record.cause);
                 }
+            }
+            (_, Some(Note::Committed(commit)), _) => {
+                // The supplier's response shows where the data come from.
+                let supply = commit
+                    .supplier
+                    .and_then(|cache| progress.responses.get(&cache));
+                if let Some(&supply) = supply {
+                    log.cite(supply);
+                }
+                self.tell(episode, id, Fact::Noted, log);
+                log.decide(episode, id);
             }
             (_, Some(Note::Served(served)), _) => {
                 let cache = &mut self.caches[usize::from(record.node)];
@@ -303,6 +365,9 @@ impl Episodes {
                     log.feature(id);
                 }
                 self.tell(episode, id, Fact::Noted, log);
+                if cx.ctx.setup.by_address() {
+                    self.classify_sharing(episode, id, record.node, served, log);
+                }
                 log.decide(episode, id);
             }
             _ => {}
@@ -374,6 +439,11 @@ impl Narrator<Mesi> for Episodes {
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
         Some(wording::name_message(cx, message))
+    }
+
+    fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        let access = setup::requested_access(cx.ctx, request)?;
+        Some(wording::purpose(&access))
     }
 
     fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {

@@ -86,6 +86,10 @@ fn message_hint(message: &Message) -> MessageHint {
         }
         .saying(&[])
         .hidden_as("snoops that change nothing"),
+        Message::Answer { answer, .. } if answer.content.is_some() => minor
+            .saying(&["data"])
+            .faint()
+            .hidden_as("replies to the bus"),
         Message::Answer { .. } | Message::Done { .. } => {
             minor.faint().hidden_as("replies to the bus")
         }

@@ -12,7 +12,7 @@ use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
-use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
 use rebalancing::{BrokerView, Ownership, Rebalancing};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -217,6 +217,10 @@ impl Narrator<Queue> for QueueNarrator {
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
         Some(self.transmission(cx, message))
+    }
+
+    fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        wording::request_purpose(cx, request)
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {

@@ -8,7 +8,7 @@ mod wording;
 
 use crate::protocol::locks::committed::CommittedLocks;
 use crate::protocol::log::config::servers_in;
-use crate::protocol::{Config, Ctx, Index, Message, Note, RaftLock, Role, Term};
+use crate::protocol::{Config, Ctx, Index, Message, Note, RaftLock, Request, Role, Term};
 use cluster::ActionEffect;
 use elections::{Campaign, Election, StepDown, Tally};
 use lightcone_protocol::CheckContext;
@@ -16,7 +16,7 @@ use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
 };
 use lightcone_trace::frame::Status;
-use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
 use requests::{ClientState, Operation};
 use std::mem::discriminant;
 use wording::Writer;
@@ -48,6 +48,15 @@ enum Fact {
         dropped: u32,
     },
     Snapshot(Index),
+    /// A follower rejects an append, because its entry at `index` is from another term. `count`
+    /// includes the rejections that led to this one.
+    Conflict {
+        index: Index,
+        term: Term,
+        count: usize,
+    },
+    /// The leader's next append to that follower follows this entry.
+    BackUp(Index),
     /// A follower stores this many entries from a leader without a majority.
     MinorityAppend(u32),
     OldTermCommit(Index),
@@ -74,6 +83,8 @@ enum Fact {
     },
     /// A client is granted a lock while it is paused.
     PausedHolder(NodeId),
+    /// A lock is granted to the session that a client had before it crashed.
+    OldSession(NodeId),
     LateAnswer,
     Read {
         server: NodeId,
@@ -97,6 +108,11 @@ struct ServerState {
     missed_from: u16,
     /// Whether the network has lost an append or heartbeat for it since the last that arrived.
     has_lost_heartbeat: bool,
+    /// The receipts of the appends that it has rejected since it last accepted one, each with the
+    /// entry that the append follows. Repetitions are left out.
+    rejections: Vec<(RecordId, Index)>,
+    /// The catch-up in which a leader searches for the last entry that matches.
+    repair: Option<EpisodeId>,
     /// The transfer or change of members that it is working on.
     request: Option<EpisodeId>,
 }
@@ -150,6 +166,8 @@ impl RaftNarrator {
             election: None,
             missed_from: 0,
             has_lost_heartbeat: false,
+            rejections: Vec::new(),
+            repair: None,
             request: None,
         };
         RaftNarrator {
@@ -339,6 +357,7 @@ impl<'b> Observer<'_, 'b> {
             }
             (Send, Message::Vote { .. }) => self.review_campaign(to),
             (Send, Message::AppendReply { .. }) => self.on_append_handled(to),
+            (Send, &Message::AppendEntries { prev_index, .. }) => self.on_append_sent(prev_index),
             (Drop, Message::AppendEntries { entries, .. }) => {
                 self.on_lost_append(from, to, !entries.is_empty())
             }
@@ -407,6 +426,13 @@ impl Narrator<RaftLock> for RaftNarrator {
         Some(wording::name_message(
             cx.history.messages.at(message as usize),
         ))
+    }
+
+    fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        match wording::parse_request(cx, request)? {
+            Request::Client(job, _) => wording::job_purpose(job),
+            _ => None,
+        }
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {

@@ -161,6 +161,14 @@ fn message_hint(cx: &Cx<'_>, message: &Message) -> MessageHint {
         Message::Vote { granted: false, .. } => {
             MessageHint::new(Hue::Red).saying(&["Refused", "No"])
         }
+        Message::AppendEntries {
+            prev_index,
+            entries,
+            ..
+        } if entries.is_empty() && follows_rejection(cx) => {
+            let probe = format!("Probe at entry {prev_index}");
+            append_hint(message).saying(&[&probe, "Probe"])
+        }
         Message::AppendEntries { .. } => append_hint(message),
         Message::AppendReply {
             term,
@@ -189,6 +197,13 @@ fn message_hint(cx: &Cx<'_>, message: &Message) -> MessageHint {
         Message::Answer { answer, .. } => answer_hint(cx.ctx, answer),
         Message::KeepAlive { .. } => MessageHint::new(Hue::Grey).faint().hidden_as("keep-alives"),
     }
+}
+
+fn follows_rejection(cx: &Cx<'_>) -> bool {
+    matches!(
+        cx.trigger(),
+        Some((_, Message::AppendReply { result: Err(_), .. }))
+    )
 }
 
 fn follows_timeout(cx: &Cx<'_>) -> bool {

@@ -1,20 +1,25 @@
 //! Episodes: each multicast with its acknowledgements or its number, who holds it back, and its
 //! place in the order.
 
+use super::labels::multicast_name;
 use crate::protocol::sequencer::SEQUENCER;
 use crate::protocol::{BlockedHead, Message, Multicast, Note, Order, TotalOrder, account};
+use lightcone_base::format::replace_words;
 use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::episodes::{
     Blocker, Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary,
-    because_of_switch, group_nodes, name_in_sentence, sentences, short_list,
+    because_of_switch, group_nodes, name_in_sentence, peer_request_purpose, sentences, short_list,
 };
 use lightcone_lab_common::labels::shorten_message;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Narrator, Wording};
-use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
 use std::collections::BTreeMap;
 
 type Cx<'a> = CheckContext<'a, TotalOrder>;
+
+/// A multicast is compared with this many before it, which keeps a long run's story linear.
+const COMPARED_MAX: u32 = 64;
 
 #[derive(Clone, Default)]
 pub(crate) struct Episodes {
@@ -251,6 +256,34 @@ impl Episodes {
         ))
     }
 
+    /// Names the rule that orders a new multicast and an earlier one with the same timestamp.
+    fn describe_tie(&self, cx: &Cx<'_>, fact: &Fact) -> Option<Clause> {
+        let setup = &cx.ctx.setup;
+        let is_new = matches!(fact.kind, FactKind::Held(_))
+            && fact.record == self.tracker.item(fact.item).record;
+        if !is_new || setup.sequencer || setup.no_tiebreak {
+            return None;
+        }
+        let new = self.multicast(cx, fact.item)?;
+        let mut earlier = fact.item.saturating_sub(COMPARED_MAX)..fact.item;
+        let rival = earlier.rfind(|&item| {
+            self.multicast(cx, item)
+                .is_some_and(|old| old.timestamp == new.timestamp)
+        })?;
+        let winner = if new.origin < self.multicast(cx, rival)?.origin {
+            fact.item
+        } else {
+            rival
+        };
+        let writer = self.writer(cx);
+        let text = format!(
+            "It ties with {}, so the lower sender wins: {} comes first.",
+            writer.item(rival),
+            writer.item(winner)
+        );
+        Some(Clause::sentence(fact.record, text))
+    }
+
     /// The balances, if the account is in use and everything is delivered.
     fn describe_balances(&self, cx: &Cx<'_>) -> Option<String> {
         let deliveries = self.tracker.deliveries(SEQUENCER);
@@ -331,7 +364,12 @@ impl Narrator<TotalOrder> for Episodes {
             }
             _ => String::new(),
         };
-        let comments = |fact: &Fact| Vec::from_iter(self.describe_switch(cx, fact));
+        let comments = |fact: &Fact| {
+            Vec::from_iter(
+                self.describe_switch(cx, fact)
+                    .or(self.describe_tie(cx, fact)),
+            )
+        };
         self.writer(cx)
             .describe_with(log, episode, &remark, &comments)
     }
@@ -371,7 +409,12 @@ impl Narrator<TotalOrder> for Episodes {
         receive: RecordId,
     ) -> Option<Vec<Clause>> {
         let (record, writer) = (cx.history.trace.record(receive), self.writer(cx));
+        let item = self.tracker.item_of(record.message)?;
+        let is_early = !self.tracker.has_arrived(item, record.node, receive + 1);
         let (verb, rest) = match cx.history.note(record)? {
+            Note::Receive { .. } if is_early => {
+                ("keep", format!("it until {} arrives", writer.item(item)))
+            }
             Note::Receive {
                 head: Some(head), ..
             } => {
@@ -398,6 +441,25 @@ impl Narrator<TotalOrder> for Episodes {
             }
             Message::Multicast(_) | Message::Plain { .. } => name,
         })
+    }
+
+    /// A check knows a multicast only by its sender and its number.
+    fn reword_violation(&self, cx: &Cx<'_>, explanation: &str) -> Option<String> {
+        let writer = self.writer(cx);
+        let mut names = Vec::new();
+        for item in 0..self.tracker.items().len() as ItemIndex {
+            if let Some(multicast) = self.multicast(cx, item) {
+                let id = multicast_name(cx.ctx, multicast.id());
+                if explanation.contains(&id) {
+                    names.push((id, writer.item(item)));
+                }
+            }
+        }
+        Some(replace_words(explanation, &names))
+    }
+
+    fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        Some(peer_request_purpose(&cx.ctx.names, request, "payload"))
     }
 
     fn outcome(&self, cx: &Cx<'_>, _log: &EpisodeLog) -> String {

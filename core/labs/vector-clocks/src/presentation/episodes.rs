@@ -5,7 +5,7 @@ use lightcone_base::clock::format_vector;
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::episodes::{
     Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, Vocabulary, agree, because_of_switch,
-    name_in_sentence, short_list, vector_remark,
+    name_in_sentence, peer_request_purpose, short_list, vector_remark,
 };
 use lightcone_lab_common::labels::shorten_message;
 use lightcone_protocol::CheckContext;
@@ -13,7 +13,7 @@ use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, Narrator, Wording, count_in_words, join_with_and,
 };
 use lightcone_trace::frame::Status;
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, RequestAction};
 use std::collections::BTreeMap;
 
 type Cx<'a> = CheckContext<'a, VectorClocks>;
@@ -289,6 +289,14 @@ impl Narrator<VectorClocks> for Episodes {
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
         Some(self.writer(cx).item(self.tracker.item_of(message)?))
+    }
+
+    fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        Some(peer_request_purpose(&cx.ctx.names, request, "message"))
+    }
+
+    fn name_event(&self, cx: &Cx<'_>, event: RecordId) -> Option<String> {
+        super::event_name(cx.history.trace.record(event))
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {

@@ -17,7 +17,9 @@ use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording, sentences,
 };
-use lightcone_trace::{Action, DropReason, MessageId, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{
+    Action, DropReason, MessageId, NodeId, Record, RecordId, RecordKind, RequestAction,
+};
 use std::collections::VecDeque;
 
 type Cx<'a> = CheckContext<'a, ZkLock>;
@@ -96,6 +98,10 @@ enum Fact {
     },
     IncrementLost,
     MessageLost(DropReason),
+    /// The lost message repeats a request that a leader has already received.
+    RetryLost,
+    /// A new leader commits a request that was logged in this earlier epoch.
+    Inherited(u32),
     /// A message is sent to this paused process.
     Stalled(NodeId),
     SessionOpened,
@@ -147,6 +153,8 @@ struct ClientState {
     is_tree_op: bool,
     /// The latest request that has reached a server.
     arrived_cxid: u32,
+    /// The latest request that has reached a leader.
+    led_cxid: u32,
     /// The latest of a user's operations on the tree that a server has answered.
     answered_cxid: u32,
     /// The latest episode that features a create. The first client creates twice, since the lock's
@@ -279,7 +287,7 @@ impl Episodes {
         event.log.cite(event.id);
         let told = event.log.episode_mut(episode);
         (told.is_trivial, told.end) = (false, event.id);
-        if told.round.is_none() && !matches!(fact, Fact::MessageLost(_)) {
+        if told.round.is_none() && !matches!(fact, Fact::MessageLost(_) | Fact::RetryLost) {
             told.deciding = event.id;
         }
         let switch = self.switch_behind(event, &fact);
@@ -421,6 +429,10 @@ impl Narrator<ZkLock> for Episodes {
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
         let noun = wording::message_noun(cx.history.messages.at(message as usize));
         Some(format!("the {noun}"))
+    }
+
+    fn request_purpose(&self, _cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+        Some(wording::describe_job(&wording::parse_job(request)?))
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {

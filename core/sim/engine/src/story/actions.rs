@@ -61,6 +61,9 @@ impl StepWriter<'_> {
                 let effect = told.or(default.map(|text| Wording::new("", text)));
                 clauses.extend(effect.unwrap_or_default().into_clauses(records[i]));
             }
+            if self.run.trace().record(records[i]).kind == RecordKind::Heal {
+                clauses.extend(self.describe_survivors(records[i]));
+            }
         }
         // A timer is only the means to what follows.
         let heading =
@@ -150,7 +153,10 @@ impl StepWriter<'_> {
             (_, Some(Detail::Violation(violation))) => {
                 let rule = run.scenario().lab.spec().plain_name(violation.rule);
                 let verdict = format!("The rule “{rule}” is violated.");
-                let explained = format!("{verdict} {}", run.explain_violation(violation));
+                let explanation = run.explain_violation(violation);
+                let reworded = self.ask(NarratorQuery::Violation(&explanation));
+                let explanation = reworded.map_or(explanation, |wording| wording.text);
+                let explained = format!("{verdict} {explanation}");
                 // The list of rules has room for any explanation.
                 let fits = explained.split_whitespace().count() <= StoryStep::WORDS_MAX;
                 ("Violation", if fits { explained } else { verdict })
@@ -178,6 +184,54 @@ impl StepWriter<'_> {
         }
     }
 
+    /// A partition loses a message only when that arrives. So one that a request has sent across it
+    /// may still get through.
+    fn describe_survivors(&self, heal: RecordId) -> Option<Clause> {
+        let trace = self.run.trace();
+        let (start, sides) = (0..heal)
+            .rev()
+            .find_map(|id| match self.accepted_action(id)? {
+                Action::Partition(groups) => {
+                    Some((id, FaultState::sides_of(groups, self.run.names().len())))
+                }
+                _ => None,
+            })?;
+        let side_of = |node: NodeId| sides.iter().position(|side| side.contains(&node));
+
+        let mut survivors = Vec::new();
+        for id in start..heal {
+            let record = trace.record(id);
+            let episode = self.log.owner(id).map(|owner| self.log.episode(owner));
+            let is_requested = episode.is_some_and(|episode| episode.request.is_some());
+            match record.kind {
+                RecordKind::Send if is_requested => {
+                    survivors.extend(record.message..record.message + u32::from(record.count));
+                }
+                RecordKind::Receive | RecordKind::Drop => {
+                    survivors.retain(|message| *message != record.message);
+                }
+                _ => {}
+            }
+        }
+        survivors.retain(|&id| {
+            let message = trace.message(id);
+            side_of(message.from) != side_of(message.to)
+                && message.due_us >= trace.record(heal).at_us
+        });
+        let text = match survivors[..] {
+            [] => return None,
+            [only] => format!(
+                "The partition has not stopped {}, which is still in transit.",
+                self.name_message(only)
+            ),
+            _ => format!(
+                "The partition has not stopped {} that are still in transit.",
+                count_in_words(survivors.len(), "", "messages")
+            ),
+        };
+        Some(Clause::sentence(heal, text))
+    }
+
     fn was_partitioned(&self, before: RecordId) -> bool {
         let latest = (0..before)
             .rev()
@@ -197,6 +251,9 @@ impl StepWriter<'_> {
                 shorten(&action.label(names), LABEL_CHARS_MAX)
             );
         };
+        if let Some(purpose) = self.ask(NarratorQuery::RequestPurpose(request)) {
+            return format!("{}'s request {}", self.name(request.node), purpose.text);
+        }
         let (mut arguments, operation) = (JsonObject::new(), request.operation);
         let displayed = self.run.store.display_request(request);
         displayed

@@ -1,7 +1,7 @@
 //! Puts all clauses in the order of their records, and divides them into steps.
 
-use super::StoryStep;
 use super::passages::Passage;
+use super::{StepWriter, StoryStep};
 use crate::Run;
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
@@ -45,8 +45,9 @@ impl Entry<'_> {
     }
 }
 
-pub(super) fn divide(run: &Run, log: &EpisodeLog, passages: &[Passage]) -> Vec<StoryStep> {
-    let divider = Divider { run, log };
+pub(super) fn divide(writer: &StepWriter<'_>, passages: &[Passage]) -> Vec<StoryStep> {
+    let StepWriter { run, log, .. } = *writer;
+    let divider = Divider { run, log, writer };
     let mut steps: Vec<StoryStep> = Vec::new();
     for entries in divider.split(&sorted_entries(passages)) {
         let first = divider.start_of(&entries, steps.last());
@@ -84,6 +85,7 @@ fn sorted_entries(passages: &[Passage]) -> Vec<Entry<'_>> {
 struct Divider<'a> {
     run: &'a Run,
     log: &'a EpisodeLog,
+    writer: &'a StepWriter<'a>,
 }
 
 impl Divider<'_> {
@@ -183,8 +185,10 @@ impl Divider<'_> {
             .filter(|_| !entries[0].passage.is_folded)
         {
             let mut handler = handler_of(self.run.trace(), sentence.record);
-            let name = handler.find_map(|id| self.run.event_name(id));
-            if let Some(name) = name.filter(|_| name != named) {
+            let name = handler.find_map(|id| self.writer.name_event(id));
+            if name != named
+                && let Some(name) = &name
+            {
                 sentence.text = format!("Event {name}: {}", sentence.text);
             }
             named = name;
@@ -263,9 +267,13 @@ impl Divider<'_> {
             partial.unwrap_or(&entry.passage.heading).clone()
         };
         // A repetition is named after what it has most of. An arrival has no episode.
-        let weight = |entry: &&Entry<'_>| match entry.passage.episodes.len() {
-            count if entry.passage.is_folded => count,
-            count => count.min(1),
+        let weight = |entry: &&Entry<'_>| {
+            let count = match entry.passage.episodes.len() {
+                count if entry.passage.is_folded => count,
+                count => count.min(1),
+            };
+            let is_failure = self.kind(entry).is_some_and(|kind| kind.is_failure);
+            (count, !is_failure)
         };
         let headed = entries.iter().filter(|entry| !heading_of(entry).is_empty());
         let Some(main) = headed.rev().max_by_key(weight) else {

@@ -47,12 +47,13 @@ impl StepWriter<'_> {
         }
         let episodes = self.log.episodes().iter();
         let told = episodes
-            .filter(|episode| is_told(episode))
+            .filter(|episode| is_told(episode) && episode.end >= self.part.start)
             .map(|episode| episode.kind);
         let kinds =
             told.filter(|kind| ![EpisodeKind::ACTION, EpisodeKind::OTHER_REQUEST].contains(kind));
         let nouns = |kind: &EpisodeKind| [kind.singular, kind.plural];
-        let faults = self.action_records().filter_map(|id| self.fault_nouns(id));
+        let actions = self.action_records().filter(|id| self.part.contains(id));
+        let faults = actions.filter_map(|id| self.fault_nouns(id));
         let mut topics =
             count_topics(faults.chain(kinds.clone().filter(|kind| kind.is_headline).map(nouns)));
         if topics.is_empty() {
@@ -101,7 +102,9 @@ impl StepWriter<'_> {
 
     pub(super) fn outcome(&self) -> String {
         let (run, faults) = (self.run, self.log.faults());
-        if let Some(subtitle) = run.scenario().subtitle() {
+        if self.part.end >= run.trace().len()
+            && let Some(subtitle) = run.scenario().subtitle()
+        {
             return subtitle.into();
         }
         if self.log.record_count() >= Story::RECORDS_MAX {

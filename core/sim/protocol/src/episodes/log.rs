@@ -25,6 +25,8 @@ pub struct EpisodeKind {
     /// Whether even a user's requests are folded while they overlap, because they do not affect
     /// each other.
     pub folds_bursts: bool,
+    /// Whether it is an attempt that has failed. A later episode of its step then gives the heading.
+    pub is_failure: bool,
 }
 
 impl EpisodeKind {
@@ -41,6 +43,7 @@ impl EpisodeKind {
             is_headline: false,
             expands_group: false,
             folds_bursts: false,
+            is_failure: false,
         }
     }
 
@@ -54,6 +57,13 @@ impl EpisodeKind {
     pub const fn folding_bursts(self) -> EpisodeKind {
         EpisodeKind {
             folds_bursts: true,
+            ..self
+        }
+    }
+
+    pub const fn failing(self) -> EpisodeKind {
+        EpisodeKind {
+            is_failure: true,
             ..self
         }
     }

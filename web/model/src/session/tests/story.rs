@@ -146,7 +146,7 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
         .expect("a new leader");
     let sentences = texts(&session);
     let cause = format!("{old_leader} is cut off from the others.");
-    let tells_win = |text: &str| text.contains(new_leader) && text.contains("wins term 2");
+    let tells_win = |text: &str| text.contains(new_leader) && text.contains("for term 2 and wins");
     assert!(
         sentences
             .iter()

@@ -15,7 +15,7 @@ use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, Wording, count_in_words, loss_reason,
 };
 use lightcone_spec::Values;
-use lightcone_trace::{NodeId, RecordId, RecordKind};
+use lightcone_trace::{NodeId, RecordId, RecordKind, RequestAction};
 use std::collections::BTreeMap;
 
 /// If the nodes have more different stores than this, the outcome only says so.
@@ -44,11 +44,17 @@ fn verb_and_object(request: &ClientRequest) -> (&'static str, String) {
 }
 
 /// "to write x = 1".
-fn purpose(request: &ClientRequest) -> String {
+pub(super) fn purpose(request: &ClientRequest) -> String {
     match (request, verb_and_object(request)) {
         (ClientRequest::Keys | ClientRequest::Status, (_, object)) => format!("for {object}"),
         (_, (verb, object)) => format!("to {} {object}", verb.to_lowercase()),
     }
+}
+
+pub(super) fn parse_request(cx: &Cx<'_>, action: &RequestAction) -> Option<ClientRequest> {
+    let args = Values::new(action.operation.args, &action.args);
+    let request = CausalKv::request(cx.ctx, action.node, action.operation.name, args).ok()?;
+    Some(request.operation)
 }
 
 /// How a request ends for its client.
@@ -134,10 +140,7 @@ impl Episodes {
     ) -> Option<Wording> {
         let (progress, episode) = (self.requests.get(id)?, log.episode(id));
         let action = cx.history.request(cx.history.trace.record(episode.first))?;
-        let args = Values::new(action.operation.args, &action.args);
-        let request = CausalKv::request(cx.ctx, action.node, action.operation.name, args)
-            .ok()?
-            .operation;
+        let request = parse_request(cx, action)?;
         let client = cx.ctx.name(action.node);
         // A loss that the user has caused is an episode of its own.
         let own = progress.iter().filter(|(at, _)| log.owner(*at) == Some(id));

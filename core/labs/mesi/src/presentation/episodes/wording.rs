@@ -2,8 +2,8 @@
 
 use super::{CrashLosses, Cx, Episodes, Fact, Progress, is_snooped};
 use crate::presentation::labels;
-use crate::protocol::note::{ChangeCause, CommitNote, LineChange, ServedAccess};
-use crate::protocol::{Line, Message, Note, setup};
+use crate::protocol::note::{ChangeCause, CommitNote, LineChange, ServedAccess, SharingKind};
+use crate::protocol::{Access, Line, Message, Note, setup};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::Payload;
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
@@ -85,6 +85,15 @@ pub(super) fn name_message(cx: &Cx<'_>, id: MessageId) -> String {
     format!("the {noun} for {}", line_name(cx, line))
 }
 
+/// What follows "wants" or "the request".
+pub(super) fn purpose(access: &Access) -> String {
+    let verb = access.value.as_ref().map_or("read", |_| "write");
+    format!(
+        "to {verb} {}",
+        with_value(&access.key, access.value.as_ref())
+    )
+}
+
 pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress) -> Wording {
     let (history, trace) = (&cx.history, cx.history.trace);
     let cache = subject(cx, trace.record(first).node);
@@ -93,9 +102,8 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
     {
         Some(access) => {
             let verb = access.value.as_ref().map_or("read", |_| "write");
-            let word = with_value(&access.key, access.value.as_ref());
             let heading = format!("{cache} {verb}s {}", short_name(&access.key));
-            (heading, format!("to {verb} {word}"))
+            (heading, purpose(&access))
         }
         None => ("Rescue".into(), String::new()),
     };
@@ -133,6 +141,16 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
                 format!("its old copy despite {cache}'s write {BROKEN}"),
             ),
             Fact::WithheldData(_) => does("withhold", format!("its modified data {BROKEN}")),
+            Fact::InvalidatedUser(other) => {
+                let other = cx.ctx.name(other);
+                Clause::sentence(id, format!("This is true sharing: {other} used that word."))
+            }
+            Fact::InvalidatedNeighbour(other) => {
+                let other = cx.ctx.name(other);
+                let text =
+                    format!("This is false sharing: {other} used only other words of the line.");
+                Clause::sentence(id, text)
+            }
             Fact::Noted => {
                 clauses.extend(describe_note(cx, id));
                 continue;
@@ -223,6 +241,15 @@ fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause,
                 "This is false sharing: {writes}, in the same line."
             ))
         }
+        // Without addresses, each line has one word.
+        Some(miss) if miss.sharing == Some(SharingKind::True) && cx.ctx.setup.by_address() => {
+            let mut written = miss.written_words.clone();
+            written.retain(|(word, _)| *word == served.key);
+            Some(format!(
+                "This is true sharing: {}.",
+                labels::format_writes(cx.ctx, &written)
+            ))
+        }
         _ => ignores_sharers.then(|| format!("It ignores the other copies {BROKEN}.")),
     };
     (
@@ -275,7 +302,8 @@ pub(super) fn describe_arrival(cx: &Cx<'_>, id: RecordId) -> Option<Clause> {
 
 pub(super) fn describe_accesses(cx: &Cx<'_>, parts: &[&Progress]) -> Wording {
     let (mut hits, mut misses, mut evictions, mut write_backs, mut false_sharing) = (0, 0, 0, 0, 0);
-    for &(id, _) in parts.iter().flat_map(|progress| &progress.facts) {
+    let facts = parts.iter().flat_map(|progress| &progress.facts);
+    for &(id, _) in facts.filter(|(_, fact)| matches!(fact, Fact::Noted)) {
         match note_at(cx, id) {
             Some(Note::Served(served)) => {
                 *(if served.hit { &mut hits } else { &mut misses }) += 1;

@@ -12,7 +12,7 @@ use lightcone_protocol::episodes::{
     Clause, Episode, Wording, count_in_words, join_with_and, loss_reason,
 };
 use lightcone_spec::Values;
-use lightcone_trace::{MessageId, NodeId, RecordId};
+use lightcone_trace::{MessageId, NodeId, RecordId, RequestAction};
 use std::rc::Rc;
 
 /// Longer lists of messages or queues are counted.
@@ -193,6 +193,21 @@ impl QueueNarrator {
             _ => return None,
         };
         Some(Clause::new(id, cx.ctx.name(record.node), verb, rest))
+    }
+}
+
+/// `None` for the operations on a delivered message, whose arguments say which it is.
+pub(super) fn request_purpose(cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
+    let args = Values::new(request.operation.args, &request.args);
+    let queue = || queue_text(cx, &args.text("queue"));
+    match request.operation.name {
+        "produce" => Some(format!(
+            "to send {} to {}",
+            quote_body(&args.json("message")),
+            queue()
+        )),
+        "consume" | "drain" => Some(format!("to poll {}", queue())),
+        _ => None,
     }
 }
 

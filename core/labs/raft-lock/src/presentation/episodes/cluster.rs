@@ -2,12 +2,13 @@
 
 use super::{Fact, Observer, note_at};
 use crate::protocol::{
-    AppendNote, AppendResult, AppliedEntry, Command, Entry, Index, Message, Note, PersistNote, Role,
+    AppendNote, AppendResult, AppliedEntry, Command, Conflict, Entry, Index, Message, Note,
+    PersistNote, Role,
 };
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{Action, DropReason, NodeId, RecordKind, drop_reason};
+use lightcone_trace::{Action, DropReason, NodeId, RecordId, RecordKind, drop_reason};
 
 static CATCH_UP: EpisodeKind = EpisodeKind::new("catch-up", "catch-ups")
     .folded_after(4)
@@ -124,8 +125,15 @@ impl Observer<'_, '_> {
         };
         self.server(server).has_lost_heartbeat = false;
         let (new, dropped) = match result {
-            AppendResult::Accepted { new, dropped, .. } => (new, dropped),
-            AppendResult::Rejected { .. } => return self.server(server).missed_from |= 1 << leader,
+            AppendResult::Accepted { new, dropped, .. } => {
+                self.end_repair();
+                (new, dropped)
+            }
+            AppendResult::Rejected {
+                prev_index,
+                conflict,
+                ..
+            } => return self.on_rejection(leader, prev_index, conflict),
             AppendResult::Snapshot { index, needed } if needed => {
                 return self.catch_up(leader, Fact::Snapshot(index), index);
             }
@@ -146,6 +154,69 @@ impl Observer<'_, '_> {
             self.catch_up(leader, Fact::CatchUp { new, dropped }, last);
         } else if let Some(entry) = entries.last() {
             self.on_entries(leader, entry, last, new);
+        }
+    }
+
+    /// A log that is only too short needs no words, since its catch-up says so. In one that
+    /// conflicts, the search for the last match is the lesson.
+    fn on_rejection(&mut self, leader: NodeId, prev_index: Index, conflict: Conflict) {
+        let receipt = self.state.input;
+        let server = self.server(self.record.node);
+        server.missed_from |= 1 << leader;
+        if server
+            .rejections
+            .iter()
+            .any(|(_, index)| *index == prev_index)
+        {
+            return;
+        }
+        server.rejections.push((receipt, prev_index));
+        let Some(term) = conflict.term else { return };
+
+        let rejections = server.rejections.clone();
+        let episode = self.catch_up_episode(leader);
+        self.server(self.record.node).repair = Some(episode);
+        for &(receipt, _) in &rejections {
+            self.feature_exchange(receipt, episode);
+        }
+        let fact = Fact::Conflict {
+            index: prev_index,
+            term,
+            count: rejections.len(),
+        };
+        self.tell(episode, fact);
+    }
+
+    /// Draws the receipt of an append, and the reply.
+    fn feature_exchange(&mut self, receipt: RecordId, episode: EpisodeId) {
+        let reply = (receipt..=self.id).find(|&id| self.at(id).kind == RecordKind::Send);
+        for id in [receipt].into_iter().chain(reply) {
+            self.assign(id, Some(episode));
+            self.log.feature(id);
+        }
+    }
+
+    /// Tells how far a leader backs up after a conflict.
+    pub(super) fn on_append_sent(&mut self, prev_index: Index) {
+        let input = self.at(self.state.input);
+        if let Some(Message::AppendReply {
+            result: Err(conflict),
+            ..
+        }) = self.cx.history.message(input)
+            && conflict.term.is_some()
+            && let follower = self.cx.history.trace.message(input.message).from
+            && let Some(episode) = self.server(follower).repair
+        {
+            self.tell(episode, Fact::BackUp(prev_index));
+        }
+    }
+
+    /// Draws the append that finds the last match.
+    fn end_repair(&mut self) {
+        let server = self.server(self.record.node);
+        server.rejections.clear();
+        if let Some(episode) = server.repair.take() {
+            self.feature_exchange(self.state.input, episode);
         }
     }
 

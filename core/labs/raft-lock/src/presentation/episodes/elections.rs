@@ -11,14 +11,16 @@ const FAILURES_TOLD_SINGLY: usize = 3;
 
 static FIRST_ELECTION: EpisodeKind = EpisodeKind::new("election", "elections");
 static ELECTION: EpisodeKind = EpisodeKind::new("re-election", "re-elections").expanding_group();
-static FAILED: EpisodeKind =
-    EpisodeKind::new("failed election", "failed elections").folded_after(FAILURES_TOLD_SINGLY);
+static FAILED: EpisodeKind = EpisodeKind::new("failed election", "failed elections")
+    .folded_after(FAILURES_TOLD_SINGLY)
+    .failing();
 static IN_MINORITY: EpisodeKind =
     EpisodeKind::new("election in a minority", "elections in a minority")
         .folded_after(0)
         .expanding_group();
 static SPLIT_VOTE: EpisodeKind = EpisodeKind::new("split vote", "split votes")
     .folded_after(FAILURES_TOLD_SINGLY)
+    .failing()
     .headline()
     .expanding_group();
 static WITHDRAWAL: EpisodeKind = EpisodeKind::new("ended campaign", "ended campaigns");

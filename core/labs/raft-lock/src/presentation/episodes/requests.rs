@@ -61,6 +61,8 @@ pub(super) struct ClientState {
     pub(super) belief: Option<RecordId>,
     /// Whether the awaited result was lost.
     pub(super) has_missed_answer: bool,
+    /// Whether it has crashed, and the servers still know only its old session.
+    has_lost_session: bool,
 }
 
 impl ClientState {
@@ -79,6 +81,7 @@ impl ClientState {
 
     pub(super) fn crash(&mut self) {
         self.jobs.clear();
+        self.has_lost_session = true;
         self.has_missed_answer = false;
         (self.has_started_job, self.awaited, self.belief) = (false, None, None);
     }
@@ -413,7 +416,11 @@ impl Observer<'_, '_> {
             self.commit_operation(episode, applied);
         }
         match *command {
-            Command::Register { client, .. } => self.client(client).expiry = None,
+            Command::Register { client, .. } => {
+                let client = self.client(client);
+                client.expiry = None;
+                client.has_lost_session = false;
+            }
             Command::Withdraw { call } => self.client(call.client).wait_timeout = None,
             _ => {}
         }
@@ -468,9 +475,10 @@ impl Observer<'_, '_> {
         self.tell(episode, Fact::Commit { blockers });
         for effect in applied.effects.iter() {
             let client = effect.client;
-            if effect.kind == LockEffectKind::Granted
-                && self.log.faults().status(client) == Status::Paused
-            {
+            let is_granted = effect.kind == LockEffectKind::Granted;
+            if is_granted && self.client(client).has_lost_session {
+                self.tell(episode, Fact::OldSession(client));
+            } else if is_granted && self.log.faults().status(client) == Status::Paused {
                 self.tell(episode, Fact::PausedHolder(client));
             }
             self.client(client).awaited =

@@ -6,6 +6,7 @@ mod messages;
 mod requests;
 
 pub(super) use messages::name_message;
+pub(super) use requests::job_purpose;
 
 use super::{Cx, Fact, RaftNarrator, note_at};
 use crate::protocol::locks::{Resource, deadlock};
@@ -17,7 +18,7 @@ use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, Wording, agree, count_in_words, join_with_and, short_list,
 };
 use lightcone_spec::Values;
-use lightcone_trace::{NodeId, Record, RecordId};
+use lightcone_trace::{NodeId, Record, RecordId, RequestAction};
 
 /// More locks than this are only counted.
 const LISTED_MAX: usize = 3;
@@ -26,6 +27,11 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) state: &'a RaftNarrator,
     pub(super) cx: &'a Cx<'b>,
     pub(super) log: &'a EpisodeLog,
+}
+
+pub(super) fn parse_request(cx: &Cx<'_>, request: &RequestAction) -> Option<Request> {
+    let args = Values::new(request.operation.args, &request.args);
+    setup::parse_request(cx.ctx, request.node, request.operation.name, args).ok()
 }
 
 /// "lock a", "locks a and b".
@@ -95,12 +101,8 @@ impl<'b> Writer<'_, 'b> {
     }
 
     fn request(&self, episode: EpisodeId) -> Option<Request> {
-        let request = self
-            .cx
-            .history
-            .request(self.at(self.log.episode(episode).request?))?;
-        let args = Values::new(request.operation.args, &request.args);
-        setup::parse_request(self.cx.ctx, request.node, request.operation.name, args).ok()
+        let record = self.at(self.log.episode(episode).request?);
+        parse_request(self.cx, self.cx.history.request(record)?)
     }
 
     pub(super) fn clauses(&self, episode: EpisodeId) -> Vec<Clause> {

@@ -192,8 +192,15 @@ impl Episodes {
         node: NodeId,
         episode: EpisodeId,
     ) {
-        let (record, client) = (event.record, self.client(node));
+        let record = event.record;
         let to = event.cx.history.trace.message(record.message).to;
+        let status = self.serving.get(usize::from(to)).copied().flatten();
+        let is_to_leader = status.is_some_and(|status| status.leader == Some(to));
+        let client = self.client(node);
+        let is_request = op_of(message).is_some();
+        if record.kind == RecordKind::Receive && is_request && is_to_leader {
+            client.led_cxid = client.cxid;
+        }
         let is_delete = matches!(op_of(message), Some(Op::Delete { .. }));
         match (record.kind, message) {
             (RecordKind::Send, _)
@@ -209,7 +216,12 @@ impl Episodes {
                     || is_delete
                     || client.is_tree_op
                 {
-                    self.tell_once(event, episode, Fact::MessageLost(reason));
+                    let fact = if is_request && client.led_cxid == client.cxid {
+                        Fact::RetryLost
+                    } else {
+                        Fact::MessageLost(reason)
+                    };
+                    self.tell_once(event, episode, fact);
                 }
             }
             (

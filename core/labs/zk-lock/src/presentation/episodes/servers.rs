@@ -180,6 +180,9 @@ impl Episodes {
             _ => return,
         };
         if let Some(node) = nodes.first() {
+            if entry.zxid.epoch < self.epoch {
+                self.add_fact(event, episode, Fact::Inherited(entry.zxid.epoch));
+            }
             let first = self.queues.of_lock(&node.lock).next();
             let next = first
                 .filter(|next| next.seq > node.seq)

@@ -50,6 +50,7 @@ pub(super) fn describe_repetition(
     let main = facts.iter().filter(|(_, fact)| match fact {
         Fact::Granted(_) | Fact::Suspended => true,
         Fact::MessageLost(_)
+        | Fact::RetryLost
         | Fact::Stalled(_)
         | Fact::Committed
         | Fact::Behind(_)

@@ -16,7 +16,7 @@ use lightcone_protocol::episodes::{
     Clause, EpisodeKind, Wording, count_in_words, loss_reason, short_list,
 };
 use lightcone_spec::Values;
-use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind, RequestAction};
 
 pub(super) fn lock_name(path: &str) -> String {
     if path == DEFAULT_LOCK_PATH {
@@ -90,7 +90,10 @@ pub(super) fn message_noun(message: &Message) -> &'static str {
 }
 
 pub(super) fn job_of(cx: &Cx<'_>, record: &Record) -> Option<Job> {
-    let request = cx.history.request(record)?;
+    parse_job(cx.history.request(record)?)
+}
+
+pub(super) fn parse_job(request: &RequestAction) -> Option<Job> {
     setup::parse_request(
         request.operation.name,
         Values::new(request.operation.args, &request.args),
@@ -99,7 +102,7 @@ pub(super) fn job_of(cx: &Cx<'_>, record: &Record) -> Option<Job> {
 }
 
 /// What follows "asks" or "fails".
-fn describe_job(job: &Job) -> String {
+pub(super) fn describe_job(job: &Job) -> String {
     let watching = |watch: bool| if watch { " with a watch" } else { "" };
     match job {
         Job::Lock {
@@ -274,6 +277,12 @@ impl Writer<'_, '_> {
                 let reason = loss_reason(trace, &self.cx.ctx.names, self.record);
                 self.sentence(format!("A {noun} from {from} to {to} is lost {reason}."))
             }
+            (Fact::RetryLost, _) => {
+                let reason = loss_reason(trace, &self.cx.ctx.names, self.record);
+                self.sentence(format!(
+                    "A retry of the {noun} from {from} to {to} is lost {reason}; the original has arrived."
+                ))
+            }
             (Fact::Stalled(_), _) => {
                 self.says("send", format!("a {noun} to {to}, which is paused"))
             }
@@ -349,6 +358,10 @@ impl Writer<'_, '_> {
                     next.unwrap_or_default()
                 ))
             }
+            (Fact::Inherited(epoch), _) => self.says(
+                "commit",
+                format!("a request that it logged in epoch {epoch}"),
+            ),
             (Fact::NodeStays, _) => self.sentence("Its node stays until a majority can delete it."),
             (Fact::Committed | Fact::CaughtUp, Note::Applied(entry)) => {
                 let change = match &entry.txn.change {

@@ -57,6 +57,14 @@ impl Writer<'_, '_> {
                 let change = format!("{} with {}", entries(dropped), entries(new));
                 from_leader("overwrite", change).headed("Overwrite")
             }
+            Fact::Conflict { index, term, count } => {
+                let appends = count_in_words(count, "append", "appends");
+                let reason = format!("its entry {index} is from term {term}");
+                let rest = format!("{appends} from {}, because {reason}", self.peer(id));
+                self.clause(id, "reject", rest).headed("Log repair")
+            }
+            Fact::BackUp(0) => self.clause(id, "back", "up to the start of the log"),
+            Fact::BackUp(index) => self.clause(id, "back", format!("up to entry {index}")),
             Fact::Snapshot(index) => {
                 from_leader("install", format!("a snapshot up to entry {index}")).headed("Snapshot")
             }

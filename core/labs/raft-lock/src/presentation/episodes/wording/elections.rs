@@ -42,11 +42,12 @@ impl Writer<'_, '_> {
             }
             Fact::NoMajority => self.clause(id, "cannot", "reach a majority").shared(),
             Fact::Win(term, tally) => {
-                let rest = match tally.voters {
-                    1 => format!("term {term} with the only vote"),
-                    _ => format!("term {term} with {}", votes(tally)),
+                let support = match tally.voters {
+                    1 => "with the only vote".into(),
+                    _ => format!("with {}", votes(tally)),
                 };
-                self.clause(id, "win", rest).headed("Election")
+                let clause = self.clause(id, "win", format!("term {term} {support}"));
+                clause.briefly(support).headed("Election")
             }
             // A crash or a change of role explains itself.
             Fact::Defeat(..)
@@ -134,12 +135,9 @@ impl Writer<'_, '_> {
                     _ => format!("{names} {words}"),
                 })
             });
-        Clause::new(
-            id,
-            name,
-            "cannot",
-            format!("win {contest}: {}", join_with_and(reasons)),
-        )
+        let reasons = join_with_and(reasons);
+        Clause::new(id, name, "cannot", format!("win {contest}: {reasons}"))
+            .briefly(format!("win: {reasons}"))
     }
 
     /// `None` unless the episodes are elections in a minority.

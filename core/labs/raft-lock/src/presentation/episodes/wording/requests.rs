@@ -28,6 +28,18 @@ pub(super) fn purpose(ask: &ClientRequest) -> String {
     }
 }
 
+/// The [`purpose`] of a job's first command.
+pub(in crate::presentation::episodes) fn job_purpose(job: Job) -> Option<String> {
+    Some(purpose(&match job {
+        Job::Acquire(lock, mode) => ClientRequest::Acquire(lock, mode),
+        Job::Work {
+            resources, mode, ..
+        } => ClientRequest::Acquire(resources.first()?.clone(), mode),
+        Job::Release(lock) => ClientRequest::Release(lock),
+        Job::Locks => ClientRequest::Locks,
+    }))
+}
+
 fn effects_of(applied: &AppliedEntry, kind: LockEffectKind) -> impl Iterator<Item = &LockEffect> {
     applied
         .effects
@@ -63,14 +75,7 @@ impl Writer<'_, '_> {
                 .as_ref()
                 .map(purpose);
         };
-        Some(purpose(&match job {
-            Job::Acquire(lock, mode) => ClientRequest::Acquire(lock, mode),
-            Job::Work {
-                resources, mode, ..
-            } => ClientRequest::Acquire(resources.first()?.clone(), mode),
-            Job::Release(lock) => ClientRequest::Release(lock),
-            Job::Locks => ClientRequest::Locks,
-        }))
+        job_purpose(job)
     }
 
     pub(super) fn request_clause(
@@ -122,6 +127,12 @@ impl Writer<'_, '_> {
                     "be",
                     "paused and does not know yet",
                 ));
+            }
+            Fact::OldSession(client) => {
+                let name = self.name(client);
+                let text =
+                    format!("The grant is for the old session, so {name} never holds the lock.");
+                return Some(Clause::sentence(id, text));
             }
             Fact::LateAnswer => {
                 let answer = name_message(self.cx.history.message(self.at(id))?);
