@@ -5,9 +5,9 @@ pub use lightcone_scenario::Scenario;
 
 #[doc(hidden)]
 pub use lightcone_scenario::{
-    ACTIONS_MAX, EventKey, FORMAT, Labs, ONE_PER_CLASS, PROGRAM_KEY, ParseContext, Step, TESTS_KEY,
-    TITLE_BYTES_MAX, UNTIL_US_DEFAULT, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, check_name,
-    read_action, read_id,
+    ACTIONS_MAX, EventKey, FORMAT, Labs, ONE_PER_CLASS, PROGRAM_KEY, ParseContext, Replacements,
+    Step, TESTS_KEY, TITLE_BYTES_MAX, UNTIL_US_DEFAULT, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX,
+    check_name, read_action, read_id,
 };
 
 // Former names.

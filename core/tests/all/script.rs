@@ -5,6 +5,7 @@ mod detection;
 mod editing;
 mod exercises;
 mod holding;
+mod labels;
 mod language;
 mod notations;
 mod properties;

@@ -1,12 +1,12 @@
-//! What a user has written about a run: its script, names, subtitle and sentences. None of it
-//! affects the run.
+//! What a user has written about a run: its script, names, subtitle, sentences and labels. None of
+//! it affects the run.
 //!
 //! A [`Scenario`] cannot gain fields, so it keeps these among its steps, each under an event name
 //! that refers to no event. That way they reach every link, branch and figure that the scenario
 //! does.
 
 use crate::steps::read_nonempty_line;
-use crate::{Scenario, Step, planned_action_json};
+use crate::{Replacements, Scenario, Step, planned_action_json};
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, millis_text, quote};
 use lightcone_spec::{TIME_US_MAX, read_node};
 use lightcone_trace::NodeId;
@@ -18,6 +18,7 @@ const AUTOMATIC_FROM: &str = "automatic_steps_from_ms";
 const NAMES: &str = "names";
 const EVENT_NAMES: &str = "event_names";
 const SENTENCES: &str = "sentences";
+const LABELS: &str = "labels";
 const SCRIPT: &str = "script";
 const SCRIPT_CHECKSUM: &str = "script_checksum";
 
@@ -144,7 +145,18 @@ impl Scenario {
         );
     }
 
-    /// The script that this was compiled from, unless its settings or actions have changed since.
+    /// The user's words for those of the steps and the diagram.
+    pub fn replacements(&self) -> Replacements {
+        let pairs = self.annotation_pairs(LABELS);
+        Replacements::from_pairs(pairs.map(|(old, new)| (old.into(), new.into())).collect())
+    }
+
+    pub fn set_replacements(&mut self, replacements: &Replacements) {
+        self.set_annotation_pairs(LABELS, replacements.pairs().iter().cloned());
+    }
+
+    /// The script that this was compiled from, unless its settings, labels or actions have changed
+    /// since.
     pub fn script(&self) -> Option<&str> {
         self.last_script()
             .filter(|_| self.annotation(SCRIPT_CHECKSUM) == Some(&self.checksum()))
@@ -164,6 +176,7 @@ impl Scenario {
     fn checksum(&self) -> String {
         let (mut hasher, names) = (Xxh64::new(0), self.names());
         hasher.update(self.header_json().end().as_bytes());
+        hasher.update(self.annotation(LABELS).unwrap_or_default().as_bytes());
         self.acts
             .iter()
             .for_each(|planned| hasher.update(planned_action_json(planned, &names).as_bytes()));
@@ -230,6 +243,9 @@ impl Scenario {
         if let Some(doc) = object.take(SENTENCES) {
             self.read_sentences(&doc)?;
         }
+        if let Some(doc) = object.take(LABELS) {
+            self.read_replacements(&doc)?;
+        }
         self.set_script(object.take(SCRIPT).map(|doc| doc.string()).transpose()?);
         Ok(())
     }
@@ -276,6 +292,21 @@ impl Scenario {
         Ok(())
     }
 
+    fn read_replacements(&mut self, doc: &JsonValue<'_>) -> Result<(), InputError> {
+        let mut replacements = Replacements::default();
+        for item in doc.list()? {
+            let mut object = item.object()?;
+            let old = object.need("text")?.string()?;
+            let new = object.need("says")?.string()?;
+            if let Err(problem) = replacements.insert(&old, &new) {
+                return item.error(problem);
+            }
+            object.finish()?;
+        }
+        self.set_replacements(&replacements);
+        Ok(())
+    }
+
     pub(crate) fn write_annotations(&self, object: &mut JsonObject) {
         if let Some(from_us) = self.automatic_steps_from_us() {
             object.raw(AUTOMATIC_FROM, &millis_text(from_us));
@@ -308,6 +339,12 @@ impl Scenario {
                     .end()
             };
             object.list(SENTENCES, self.sentences().into_iter().map(json));
+        }
+        if self.annotation(LABELS).is_some() {
+            let json = |(old, new): &(String, String)| {
+                JsonObject::new().text("text", old).text("says", new).end()
+            };
+            object.list(LABELS, self.replacements().pairs().iter().map(json));
         }
         if let Some(script) = self.script() {
             object.text(SCRIPT, script);

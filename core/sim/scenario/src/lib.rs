@@ -20,6 +20,7 @@ pub mod console;
 pub mod http;
 mod labs;
 mod local_messages;
+mod replacements;
 mod setup;
 mod steps;
 mod suggest;
@@ -29,6 +30,7 @@ pub mod words;
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action, read_id};
 pub use annotations::{EventKey, check_name};
 pub use labs::Labs;
+pub use replacements::Replacements;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
 pub use steps::Step;
 

@@ -10,7 +10,9 @@ pub use rows::with_rows_of;
 
 use crate::compat::unaffected_script;
 use crate::parse::Script;
-use crate::print::{changed_settings, header_lines, print, sort_key, with_time, write_action};
+use crate::print::{
+    changed_settings, header_lines, label_lines, print, sort_key, with_time, write_action,
+};
 use crate::source::{LineKind, fragments, lines, with_keyword};
 use crate::vocabulary::Vocabulary;
 use crate::{CompiledScript, Result, compile_script};
@@ -92,7 +94,13 @@ fn add_header_line(text: &str, line: &str) -> String {
 
 /// Replaces all lines with a keyword by one, or by none if the value is empty.
 fn set_header_line(text: &str, keyword: &'static str, value: &str) -> String {
-    let mut line = (!value.is_empty()).then(|| format!("{keyword} {value}\n"));
+    let line = (!value.is_empty()).then(|| format!("{keyword} {value}"));
+    set_header_lines(text, keyword, line.as_slice())
+}
+
+/// Replaces all lines with a keyword by others, in the place of the first.
+fn set_header_lines(text: &str, keyword: &'static str, new: &[String]) -> String {
+    let mut line = (!new.is_empty()).then(|| new.join("\n") + "\n");
     let mut replaced = Vec::new();
     for old in with_keyword(&lines(text), keyword) {
         replaced.push((
@@ -123,8 +131,8 @@ fn update_settings(mut text: String, old: &Scenario, new: &Scenario) -> Result<S
     Ok(text)
 }
 
-/// The scenario's last script, with the title, seed, settings and switches that the scenario has
-/// now.
+/// The scenario's last script, with the title, seed, settings, switches and labels that the
+/// scenario has now.
 pub fn with_current_settings(labs: Labs, scenario: &Scenario) -> Result<String> {
     let mut text = scenario.last_script().unwrap_or_default().to_string();
     let written = Script::without_statements(labs, &lines(&text), Some(scenario))?.scenario;
@@ -135,6 +143,9 @@ pub fn with_current_settings(labs: Labs, scenario: &Scenario) -> Result<String> 
         if old.1 != value {
             text = set_header_line(&text, keyword, &value);
         }
+    }
+    if written.replacements() != scenario.replacements() {
+        text = set_header_lines(&text, "label", &label_lines(scenario));
     }
     update_settings(text, &written, scenario)
 }

@@ -12,7 +12,7 @@ use crate::words::{Dialect, Fragment, Word, cite, find_keyword, is_any, unknown}
 use lightcone_base::json::{JsonObject, JsonValue, Payload, quote};
 use lightcone_lab_common::peers::PROCESSES_MAX;
 use lightcone_protocol::Lab;
-use lightcone_scenario::{EventKey, Labs, Scenario, Step, TITLE_BYTES_MAX};
+use lightcone_scenario::{EventKey, Labs, Replacements, Scenario, Step, TITLE_BYTES_MAX};
 use lightcone_spec::{Delay, Fields, LinkSettings, Param, ParamType, Setup, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -110,6 +110,21 @@ pub(crate) fn read_sentence(text: Fragment<'_>) -> Result<String> {
         ));
     }
     Ok(text.text.into())
+}
+
+fn read_labels(lines: &[Line<'_>]) -> Result<Replacements> {
+    let mut replacements = Replacements::default();
+    for line in with_keyword(lines, "label") {
+        let Ok([old, new]) = <[Word; 2]>::try_from(line.rest.words(Dialect::SingleCommand)?) else {
+            return line.rest.error(
+                "expected a text and its replacement, as in: label \"Leader\" \"Pemimpin\"",
+            );
+        };
+        if let Err(problem) = replacements.insert(&old.value(), &new.value()) {
+            return line.rest.error(problem);
+        }
+    }
+    Ok(replacements)
 }
 
 /// The ids that `lab` takes.
@@ -256,6 +271,7 @@ impl Header {
                 .map(read_sentence)
                 .transpose()?,
         );
+        scenario.set_replacements(&read_labels(lines)?);
         if let Some(seed) = single_line(lines, "seed")? {
             scenario.seed = seed.to_word().read(|doc| doc.int(0, u64::MAX))?;
         }

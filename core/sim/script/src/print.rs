@@ -5,7 +5,7 @@ use crate::header::{NETWORK_KEYS, map_keys, textbook_scenario};
 use crate::parse::read_statements;
 use crate::vocabulary::{Vocabulary, literal};
 use crate::words::{Dialect, Fragment, join, join_words, leading_key};
-use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text};
+use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text, quote};
 use lightcone_program::Edition;
 use lightcone_scenario::{EventKey, Labs, Scenario, console};
 use lightcone_spec::Param;
@@ -104,6 +104,11 @@ fn settings(scenario: &Scenario) -> Vec<(&'static str, String)> {
         .collect()
 }
 
+pub(crate) fn label_lines(scenario: &Scenario) -> Vec<String> {
+    let line = |(old, new): &(String, String)| format!("label {} {}", quote(old), quote(new));
+    scenario.replacements().pairs().iter().map(line).collect()
+}
+
 pub(crate) fn event_line(vocabulary: &Vocabulary, (node, number): EventKey, name: &str) -> String {
     format!(
         "event {} {number} {}",
@@ -153,7 +158,7 @@ fn shorten_command(line: &str, vocabulary: &Vocabulary) -> Option<String> {
             .param_at(i)
             .is_some_and(|param| crate::names::needs_quotes(param, &word.with_text(&word.text)))
         {
-            word.text = lightcone_base::json::quote(&word.text);
+            word.text = quote(&word.text);
         }
         if command.is_process_at(i)
             && let Some(node) = ids.iter().position(|id| *id == word.value())
@@ -195,6 +200,7 @@ pub fn print(labs: Labs, scenario: &Scenario) -> String {
     for (event, name) in scenario.event_names() {
         lines.push(event_line(&vocabulary, event, &name));
     }
+    lines.extend(label_lines(scenario));
     lines.push(String::new());
     lines.extend(timed_lines(scenario, &vocabulary));
     lines.push(format!("until {}\n", millis_text(scenario.until_us)));

@@ -9,9 +9,15 @@ use crate::rows::is_row_verb;
 use crate::words::{Dialect, Fragment, find_keyword, leading_key};
 
 /// The first words of the lines that describe the whole run, wherever they stand.
-pub(crate) const HEADER_KEYWORDS: [&str; 8] = [
-    "lab", "title", "subtitle", "seed", "set", "break", "names", "event",
+pub(crate) const HEADER_KEYWORDS: [&str; 9] = [
+    "lab", "title", "subtitle", "seed", "set", "break", "names", "event", "label",
 ];
+
+/// Whether a word starts a header line even if a process has that name. Released scripts may have
+/// a process called `label`.
+fn is_reserved(word: &str) -> bool {
+    HEADER_KEYWORDS.contains(&word) && word != "label"
+}
 
 /// What a line such as `3 servers` or `Loss: 10%` can set without `set`.
 const SETTING_NOUNS: [&str; 15] = [
@@ -88,7 +94,7 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
         .collect();
     for line in &mut lines {
         let first = line.whole.split_first().0.trim_end_matches(':');
-        if !HEADER_KEYWORDS.contains(&first) && names.iter().any(|name| name == first) {
+        if !is_reserved(first) && names.iter().any(|name| name == first) {
             (line.kind, line.rest) = (LineKind::Body, line.whole);
         }
     }
@@ -178,7 +184,7 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
     let is_event =
         |part: &&str| is_row_verb(part) || crate::notation::compact::split_event(part).is_some();
     // A row's process may be called Lab or Server.
-    let is_row = has_sign && !HEADER_KEYWORDS.contains(&key) && parts.iter().any(is_event);
+    let is_row = has_sign && !is_reserved(key) && parts.iter().any(is_event);
     let is_noun = |word| find_keyword(word, SETTING_NOUNS).is_some();
     let is_amount = value.text.starts_with(|c: char| c.is_ascii_digit());
     match (header_keyword(key), key.to_lowercase().as_str()) {

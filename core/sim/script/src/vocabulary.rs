@@ -50,7 +50,7 @@ const LINKING_WORDS: [&str; 11] = [
 ];
 
 /// An example of each keyword of scripts, and its meaning.
-pub(crate) const KEYWORDS: [(&str, &str); 15] = [
+pub(crate) const KEYWORDS: [(&str, &str); 16] = [
     (
         "hold",
         "Holds all messages and timers until a line chooses one.",
@@ -80,6 +80,10 @@ pub(crate) const KEYWORDS: [(&str, &str); 15] = [
     (
         "event P1 2 b",
         "Names an event, by its process and its number there.",
+    ),
+    (
+        "label \"Leader\" \"Pemimpin\"",
+        "Replaces words wherever the steps and the diagram have them.",
     ),
     ("set KEY=VALUE", "Changes settings for the whole run."),
     ("seed 7", "Chooses other random timeouts and delays."),
