@@ -232,15 +232,9 @@ pub(crate) fn serve() -> Result<(), Failure> {
 fn draw(scenario: &str) -> Option<String> {
     let run = lightcone_engine::run(lightcone_labs::parse(scenario).ok()?);
     let index = DiagramIndex::of(&run);
-    let size = FigureSize::FixedWidth;
     let request = FigureRequest {
-        size,
-        range: None,
-        may_skip: true,
         shows_steps: false,
-        has_caption: false,
-        orientation: None,
-        height_max_mm: FigureRequest::PAGE_HEIGHT_MM,
+        ..FigureRequest::story(FigureSize::FixedWidth, None)
     };
     let view = fit_figure(
         &run,

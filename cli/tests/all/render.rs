@@ -332,7 +332,7 @@ fn an_image_that_is_too_tall_stays_whole_and_a_pdf_gets_more_pages() {
     let [image, pdf] = ["svg", "pdf"].map(|format| lightcone(&[&args[..], &[format]].concat()));
     let warning = String::from_utf8_lossy(&image.stderr);
     assert!(
-        warning.contains("mm tall, which is more than 120 mm; steps 1 to"),
+        warning.contains("mm tall, which is more than 120 mm; step 1 alone would fit"),
         "{warning}"
     );
     assert_eq!(String::from_utf8_lossy(&pdf.stderr), "");

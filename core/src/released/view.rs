@@ -151,6 +151,8 @@ impl DiagramView {
             scale: scale.and_then(|scale| scale.fitted.clone()).map(Rc::new),
             overview: scale.and_then(|scale| scale.overview.clone()),
             paper: scale.and_then(|scale| scale.paper.clone()),
+            named: Vec::new(),
+            omitted: current::OmittedTexts::default(),
             width: view.width,
             height: view.height,
             from: view.from,

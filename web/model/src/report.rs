@@ -196,9 +196,9 @@ impl ReportEditor {
     }
 
     /// `None` unless the selected section is a run that can be drawn.
-    pub fn selected_run(&self) -> Option<(&Run, &ReportFigures)> {
+    pub fn selected_run(&self) -> Option<(&Run, Rc<ReportFigures>)> {
         let section = self.draft.sections.get(self.selected)?;
-        let drawn = section.run()?.draw(&*self.platform, section.visible_only);
+        let drawn = section.run()?.draw(&*self.platform, section);
         drawn.ok()
     }
 

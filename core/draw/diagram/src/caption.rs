@@ -16,6 +16,17 @@ const INDENT: f32 = 22.0;
 const PARAGRAPH_GAP: f32 = 3.0;
 const TITLE_GAP: f32 = 10.0;
 
+/// The texts that a figure leaves out, because the user's document has them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct OmittedTexts {
+    pub title: bool,
+    pub settings: bool,
+    /// Those of the steps, and the closing one.
+    pub sentences: bool,
+    /// With the note under it.
+    pub legend: bool,
+}
+
 /// What stands above a figure.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -62,29 +73,24 @@ impl Caption {
     }
 
     /// Adds the title and the settings below a scene. They share a line if they fit.
-    pub(crate) fn add_to(&self, scene: &mut Scene) {
+    pub(crate) fn add_to(&self, scene: &mut Scene, omitted: OmittedTexts) {
+        let title = if omitted.title { "" } else { &self.title };
+        let settings = if omitted.settings { "" } else { &self.settings };
         let width = scene.width - 2.0 * MARGIN;
-        let indent = TITLE_FONT.width(&self.title) + TITLE_GAP;
+        let indent = TITLE_FONT.width(title) + TITLE_GAP;
         let top = scene.height;
-        add_lines(
-            scene,
-            MARGIN,
-            TITLE_FONT.wrap(&self.title, width),
-            TITLE_FONT,
-        );
-        if !self.title.is_empty() && indent + Font::MUTED.width(&self.settings) <= width {
+        add_lines(scene, MARGIN, TITLE_FONT.wrap(title, width), TITLE_FONT);
+        if !title.is_empty()
+            && !settings.is_empty()
+            && indent + Font::MUTED.width(settings) <= width
+        {
             scene.height = top;
-            add_lines(
-                scene,
-                MARGIN + indent,
-                vec![self.settings.clone()],
-                Font::MUTED,
-            );
+            add_lines(scene, MARGIN + indent, vec![settings.into()], Font::MUTED);
         } else {
             add_lines(
                 scene,
                 MARGIN,
-                Font::MUTED.wrap(&self.settings, width),
+                Font::MUTED.wrap(settings, width),
                 Font::MUTED,
             );
         }
@@ -114,7 +120,7 @@ pub(crate) fn add_steps(scene: &mut Scene, steps: &[&str], columns: usize) -> Ve
             edges.push(scene.height - PARAGRAPH_GAP / 2.0);
             let centre = (left + LINE_HEIGHT / 2.0, scene.height + LINE_HEIGHT / 2.0);
             scene.items.extend(number_badge(centre, edges.len()));
-            let lines = crate::layout::wrap_text(text, SMALL_FONT, width - INDENT - 2.0 * MARGIN);
+            let lines = Font::SMALL.wrap(text, width - INDENT - 2.0 * MARGIN);
             add_lines(scene, left + INDENT, lines, Font::SMALL);
             scene.height += PARAGRAPH_GAP;
         }

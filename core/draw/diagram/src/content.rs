@@ -412,7 +412,8 @@ impl Content<'_> {
             if !has_mark(record.kind) || self.index.excludes(id) {
                 continue;
             }
-            let is_named = self.run.event_name(id).is_some();
+            let is_named =
+                self.run.event_name(id).is_some() || self.view.named.binary_search(&id).is_ok();
             if let Some(bar) = self.bar(id, &step).filter(|_| !is_named) {
                 let mut mark = self.new_mark(id, lane, &step);
                 if mark.chip.is_none() {
@@ -543,6 +544,12 @@ impl Content<'_> {
                 self.hints(id).cloned().unwrap_or_default(),
                 self.default_note(id),
             );
+            if hints.note.is_some() && self.is_further_reply(first_mark, id) {
+                let mark = self.new_mark(id, lane, step);
+                let position = self.marks.partition_point(|other| other.id < id);
+                self.marks.insert(position.max(first_mark), mark);
+                continue;
+            }
             let marks = &mut self.marks[first_mark..];
             let host = marks
                 .iter()
@@ -558,6 +565,14 @@ impl Content<'_> {
             host.callout = hints.callout.or(host.callout.take());
             host.column = host.column.take().or(hints.column);
         }
+    }
+
+    /// Whether a record answers a request, and the marks from `first_mark` on already stand for
+    /// another answer. Its note would then seem to be about that one.
+    fn is_further_reply(&self, first_mark: usize, id: RecordId) -> bool {
+        let is_reply = |id: RecordId| self.trace.record(id).kind == RecordKind::Reply;
+        let mut marks = self.marks[first_mark..].iter();
+        is_reply(id) && marks.any(|mark| mark.shared.iter().copied().chain([mark.id]).any(is_reply))
     }
 
     fn short_label(&self, id: RecordId) -> String {

@@ -4,7 +4,7 @@
 
 use crate::font::text_width;
 use crate::layout::footprint::{Footprint, FootprintIndex};
-use crate::layout::geometry::distance;
+use crate::layout::geometry::{centre, distance};
 use crate::scene::{ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use crate::theme::ColourRole;
 use lightcone_trace::RecordId;
@@ -17,6 +17,7 @@ const INK_BELOW: f32 = 0.18;
 const TEXT_TOLERANCE: f32 = 0.5;
 /// A longer line that belongs to an event points at it, and is no part of its mark.
 const MARK_STROKE_MAX: f32 = 20.0;
+const HEAD_RADIUS: f32 = 2.5;
 
 /// The faults of a scene, by kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -48,11 +49,12 @@ impl Defects {
     }
 
     pub fn total(&self) -> usize {
-        self.arrows_through_marks
-            + self.hidden_ends
-            + self.covered_texts
-            + self.misplaced_labels
-            + self.missing
+        self.misleading() + self.missing
+    }
+
+    /// Those that make the reader see something false.
+    pub(crate) fn misleading(&self) -> usize {
+        self.arrows_through_marks + self.hidden_ends + self.covered_texts + self.misplaced_labels
     }
 }
 
@@ -115,10 +117,12 @@ impl<'a> Inspector<'a> {
             let Some(ShapeOwner::Arrow(number)) = item.part else {
                 continue;
             };
-            if !matches!(item.shape, Shape::Line { .. }) {
-                continue;
-            }
-            let line = footprint_of(&item.shape);
+            let line = match &item.shape {
+                Shape::Line { .. } => footprint_of(&item.shape),
+                // The rectangle around a head would reach far beyond it.
+                Shape::Polygon(head) => Footprint::disc(centre(bounds_of(head)), HEAD_RADIUS),
+                _ => continue,
+            };
             self.inks.visit_overlapping(&line, |_, ink| {
                 if let Ink::Mark(mark) = ink
                     && !self.is_own(mark, &self.scene.arrows[number])

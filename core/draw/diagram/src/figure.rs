@@ -3,6 +3,7 @@
 use crate::caption::{Caption, add_paragraph, add_steps};
 use crate::defects::{Defects, footprint_of};
 use crate::legend::add_footer;
+use crate::overview::losses::explaining_losses;
 use crate::paper::VerticalLayout;
 use crate::scene::{Rect, Scene, SceneItem};
 use crate::sources::run::{lay_out_along_axis, visible_records};
@@ -59,7 +60,7 @@ impl RunFigure {
             ..Scene::default()
         };
         if let Some(caption) = caption {
-            caption.add_to(&mut heading);
+            caption.add_to(&mut heading, view.omitted);
         }
         let mut figure = RunFigure {
             scene: Scene::default(),
@@ -335,8 +336,8 @@ fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Sto
     reaches_end && !is_prepared && index.filter().is_none()
 }
 
-/// The messages, losses and faults that the view's automatic steps mention. A bar stands for those
-/// of its round, and a group's lane for those within the group.
+/// The messages, losses and faults that the view's automatic steps mention or need. A bar stands for
+/// those of its round, and a group's lane for those within the group.
 fn told_records(
     run: &Run,
     index: &DiagramIndex,
@@ -375,6 +376,14 @@ fn told_records(
             if is_drawable && !is_in_bar && (first..end).contains(&id) && !index.excludes(id) {
                 told.push(id);
             }
+        }
+    }
+    for (step, loss) in explaining_losses(run, story) {
+        let message = trace.message(trace.record(loss).message);
+        let is_told = view.excerpt.has(story.steps[step].first);
+        let crosses_lanes = lanes.of_node(message.from) != lanes.of_node(message.to);
+        if is_told && crosses_lanes && (first..end).contains(&loss) && !index.excludes(loss) {
+            told.push(loss);
         }
     }
     told

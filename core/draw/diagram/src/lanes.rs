@@ -215,10 +215,16 @@ impl DiagramView {
             .iter()
             .filter(|event| !event.is_automatic() || self.overview.is_none());
         let steps = steps.map(|event| event.id);
-        let marked = [&self.lit, &self.ringed, &self.hits, &index.hints.named]
-            .into_iter()
-            .flatten()
-            .copied();
+        let marked = [
+            &self.lit,
+            &self.ringed,
+            &self.hits,
+            &self.named,
+            &index.hints.named,
+        ]
+        .into_iter()
+        .flatten()
+        .copied();
         let mut all: Vec<RecordId> = self
             .chosen
             .into_iter()

@@ -38,7 +38,7 @@ mod transcript;
 pub mod violation_summary;
 
 pub use axis::{Axis, LOGICAL_STEP};
-pub use caption::Caption;
+pub use caption::{Caption, OmittedTexts};
 pub use compat::moments::KeyMoment;
 pub use compat::overview::{Overview, lay_out_overview};
 pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
@@ -157,8 +157,11 @@ pub struct DiagramView {
     pub hides_faint: bool,
     /// Write each event's [`display_event_name`] beside it.
     pub numbers_events: bool,
+    /// The only events that get their name, because a text refers to them. Sorted.
+    pub named: Vec<RecordId>,
     /// Draw the legend and the note at the bottom, within the height.
     pub footer: bool,
+    pub omitted: OmittedTexts,
 }
 
 /// An event's process and its number there: `P2.3`. `None` if the record does not advance a clock.
@@ -181,6 +184,13 @@ pub fn display_event_name(run: &Run, id: RecordId) -> Option<String> {
         run.event_name(id)
             .map_or_else(|| format!("{process}.{}", record.tick), String::from),
     )
+}
+
+/// The name that a figure writes beside an event: the lab's or the user's, or else
+/// [`display_event_name`].
+pub fn drawn_event_name(run: &Run, index: &DiagramIndex, id: RecordId) -> Option<String> {
+    let own = index.drawn_name(id).map(String::from);
+    own.or_else(|| display_event_name(run, id))
 }
 
 /// All `count` lanes in display order, starting with those in `first`.
@@ -231,7 +241,20 @@ impl DiagramView {
             expanded: Vec::new(),
             hides_faint: false,
             numbers_events: false,
+            named: Vec::new(),
             footer: false,
+            omitted: OmittedTexts::default(),
+        }
+    }
+
+    /// The view of all of a scale.
+    fn with_scale(&self, scale: &AxisScale) -> DiagramView {
+        let (from, to) = scale.range();
+        DiagramView {
+            from,
+            to,
+            scale: Some(Rc::new(scale.clone())),
+            ..self.clone()
         }
     }
 

@@ -2,6 +2,8 @@
 //! folded column.
 
 pub(crate) mod bands;
+pub(crate) mod losses;
+mod paper;
 
 use crate::index::sent_messages;
 use crate::{DiagramIndex, DiagramView, Orientation};
@@ -61,6 +63,10 @@ pub(crate) struct Section {
     pub(crate) detail: StepDetail,
     /// Whether it was asked to be open, which gives it a frame.
     pub(crate) is_open: bool,
+    /// On paper: the processes that take part, if it is folded.
+    pub(crate) members: Vec<NodeId>,
+    /// On paper: the send of the first lost message that explains it.
+    pub(crate) first_cause: Option<RecordId>,
 }
 
 /// A closed round of messages.
@@ -201,6 +207,8 @@ impl OverviewPlan {
                 time,
                 detail,
                 is_open,
+                members: Vec::new(),
+                first_cause: None,
             }
         };
         OverviewPlan {
@@ -221,27 +229,13 @@ impl OverviewPlan {
             self.add_record(run, index, id);
         }
         if self.follows_text {
-            self.add_ends_of_messages(run, index);
+            self.add_what_sentences_need(run, index);
         }
         for list in [&mut self.records, &mut self.messages] {
             list.sort_unstable();
             list.dedup();
         }
         self
-    }
-
-    /// A message that is drawn gets its end, even if that lies in a step that does not tell it.
-    fn add_ends_of_messages(&mut self, run: &Run, index: &DiagramIndex) {
-        let drawn = BTreeSet::from_iter(self.records.iter().copied());
-        for &message in &self.messages {
-            let ends = Vec::from_iter(index.ends_of(run.trace(), message));
-            if !ends.iter().any(|end| drawn.contains(end)) {
-                let is_receive =
-                    |end: &&RecordId| run.trace().record(**end).kind == RecordKind::Receive;
-                self.records
-                    .extend(ends.iter().find(is_receive).or(ends.first()));
-            }
-        }
     }
 
     /// An arrow is as prominent as either of its ends.
@@ -363,20 +357,21 @@ impl OverviewPlan {
             }
             StepDetail::Folded => false,
         };
-        if !is_drawn {
+        let is_stray = |message: MessageId| self.follows_text && self.is_stray(run, index, message);
+        let ends_arrow = is_message && record.kind != RecordKind::Send;
+        if !is_drawn || ends_arrow && record.message_id().is_some_and(is_stray) {
             return;
         }
+        let mut sent = Vec::from_iter(sent_messages(record));
+        sent.retain(|&message| {
+            let hint = index.hints.message(message);
+            let is_wanted = prominence > Prominence::Ordinary
+                || hint.is_some_and(|hint| hint.bookkeeping.is_none());
+            is_wanted && !is_stray(message)
+        });
         self.records.push(id);
         if record.kind == RecordKind::Send {
-            let is_wanted = |message: &MessageId| {
-                prominence > Prominence::Ordinary
-                    || index
-                        .hints
-                        .message(*message)
-                        .is_some_and(|hint| hint.bookkeeping.is_none())
-            };
-            self.messages
-                .extend(sent_messages(record).filter(is_wanted));
+            self.messages.extend(sent);
         } else if is_message && let Some(message) = record.message_id() {
             self.records.push(record.cause);
             self.messages.push(message);
@@ -392,31 +387,6 @@ impl OverviewPlan {
                 self.minor_arrows.push(id);
             }
         }
-    }
-
-    /// Whether a send, a receive or a loss is part of a round, but the step of its send does not
-    /// tell that round, or the send does not lead to its outcome.
-    fn is_aside(&self, run: &Run, id: RecordId) -> bool {
-        let record = run.trace().record(id);
-        let send = match record.message_id() {
-            Some(message) if record.kind != RecordKind::Send => run.trace().message(message).send,
-            _ => id,
-        };
-        let log = &self.story.log;
-        let Some(owner) = log
-            .owner(send)
-            .filter(|owner| log.episode(*owner).round.is_some())
-        else {
-            return false;
-        };
-        let round = log.episode(owner);
-        let step = self.story.step_at(send).map(|step| &self.story.steps[step]);
-        let is_told = step.is_some_and(|step| step.episodes.contains(&owner));
-        let is_undecided = round.deciding == round.first;
-        let leads_to_outcome = [round.deciding, round.end]
-            .into_iter()
-            .any(|outcome| send == outcome || happened_before(run.trace(), send, outcome));
-        !is_told || !is_undecided && !leads_to_outcome
     }
 
     /// The deciding record of the bar that stands for a record's episode.
@@ -520,8 +490,9 @@ fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) 
         node,
         detail != StepDetail::Outline || episode.request.is_none(),
     );
-    if detail == StepDetail::Outline && traffic.featured_arrows > 0 {
-        // The arrows already show the client's part.
+    let is_within_group = episode.kind.expands_group && episode.request.is_none();
+    if is_within_group || detail == StepDetail::Outline && traffic.featured_arrows > 0 {
+        // The client has no part in it, or the arrows already show that.
         members.retain(|&member| run.role(member) == run.role(node));
     }
     // Beside the arrows of a request and its reply, the bar is only the round between them.

@@ -12,7 +12,8 @@ mod placement;
 mod repair;
 mod rows;
 
-use crate::content::Content;
+use crate::content::{Content, Mark};
+use crate::layout::chip_width;
 use crate::scene::Scene;
 use crate::{DiagramIndex, DiagramView, FigurePreset, Orientation};
 use columns::Columns;
@@ -20,6 +21,7 @@ use graph::{Graph, NodeKey};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::RecordId;
+use lightcone_trace::hints::Hue;
 use rows::Row;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -27,6 +29,37 @@ use std::sync::Arc;
 
 /// With more lanes, sentences beside them would leave no room for a word on each.
 const LANES_BESIDE_TEXT_MAX: usize = 9;
+
+/// How generously a vertical figure is spaced.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Style {
+    /// The factor on the least distances between events.
+    pub(crate) spacing: f32,
+    /// The share of the width that the lanes give up to the sentences, which then need less height.
+    pub(crate) narrowing: f32,
+    /// Whether the sentences are set tightly and without their times, and similar bands and chips
+    /// are joined.
+    pub(crate) is_dense: bool,
+}
+
+impl Style {
+    pub(crate) const PLAIN: Style = Style::new(1.0, 0.0);
+
+    pub(crate) const fn new(spacing: f32, narrowing: f32) -> Style {
+        Style {
+            spacing,
+            narrowing,
+            is_dense: false,
+        }
+    }
+
+    pub(crate) const fn dense(self) -> Style {
+        Style {
+            is_dense: true,
+            ..self
+        }
+    }
+}
 
 /// How a figure is fitted to a page.
 #[derive(Clone, Debug)]
@@ -38,10 +71,7 @@ pub struct Paper {
     pub(crate) omits_sentences: bool,
     /// Whether it is laid out here, and not along an axis.
     pub(crate) has_rows_of_steps: bool,
-    /// The factor on the least distances between events.
-    pub(crate) spacing: f32,
-    /// The share of the width that the lanes give up to the sentences, if these need less height then.
-    pub(crate) narrowing: f32,
+    pub(crate) style: Style,
     /// How far the repair has pushed events down.
     pub(crate) pushes: BTreeMap<NodeKey, f32>,
 }
@@ -53,8 +83,7 @@ impl PartialEq for Paper {
             && self.height_max_mm == other.height_max_mm
             && self.omits_sentences == other.omits_sentences
             && self.has_rows_of_steps == other.has_rows_of_steps
-            && self.narrowing == other.narrowing
-            && self.spacing == other.spacing
+            && self.style == other.style
             && self.pushes == other.pushes
     }
 }
@@ -100,9 +129,12 @@ impl<'a> VerticalLayout<'a> {
             && !paper.omits_sentences
             && view.millimetres != Some(FigurePreset::Column.width_mm())
             && content.lanes.count() <= LANES_BESIDE_TEXT_MAX;
-        let columns = Columns::new(&content, has_sentences, paper.narrowing);
+        let columns = Columns::new(&content, has_sentences, paper.style);
+        if paper.style.is_dense {
+            join_chips(&mut content.marks, columns.pitch);
+        }
         let rows = rows::divide(&content, &paper.story, &columns);
-        let graph = Graph::new(&content, &columns, &rows);
+        let graph = Graph::new(&content, &columns, &rows, paper);
         VerticalLayout {
             content,
             paper,
@@ -122,4 +154,28 @@ impl<'a> VerticalLayout<'a> {
         let labels = self.label(&placement);
         draw::draw(self, &placement, &labels)
     }
+}
+
+/// Writes the chips of one handler into one, as far as it has room between the neighbouring lanes.
+fn join_chips(marks: &mut Vec<Mark>, width_max: f32) {
+    marks.dedup_by(|next, mark| {
+        let (Some(text), Some(more)) = (&mark.chip, &next.chip) else {
+            return false;
+        };
+        let joined = format!("{text}, {more}");
+        let is_plain =
+            |mark: &Mark| mark.bar.is_none() && mark.clock.is_none() && mark.note.is_none();
+        let may_join = next.step == mark.step
+            && next.lane == mark.lane
+            && is_plain(mark)
+            && is_plain(next)
+            && chip_width(&joined) <= width_max;
+        if may_join {
+            mark.chip = Some(joined);
+            mark.hue = Hue::Black;
+            mark.shared.push(next.id);
+            mark.shared.append(&mut next.shared);
+        }
+        may_join
+    });
 }

@@ -2,6 +2,7 @@
 //! words need room.
 
 mod items;
+mod repair;
 mod spacing;
 
 pub(crate) use spacing::{LabelRoom, STAGGER_PX, Spacing};

@@ -147,6 +147,25 @@ impl Shape {
         }
     }
 
+    fn scale(&mut self, factor: f32) {
+        self.move_points(|(x, y)| (x * factor, y * factor));
+        let lengths = match self {
+            Shape::Line { width, dash, .. } => {
+                let pattern = dash.iter_mut().flat_map(|(dash, gap)| [dash, gap]);
+                pattern.chain([width]).collect()
+            }
+            Shape::Fill(rect) | Shape::Hatched(rect) => vec![&mut rect.w, &mut rect.h],
+            Shape::Polygon(_) => Vec::new(),
+            Shape::Outline { width, .. } | Shape::Path { width, .. } => vec![width],
+            Shape::Disc { r, .. } => vec![r],
+            Shape::Ring { r, width, .. } => vec![r, width],
+            Shape::Text { size, .. } => vec![size],
+        };
+        for length in lengths {
+            *length *= factor;
+        }
+    }
+
     /// Swaps x and y. Text stays upright.
     fn transpose(&mut self) {
         match self {
@@ -337,6 +356,32 @@ impl Scene {
         }
     }
 
+    /// The shapes in CSS pixels at their printed size, for a page that has other things on it.
+    #[doc(hidden)]
+    pub fn at_printed_size(&self) -> Scene {
+        const PX_PER_MM: f32 = 96.0 / 25.4;
+        let factor = self
+            .millimetres
+            .map_or(1.0, |mm| mm * PX_PER_MM / self.width);
+        let mut items = self.items.clone();
+        for item in &mut items {
+            item.shape.scale(factor);
+        }
+        Scene {
+            width: self.width * factor,
+            height: self.height * factor,
+            items,
+            clip: self.clip.map(|clip| Rect {
+                x: clip.x * factor,
+                y: clip.y * factor,
+                w: clip.w * factor,
+                h: clip.h * factor,
+            }),
+            millimetres: self.millimetres,
+            ..Scene::default()
+        }
+    }
+
     /// Makes room above everything.
     pub(crate) fn shift_down(&mut self, dy: f32) {
         self.height += dy;
@@ -368,6 +413,34 @@ impl Scene {
             .chain(self.ballots.iter_mut().map(|(rect, _)| rect))
             .chain(&mut self.plot)
             .chain(&mut self.clip)
+    }
+
+    /// For each arrow, the points through which it is drawn, with both its ends.
+    pub(crate) fn arrow_paths(&self) -> Vec<Vec<Point>> {
+        let mut paths = Vec::from_iter(self.arrows.iter().map(|arrow| vec![arrow.from]));
+        let mut ends = Vec::from_iter(self.arrows.iter().map(|arrow| arrow.from));
+        for item in &self.items {
+            // The strokes of a cross do not continue the line.
+            if let (Some(ShapeOwner::Arrow(arrow)), &Shape::Line { from, to, .. }) =
+                (item.part, &item.shape)
+                && ends.get(arrow) == Some(&from)
+            {
+                if from != self.arrows[arrow].from {
+                    paths[arrow].push(from);
+                }
+                ends[arrow] = to;
+            }
+        }
+        for (path, arrow) in paths.iter_mut().zip(&self.arrows) {
+            path.push(arrow.to);
+        }
+        paths
+    }
+
+    /// The arrows that bend more than one to its own lane has to.
+    pub(crate) fn curved_arrows(&self) -> impl Iterator<Item = &ArrowHitbox> {
+        let arrows = self.arrows.iter().zip(self.arrow_paths());
+        arrows.filter_map(|(arrow, path)| (path.len() > 3).then_some(arrow))
     }
 
     /// A point's coordinates along and across the time axis.
@@ -427,14 +500,18 @@ impl Scene {
             return Some(*arrow);
         }
         // A message in transit lies on its own finished arrow, and only it can be dragged.
-        let distance = |a: &&ArrowHitbox| {
-            distance_to_segment(p, a.from, a.to) - if a.in_flight { 0.5 } else { 0.0 }
+        let distance = |arrow: &ArrowHitbox, path: Vec<Point>| {
+            let pieces = path
+                .windows(2)
+                .map(|piece| distance_to_segment(p, piece[0], piece[1]));
+            let straight = distance_to_segment(p, arrow.from, arrow.to);
+            pieces.fold(straight, f32::min) - if arrow.in_flight { 0.5 } else { 0.0 }
         };
-        let nearest = self
-            .arrows
-            .iter()
-            .min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
-        (distance(&nearest) <= ARROW_HIT_DISTANCE).then_some(*nearest)
+        let arrows = self.arrows.iter().zip(self.arrow_paths());
+        let (nearest, distance) = arrows
+            .map(|(arrow, path)| (*arrow, distance(arrow, path)))
+            .min_by(|a, b| a.1.total_cmp(&b.1))?;
+        (distance <= ARROW_HIT_DISTANCE).then_some(nearest)
     }
 
     /// The lane nearest to a point.

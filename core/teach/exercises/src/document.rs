@@ -130,11 +130,15 @@ impl Document {
         breaks
     }
 
-    /// Starts a new page unless most of this one is free. A page has only one clip, so diagrams of
-    /// different sections cannot share it.
-    pub(crate) fn start_section(&mut self) {
-        let share = if self.clip.is_some() { 1.0 } else { 0.6 };
-        if !self.keep_together(share * self.size().1) {
+    /// Starts a new page unless this one has room for a section's `first_height`. A page has only
+    /// one clip, so diagrams of different sections cannot share it.
+    pub(crate) fn start_section(&mut self, first_height: f32) {
+        let height = if self.clip.is_some() {
+            self.size().1
+        } else {
+            first_height
+        };
+        if !self.keep_together(height + 4.0 * PARAGRAPH_GAP) {
             self.used_height += 4.0 * PARAGRAPH_GAP;
         }
     }
@@ -215,6 +219,20 @@ impl Document {
             h: self.size().1,
         });
         self.clip = clip.or(self.clip);
+    }
+
+    /// Adds a figure that is also clipped above and below, as the pages of a long diagram are. A page
+    /// has only one clip, so it cannot hold two of these.
+    pub(crate) fn clipped_figure(&mut self, figure: &Scene) {
+        if self.clip.is_some() {
+            self.keep_together(self.size().1);
+        }
+        self.figure(figure);
+        let top = MARGIN + self.used_height - PARAGRAPH_GAP - figure.height;
+        if let (Some(page_clip), Some(clip)) = (&mut self.clip, figure.clip) {
+            page_clip.y = top + clip.y;
+            page_clip.h = clip.h;
+        }
     }
 
     /// Ends the current page and returns it. A block that is higher than the paper makes its page

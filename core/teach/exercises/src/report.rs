@@ -14,7 +14,7 @@ use combined::Source;
 use lightcone_base::format::{format_amount, format_ms};
 use lightcone_base::json::millis_text;
 use lightcone_base::table::TextTable;
-use lightcone_diagram::{KeyEvent, ResolvedSteps, display_event_name, tooltips};
+use lightcone_diagram::{KeyEvent, ResolvedSteps, tooltips};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_export::picture::Page;
@@ -22,7 +22,9 @@ use lightcone_export::picture::source::without_speaker_notes;
 use lightcone_export::table;
 use lightcone_trace::frame::Panel;
 use lightcone_trace::{RecordId, RecordKind, causality};
+use questions::events_in_questions;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 const EVENTS_HEADING: &str = "Events and clocks";
 /// A causal path with more events than this is abridged.
@@ -69,11 +71,8 @@ pub(crate) fn format_vector(clock: &[u32]) -> String {
 
 /// A pair of [`ReportInput::questions`] with display names: `a → b`.
 pub fn format_question(run: &Run, pair: &[String; 2]) -> String {
-    let name = |key: &String| {
-        find_event(run, key)
-            .and_then(|id| display_event_name(run, id))
-            .unwrap_or_else(|| key.clone())
-    };
+    let names = EventNames::as_drawn(run);
+    let name = |key: &String| find_event(run, key).map_or_else(|| key.clone(), |id| names.name(id));
     pair.each_ref().map(name).join(" → ")
 }
 
@@ -81,10 +80,8 @@ pub fn format_question(run: &Run, pair: &[String; 2]) -> String {
 /// them.
 pub fn answer_happened_before(run: &Run, [a, b]: &[String; 2]) -> Option<String> {
     let (first, second) = (find_event(run, a)?, find_event(run, b)?);
-    let (a, b) = (
-        &display_event_name(run, first)?,
-        &display_event_name(run, second)?,
-    );
+    let names = EventNames::as_drawn(run);
+    let (a, b) = (&names.name(first), &names.name(second));
     let (clock_a, clock_b) = (run.observer_clock(first)?, run.observer_clock(second)?);
     let (va, vb, trace) = (
         format_vector(&clock_a),
@@ -103,12 +100,12 @@ pub fn answer_happened_before(run: &Run, [a, b]: &[String; 2]) -> Option<String>
     } else if causality::happened_before(trace, first, second) {
         format!(
             "Yes. There is a causal path: {}. The clocks agree: {va} < {vb}.",
-            format_causal_path(run, first, second)
+            format_causal_path(run, &names, first, second)
         )
     } else if causality::happened_before(trace, second, first) {
         format!(
             "No, {b} happened before {a}: {}. The clocks agree: {vb} < {va}.",
-            format_causal_path(run, second, first)
+            format_causal_path(run, &names, second, first)
         )
     } else {
         let [i, j] = [first, second].map(|id| usize::from(trace.record(id).node));
@@ -121,14 +118,17 @@ pub fn answer_happened_before(run: &Run, [a, b]: &[String; 2]) -> Option<String>
 }
 
 /// A causal path, without the events that it only passes on a lane.
-fn format_causal_path(run: &Run, from: RecordId, to: RecordId) -> String {
+fn format_causal_path(
+    run: &Run,
+    event_names: &EventNames<'_>,
+    from: RecordId,
+    to: RecordId,
+) -> String {
     let all = causality::path(run.trace(), from, to);
     let node = |i: usize| all.get(i).map(|id| run.trace().record(*id).node);
     let turns =
         (0..all.len()).filter(|&i| i == 0 || node(i - 1) != node(i) || node(i + 1) != node(i));
-    let mut names: Vec<String> = turns
-        .filter_map(|i| display_event_name(run, all[i]))
-        .collect();
+    let mut names: Vec<String> = turns.map(|i| event_names.name(all[i])).collect();
     if names.len() > PATH_EVENTS_MAX {
         names.drain(PATH_EVENTS_MAX / 2..names.len() - PATH_EVENTS_MAX / 2);
         names.insert(PATH_EVENTS_MAX / 2, "…".into());
@@ -184,6 +184,7 @@ impl Report<'_> {
             note: self.drawing.extent.clone(),
             link: self.link.map(String::from),
             figures: self.drawing.figures.clone(),
+            steps: Some(self.step_table()).filter(|table| !table.rows.is_empty()),
             tables: self.tables().collect(),
             answers: self.answers(),
             source: Source::Scenario(without_speaker_notes(self.run.scenario().clone()).to_json()),
@@ -201,11 +202,7 @@ impl Report<'_> {
 
     /// The tables that have rows.
     fn tables(&self) -> impl Iterator<Item = TextTable> {
-        let tables = [
-            Some(self.step_table()),
-            self.lab_table(),
-            Some(self.event_table()),
-        ];
+        let tables = [self.lab_table(), Some(self.event_table())];
         tables
             .into_iter()
             .flatten()
@@ -258,25 +255,17 @@ impl Report<'_> {
         Some(table)
     }
 
-    /// The events in the questions. Those in the figures are listed too, unless the lab's table
-    /// takes their place.
+    /// The events in the questions. Those in the figures are listed too, if these show clocks.
     fn event_table(&self) -> TextTable {
         let run = self.run;
-        let mut events = self.drawing.events.clone();
-        if !figure::lists_events(run, self.drawing.shows_clocks) {
-            events.clear();
+        let mut events = BTreeSet::from_iter(events_in_questions(run, &self.draft.questions));
+        if self.drawing.shows_clocks {
+            events.extend(&self.drawing.events);
         }
-        events.extend(
-            self.draft
-                .questions
-                .iter()
-                .flatten()
-                .flat_map(|names| names.lines())
-                .filter_map(|name| find_event(run, name)),
-        );
+        let names = EventNames::as_drawn(run);
         let rounded = |us| format_amount(us, "");
         event_table(run, &Vec::from_iter(events), rounded, &|id| {
-            display_event_name(run, id)
+            Some(names.name(id))
         })
     }
 }

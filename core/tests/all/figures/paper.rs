@@ -4,7 +4,9 @@ use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
 use crate::common::{
     for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
-use lightcone_core::engine::{Run, story::Story};
+use lightcone_core::engine::{Run, run, story::Story};
+use lightcone_core::script::compile;
+use lightcone_core::trace::RecordKind;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{
     Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
@@ -25,6 +27,13 @@ fn figure(run: &Run, index: &DiagramIndex, request: FigureRequest) -> RunFigure 
     let view = fit_figure(run, index, base, request);
     let caption = request.has_caption.then(|| Caption::of(run, None));
     RunFigure::new(run, index, &view, &run.frame(), caption.as_ref())
+}
+
+fn scripted(script: &str) -> (Run, Scene) {
+    let run = run(compile(script, None).unwrap().scenario);
+    let figure = figure(&run, &DiagramIndex::of(&run), PAGE);
+    assert_eq!(figure.defects().total(), 0, "{script}");
+    (run, figure.scene)
 }
 
 fn height_mm(scene: &Scene) -> f32 {
@@ -210,4 +219,50 @@ fn pages_repeat_the_names_and_lose_no_text() {
         let position = printed.iter().position(|other| *other == text);
         printed.swap_remove(position.unwrap_or_else(|| panic!("no page has \"{text}\"")));
     }
+}
+
+#[test]
+fn the_losses_before_an_expiry_are_drawn_and_the_others_are_counted() {
+    let (run, scene) = scripted(
+        "lab raft-lock\nseed 6\nset servers=3 lease_ms=600 network.loss=0.1\n\
+         client_A acquire a\nclient_B acquire a\nwait 4s",
+    );
+    let ends = scene.arrows.iter().filter_map(|arrow| arrow.end);
+    let drawn = ends.filter(|&id| run.trace().record(id).kind == RecordKind::Drop);
+    assert_eq!(drawn.count(), 4);
+    let text = words(&scene);
+    for expected in ["keep alive", "lease renewed", "37 lost messages"] {
+        assert!(text.contains(expected), "{expected}: {text}");
+    }
+}
+
+#[test]
+fn a_write_that_loses_says_so() {
+    let (_, scene) = scripted(
+        "lab causal-kv\nclient1 put node1 cart empty\npartition node3 client2\n\
+         client1 put node1 cart milk & client2 put node3 cart eggs\nheal",
+    );
+    assert!(scene_texts(&scene).contains(&"cart=milk loses"));
+}
+
+#[test]
+fn a_step_is_headed_by_its_outcome() {
+    let (run, _) = scripted("lab raft-lock\nset servers=5\ncrash S5");
+    let steps = Story::of(&run).steps;
+    let wins = steps.iter().filter(|step| {
+        let mut sentences = step.sentences.iter();
+        sentences.any(|sentence| sentence.text.contains("wins with"))
+    });
+    assert_eq!(
+        Vec::from_iter(wins.map(|step| step.heading.as_str())).first(),
+        Some(&"Election")
+    );
+}
+
+#[test]
+fn steps_use_the_names_of_events() {
+    let (_, scene) = scripted("lab vector-clocks\nP1 send P2 m");
+    let text = words(&scene);
+    assert!(text.contains("Event a1: P1 sends m"), "{text}");
+    assert!(text.contains("Event b1: P2 receives"), "{text}");
 }

@@ -5,7 +5,7 @@ use crate::platform::Platform;
 use crate::session::Session;
 use crate::session::links::{AXIS_NAMES, CLOCK_LABEL_NAMES, DETAIL_NAMES, name_of, parse_name};
 use crate::share_link::WRITTEN_CHARS_MAX;
-use lightcone_diagram::{Axis, DetailLevel};
+use lightcone_diagram::Axis;
 use lightcone_engine::Run;
 use lightcone_exercises::report::{Report, ReportFigures, ReportInput, ReportSection};
 use lightcone_figures::experiment::chart_scene;
@@ -13,7 +13,7 @@ use lightcone_script::experiment::Results;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use serde::{Deserialize, Serialize};
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 use xxhash_rust::xxh64::xxh64;
@@ -39,10 +39,13 @@ pub(crate) struct SavedRun {
     visible: Range<RecordId>,
     #[serde(skip)]
     run: OnceCell<Result<Run, String>>,
-    /// The figures of the whole run, and of its visible part.
+    /// The figures that were drawn last.
     #[serde(skip)]
-    figures: [OnceCell<ReportFigures>; 2],
+    figures: RefCell<Option<(FigureKey, Rc<ReportFigures>)>>,
 }
+
+/// Whether figures have only the visible part of the run, and the questions whose events they name.
+type FigureKey = (bool, Vec<[String; 2]>);
 
 impl SavedRun {
     pub(crate) fn of(s: &Session) -> SavedRun {
@@ -54,11 +57,7 @@ impl SavedRun {
         run.extend(run.now_us());
         let mut endless = s.scenario();
         endless.until_us = 0;
-        let level = if s.viewport.is_overview() {
-            DetailLevel::Overview
-        } else {
-            DetailLevel::Summary
-        };
+        let level = s.effective_detail();
         SavedRun {
             scenario: run.scenario().to_json_line(),
             fingerprint: xxh64(endless.to_json_line().as_bytes(), 0),
@@ -71,7 +70,7 @@ impl SavedRun {
             detail: name_of(&DETAIL_NAMES, s.detail.is_summary().then_some(level)).into(),
             visible: s.visible_records(),
             run: Ok(run).into(),
-            figures: Default::default(),
+            figures: RefCell::default(),
         }
     }
 
@@ -79,8 +78,8 @@ impl SavedRun {
     pub(super) fn draw(
         &self,
         platform: &dyn Platform,
-        visible_only: bool,
-    ) -> Result<(&Run, &ReportFigures), String> {
+        section: &Section,
+    ) -> Result<(&Run, Rc<ReportFigures>), String> {
         if self.is_program && !platform.has_part(Part::Interpreter) {
             // Another tab has added it while the dialog was open.
             return Err("Open the report again to load the Python interpreter.".into());
@@ -93,17 +92,22 @@ impl SavedRun {
             Ok(run)
         });
         let run = run.as_ref()?;
-        let figures = self.figures[usize::from(visible_only)].get_or_init(|| {
+        let key = (section.visible_only, section.input.questions.clone());
+        let mut cached = self.figures.borrow_mut();
+        cached.take_if(|(known, _)| *known != key);
+        let (_, figures) = cached.get_or_insert_with(|| {
             let visible = self.visible.start..self.visible.end.min(run.trace().len());
-            ReportFigures::at_detail(
+            let figures = ReportFigures::for_questions(
                 run,
                 parse_name(&AXIS_NAMES, Some(&self.axis)).unwrap_or(Axis::Story),
                 parse_name(&CLOCK_LABEL_NAMES, Some(&self.labels)).unwrap_or(ClockLabels::None),
-                visible_only.then_some(visible),
+                section.visible_only.then_some(visible),
                 parse_name(&DETAIL_NAMES, Some(&self.detail)).flatten(),
-            )
+                &section.input.questions,
+            );
+            (key, Rc::new(figures))
         });
-        Ok((run, figures))
+        Ok((run, Rc::clone(figures)))
     }
 }
 
@@ -160,10 +164,10 @@ impl Section {
         let link = fragment.map(|fragment| format!("{}#{fragment}", platform.base_url()));
         match &self.content {
             Content::Run(saved) => {
-                let (run, drawing) = saved.draw(platform, self.visible_only)?;
+                let (run, drawing) = saved.draw(platform, self)?;
                 let report = Report {
                     run,
-                    drawing,
+                    drawing: &drawing,
                     draft: &self.input,
                     link: link.as_deref(),
                 };

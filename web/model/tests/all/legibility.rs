@@ -234,7 +234,8 @@ fn times_are_rounded_except_in_csv() {
 #[test]
 fn report_figures_are_legible() {
     let tab = Tab::at_end("raft-lock", "leader-crash");
-    let (session, mut flaws) = (tab.session(), Flaws::default());
+    let session = tab.session();
+    let mut flaws = Vec::new();
     let whole = Some(session.run().trace().ids());
     for detail in [
         None,
@@ -250,11 +251,12 @@ fn report_figures_are_legible() {
                 detail,
             );
             for (i, figure) in report.figures.iter().enumerate() {
-                flaws.check(&format!("figure {i}, {detail:?}"), figure);
+                let overlaps = find_overlaps(figure).into_iter();
+                flaws.extend(overlaps.map(|flaw| format!("page {i}, {detail:?}: {flaw}")));
             }
         }
     }
-    flaws.assert_none();
+    assert_eq!(flaws, [""; 0]);
 }
 
 #[test]

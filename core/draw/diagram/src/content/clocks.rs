@@ -2,7 +2,7 @@
 
 use super::Mark;
 use crate::font::text_width;
-use crate::{DiagramIndex, DiagramView, display_event_name};
+use crate::{DiagramIndex, DiagramView, display_event_name, drawn_event_name};
 use lightcone_base::clock::{format_compact, format_vector};
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
@@ -64,7 +64,8 @@ impl Clock {
 
 /// Gives a clock to every mark whose event has one.
 pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, marks: &mut [Mark]) {
-    if view.labels == ClockLabels::None && !view.numbers_events && !run.has_event_names() {
+    let has_names = view.numbers_events || run.has_event_names() || !view.named.is_empty();
+    if view.labels == ClockLabels::None && !has_names {
         return;
     }
     let is_featured = index.hints.run.features_clocks && view.folded && !view.numbers_events;
@@ -97,6 +98,9 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
         let is_named_by_user = run.event_name(mark.id).is_some();
         let name = match view.numbers_events {
             true => display_event_name(run, mark.id),
+            false if view.named.binary_search(&mark.id).is_ok() => {
+                drawn_event_name(run, index, mark.id)
+            }
             false => index
                 .drawn_name(mark.id)
                 .map(String::from)

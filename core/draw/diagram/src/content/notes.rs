@@ -3,10 +3,11 @@
 use super::{Content, Mark, Transmission, WITHIN_GROUP};
 use crate::layout::{ArrowEnd, ArrowLine, Emphasis};
 use crate::legend::{LegendSymbol, explain_vectors};
+use crate::visible_records;
 use lightcone_base::format::pluralize;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{BandHint, MessageHint, Stroke};
-use lightcone_trace::{MessageId, NONE, NodeId, RecordId, RecordKind};
+use lightcone_trace::{DropReason, MessageId, NONE, NodeId, RecordId, RecordKind, drop_reason};
 use std::collections::BTreeSet;
 
 /// The note counts more idle processes than this instead of naming them, and more clock entries
@@ -143,6 +144,7 @@ impl Content<'_> {
     /// What is not drawn, as plurals.
     pub(crate) fn hidden_things(&self) -> Vec<String> {
         let mut hidden = Vec::from_iter(self.idle_lanes());
+        hidden.extend(self.undrawn_losses());
         if self.view.is_overview() {
             hidden.push("minor messages".into());
             return hidden;
@@ -156,6 +158,26 @@ impl Content<'_> {
             });
         }
         hidden
+    }
+
+    /// Counts the random losses that a figure has no cross for. The screen has its metrics.
+    fn undrawn_losses(&self) -> Option<String> {
+        if !self.view.footer || self.is_dense {
+            return None;
+        }
+        // Each row of a figure that wraps has to give the same count.
+        let (first, end) = visible_records(self.trace, self.index, self.view);
+        let is_undrawn_loss = |&id: &RecordId| {
+            let record = self.trace.record(id);
+            record.kind == RecordKind::Drop
+                && drop_reason(record) == DropReason::Loss
+                && record
+                    .message_id()
+                    .is_some_and(|message| self.hides(message).is_some())
+                && !self.index.excludes(id)
+        };
+        let count = (first..end).filter(is_undrawn_loss).count() as u64;
+        (count > 0).then(|| pluralize(count, "lost message", "lost messages"))
     }
 
     /// Names the clocks, or says how to read vectors in which changes are marked.

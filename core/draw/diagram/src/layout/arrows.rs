@@ -78,7 +78,7 @@ impl ArrowLine {
     }
 
     /// Its ends and its bends.
-    fn path(&self) -> Vec<Point> {
+    pub(crate) fn path(&self) -> Vec<Point> {
         [&[self.hitbox.from], &self.bends[..], &[self.hitbox.to]].concat()
     }
 

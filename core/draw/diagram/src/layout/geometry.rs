@@ -28,3 +28,13 @@ pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f32 {
 pub fn centre(rect: Rect) -> Point {
     (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0)
 }
+
+/// The point of a path at which `progress` has a value, clamped to the path's ends. `progress` must
+/// not decrease along the path.
+pub(crate) fn point_on_path(path: &[Point], value: f32, progress: impl Fn(Point) -> f32) -> Point {
+    let next = path[1..].partition_point(|&point| progress(point) < value) + 1;
+    let next = next.min(path.len() - 1);
+    let [from, to] = [path[next - 1], path[next]];
+    let fraction = (value - progress(from)) / (progress(to) - progress(from)).max(1e-6);
+    lerp(from, to, fraction.clamp(0.0, 1.0))
+}

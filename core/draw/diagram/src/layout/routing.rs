@@ -3,7 +3,7 @@
 //!
 //! Here x runs across the lanes, and y with time.
 
-use super::geometry::lerp;
+use super::geometry::{distance, lerp};
 use crate::scene::Point;
 
 /// The free room between an arrow and a foreign mark.
@@ -25,7 +25,10 @@ const CURVES: [[Point; 2]; 8] = [
     [(0.2, 0.5), (0.1, 1.0)],
     [(0.3, 0.55), (0.7, 0.45)],
 ];
-const CURVE_PIECES: usize = 12;
+/// A curve has a piece for about each stretch of this length, within these limits. Fewer would show
+/// their corners, and more would slow down the search.
+const PIECE_PX: f32 = 11.0;
+const CURVE_PIECES: (f32, f32) = (8.0, 28.0);
 /// How far a message to the sender's own lane swings out.
 const LOOP_WIDTHS: [f32; 4] = [26.0, -26.0, 44.0, -44.0];
 /// Where a detour runs, in lanes from one end of its arrow.
@@ -88,14 +91,16 @@ fn between(from: Point, to: Point, shares: Point) -> Point {
 
 /// A cubic Bézier curve as a line through some of its points.
 fn curve(from: Point, first: Point, second: Point, to: Point) -> Vec<Point> {
+    let length = distance(from, first) + distance(first, second) + distance(second, to);
+    let pieces = (length / PIECE_PX).clamp(CURVE_PIECES.0, CURVE_PIECES.1) as usize;
     let point = |piece: usize| {
-        let t = piece as f32 / CURVE_PIECES as f32;
+        let t = piece as f32 / pieces as f32;
         let middle = lerp(first, second, t);
         let start = lerp(lerp(from, first, t), middle, t);
         let end = lerp(middle, lerp(second, to, t), t);
         lerp(start, end, t)
     };
-    (0..=CURVE_PIECES).map(point).collect()
+    (0..=pieces).map(point).collect()
 }
 
 /// A path that bends to `x`, runs along the axis there, and bends to its end.

@@ -30,23 +30,30 @@ pub(crate) fn drawn_bands<'a>(content: &'a Content, lane: usize) -> Cow<'a, [Ban
 /// Joins idle bands in a row that have the same shortest wording, such as those of a follower in
 /// several terms.
 pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
-    fn idle_word(start: &BandStart) -> Option<&String> {
-        start
-            .band
-            .as_ref()
-            .filter(|band| band.hue == Hue::Grey)?
-            .wordings
-            .last()
-    }
-    let merge = |similar: &[BandStart]| match idle_word(&similar[0]).filter(|_| similar.len() > 1) {
-        Some(word) => BandStart {
+    merge_similar_bands(starts, |band| band.hue == Hue::Grey)
+}
+
+/// Joins bands in a row that `may_merge`, if they look alike and have the same shortest wording.
+pub(crate) fn merge_similar_bands(
+    starts: &[BandStart],
+    may_merge: fn(&BandHint) -> bool,
+) -> Vec<BandStart> {
+    let look = |start: &BandStart| {
+        let band = start.band.as_deref().filter(|band| may_merge(band))?;
+        Some((band.hue, band.shape, band.wordings.last()?.clone()))
+    };
+    let merge = |similar: &[BandStart]| match look(&similar[0]) {
+        Some((hue, shape, word)) if similar.len() > 1 => BandStart {
             record: similar[0].record,
-            band: Some(Arc::new(BandHint::new(Hue::Grey, &[word]))),
+            band: Some(Arc::new(BandHint {
+                shape,
+                ..BandHint::new(hue, &[&word])
+            })),
         },
-        None => similar[0].clone(),
+        _ => similar[0].clone(),
     };
     starts
-        .chunk_by(|a, b| idle_word(a).is_some() && idle_word(a) == idle_word(b))
+        .chunk_by(|a, b| look(a).is_some() && look(a) == look(b))
         .map(merge)
         .collect()
 }

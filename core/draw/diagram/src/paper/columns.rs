@@ -1,5 +1,7 @@
 //! Divides the width among the lanes, the steps' numbers and their sentences.
 
+use super::Style;
+use super::rows::TextStyle;
 use crate::content::Content;
 use crate::layout::{Font, chip_width};
 use crate::scene::Point;
@@ -45,6 +47,7 @@ pub(super) struct Columns {
     pub(super) text_left: f32,
     /// `None` if the steps have no sentences.
     pub(super) text_width: Option<f32>,
+    pub(super) text: TextStyle,
     pub(super) shows_times: bool,
     pub(super) headings: Vec<Heading>,
     /// The lower edge of the headings.
@@ -52,10 +55,11 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    pub(super) fn new(content: &Content, has_sentences: bool, narrowing: f32) -> Columns {
+    pub(super) fn new(content: &Content, has_sentences: bool, style: Style) -> Columns {
         let view = content.view;
         let has_steps = !view.excerpt.events.is_empty();
         let shows_times = has_steps
+            && !(style.is_dense && has_sentences)
             && view.millimetres != Some(FigurePreset::Column.width_mm())
             && !content.run.scenario().setup.is_always_holding();
         let has_sentences = has_sentences && has_steps;
@@ -66,7 +70,7 @@ impl Columns {
                 0.0
             };
             let share = LANE_SHARES[content.lanes.count().clamp(4, 6) - 4];
-            view.width * (share + for_clocks - narrowing)
+            view.width * (share + for_clocks - style.narrowing)
         } else if shows_times {
             view.width - NUMBER_COLUMN_PX - TIME_COLUMN_PX
         } else {
@@ -79,6 +83,11 @@ impl Columns {
             lanes_right,
             text_left,
             text_width: has_sentences.then_some(view.width - text_left - 4.0),
+            text: if style.is_dense {
+                TextStyle::DENSE
+            } else {
+                TextStyle::PLAIN
+            },
             shows_times,
             headings: Vec::new(),
             top: 0.0,
@@ -173,6 +182,12 @@ impl Columns {
             });
         }
         self.top += NAME_ROW_PX * rows as f32;
+    }
+
+    /// From a lane to the edge of its side of a partition, and to the end of an arrow that does not
+    /// arrive.
+    pub(super) fn side_padding(&self) -> f32 {
+        (0.42 * self.pitch).min(32.0)
     }
 
     /// The number of lanes under a stretch of the width.

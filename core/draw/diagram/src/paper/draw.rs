@@ -1,10 +1,10 @@
 //! Turns a placement and its labels into shapes.
 
 use super::columns::NUMBER_RADIUS;
-use super::graph::{BAR_HEIGHT, Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind};
+use super::graph::{BAR_HEIGHT, Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind, member_lanes};
 use super::labels::{BAND_WIDTH, Label, Labels, Subject, TAG_LINE_PX};
 use super::placement::Placement;
-use super::rows::{FIRST_LINE_PX, LEADING, Paragraph, TEXT_FONT, lines_height};
+use super::rows::Paragraph;
 use super::{Body, VerticalLayout};
 use crate::Orientation;
 use crate::content::{DrawnSymbols, Mark};
@@ -170,7 +170,7 @@ impl<'a> Artist<'a> {
 
     fn draw_partitions(&mut self) {
         let columns = &self.layout.columns;
-        let padding = (0.45 * columns.pitch).min(32.0);
+        let padding = columns.side_padding();
         for side in &self.layout.graph.sides {
             let [top, bottom] = self.layout.span_ys(self.placement, side.span);
             let left = (columns.xs[side.lanes.start] - padding).max(1.0);
@@ -228,26 +228,24 @@ impl<'a> Artist<'a> {
         }
     }
 
-    /// A repetition is a strip across the lanes, with its heading.
+    /// A repetition is a box with a dot for each process that takes part.
     fn draw_folds(&mut self) {
-        let VerticalLayout { graph, content, .. } = self.layout;
+        let VerticalLayout {
+            columns,
+            content,
+            graph,
+            ..
+        } = self.layout;
         for (node, &y) in graph.nodes.iter().zip(&self.placement.ys) {
             if let (NodeKind::Fold(section), Some(plan), Some(strip)) =
                 (node.kind, &content.view.overview, node.footprint(y))
             {
-                let strip = strip.bounds();
-                self.painter.draw_box(strip, 4.0, Hue::Grey, 1.0);
+                self.painter.draw_box(strip.bounds(), 4.0, Hue::Grey, 1.0);
                 self.painter.add_hitbox(node.key.0, (node.x, y), true);
-                let crossed = self
-                    .placement
-                    .paths
-                    .iter()
-                    .any(|path| path[0].1 < y && y < path[path.len() - 1].1);
-                // Beside the strip, the step's sentence says the same.
-                if !crossed {
-                    let heading =
-                        Font::MUTED.truncate(&plan.sections[section].heading, strip.w - 8.0);
-                    self.painter.write(strip, heading, Font::MUTED);
+                for lane in member_lanes(content, &plan.sections[section]) {
+                    let at = (columns.xs[lane], y);
+                    self.painter
+                        .add(Shape::Disc { at, r: DOT_RADIUS }, ColourRole::Muted, 1.0);
                 }
             }
         }
@@ -463,7 +461,7 @@ impl<'a> Artist<'a> {
         };
         let lines = self.arrange_text(number);
         let first_y = lines.first().map_or(
-            self.placement.row_edges[number] + FIRST_LINE_PX,
+            self.placement.row_edges[number] + columns.text.first_line,
             |(y, _)| *y,
         );
         let is_violation = |&id: &RecordId| self.layout.tells_violation(number, id);
@@ -472,8 +470,8 @@ impl<'a> Artist<'a> {
             false => ColourRole::Text,
         };
         let centre = (columns.lanes_right + NUMBER_RADIUS + 3.0, first_y);
-        self.painter
-            .draw_number(centre, NUMBER_RADIUS, number + 1, ink);
+        let radius = NUMBER_RADIUS.min(columns.text.first_line - 1.0);
+        self.painter.draw_number(centre, radius, number + 1, ink);
         if content.mark_of(event).is_none() {
             self.locate_step(event, centre);
         }
@@ -481,7 +479,7 @@ impl<'a> Artist<'a> {
         self.write_line((columns.text_left, first_y), &row.time, Font::MUTED);
         for (position, (y, line)) in lines.into_iter().enumerate() {
             let indent = if position == 0 { row.indent } else { 0.0 };
-            self.write_line((columns.text_left + indent, y), line, TEXT_FONT);
+            self.write_line((columns.text_left + indent, y), line, columns.text.font);
         }
     }
 
@@ -512,19 +510,21 @@ impl<'a> Artist<'a> {
     fn arrange_text(&self, number: usize) -> Vec<(f32, &'a str)> {
         let layout = self.layout;
         let row = &layout.rows[number];
+        let style = layout.columns.text;
         let top = self.placement.row_edges[number];
         let bottom = self.placement.row_edges[number + 1];
         let count = |paragraphs: &[Paragraph]| paragraphs.iter().map(|text| text.lines.len()).sum();
-        let paragraphs = if lines_height(count(&row.spread)) <= bottom - top + 0.1 {
+        let paragraphs = if style.height_of(count(&row.spread)) <= bottom - top + 0.1 {
             &row.spread
         } else {
             std::slice::from_ref(&row.compact)
         };
 
         let mut lines = Vec::new();
-        let mut y = top + FIRST_LINE_PX;
+        let mut y = top + style.first_line;
         for (position, paragraph) in paragraphs.iter().enumerate() {
-            let lowest = bottom - lines_height(count(&paragraphs[position..])) + FIRST_LINE_PX;
+            let lowest =
+                bottom - style.height_of(count(&paragraphs[position..])) + style.first_line;
             let node = layout.graph.node_near(&layout.content, paragraph.record);
             let wanted = node.map_or(y, |node| self.placement.ys[node]).min(lowest);
             // A smaller step would only look like uneven leading.
@@ -533,7 +533,7 @@ impl<'a> Artist<'a> {
             }
             for line in &paragraph.lines {
                 lines.push((y, line.as_str()));
-                y += LEADING;
+                y += style.leading;
             }
         }
         lines
@@ -555,13 +555,13 @@ impl<'a> Artist<'a> {
             remarks.push("Not to scale.".into());
         }
         if content.marks.iter().any(|mark| mark.bar.is_some()) {
-            remarks.push("A bar is a round of messages between the marked processes.".into());
+            remarks.push("Bar: a round among the marked processes.".into());
         }
         if lines.iter().any(|line| line.hitbox.in_flight) {
             remarks.push("Arrows that end between lanes have not been received.".into());
         }
         if !graph.sides.is_empty() {
-            remarks.push("Shaded: cut off from the other lanes.".into());
+            remarks.push("Shaded: cut off.".into());
         }
         let cuts = content.index.hints.cuts().iter();
         remarks.extend(cuts.filter_map(|cut| cut.error.clone()));

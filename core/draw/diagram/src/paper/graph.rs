@@ -3,17 +3,19 @@
 
 use super::columns::Columns;
 use super::rows::Row;
+use super::{Paper, Style};
 use crate::content::{Content, Mark, Transmission};
 use crate::index::BandStart;
 use crate::layout::footprint::Footprint;
 use crate::layout::{ArrowEnd, ArrowLine, MARK_RADIUS, chip_width};
-use crate::overview::StepDetail;
-use crate::overview::bands::merge_idle_bands;
+use crate::overview::bands::{merge_idle_bands, merge_similar_bands};
+use crate::overview::{Section, StepDetail};
 use crate::scene::{ArrowHitbox, Point, Rect};
 use crate::theme::ColourRole;
+use lightcone_engine::story::Story;
 use lightcone_trace::hints::{BandHint, BandShape, Hue, MessageHint, Stroke};
 use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_reason};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -21,14 +23,13 @@ pub(super) const CHIP_HEIGHT: f32 = 17.0;
 pub(super) const BAR_HEIGHT: f32 = 11.0;
 /// How far a bar reaches beyond its outer lanes.
 const BAR_OVERHANG: f32 = 9.0;
-const FOLD_HEIGHT: f32 = 20.0;
+const FOLD_HEIGHT: f32 = 17.0;
 /// The radius of a mark with a ring, and that of the cross of a loss.
 const RINGED_RADIUS: f32 = 10.5;
 const CROSS_RADIUS: f32 = 5.0;
 pub(super) const DOT_RADIUS: f32 = 2.4;
-/// An arrow that does not arrive stops this share of the lanes' distance before its receiver.
-const SHORTFALL: f32 = 0.36;
-const SHORTFALL_MAX_PX: f32 = 30.0;
+/// The pattern of what the link layer does.
+const LINK_DASH: (f32, f32) = (1.5, 3.0);
 
 /// Orders the nodes of one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,6 +37,8 @@ pub(crate) enum Slot {
     /// The line of a cut, just before the record.
     Cut(usize),
     Network,
+    /// The end of an arrow whose receive decides a bar.
+    Arrival(usize),
     Mark,
     Lane(usize),
     Loss,
@@ -131,8 +134,12 @@ pub(super) struct Graph {
 }
 
 impl Graph {
-    pub(super) fn new(content: &Content, columns: &Columns, rows: &[Row]) -> Graph {
+    pub(super) fn new(content: &Content, columns: &Columns, rows: &[Row], paper: &Paper) -> Graph {
         let mut builder = GraphBuilder {
+            bufferings: told_bufferings(content, &paper.story),
+            story: &paper.story,
+            style: paper.style,
+            crosses: BTreeSet::new(),
             content,
             columns,
             rows,
@@ -189,6 +196,11 @@ struct GraphBuilder<'a> {
     columns: &'a Columns,
     rows: &'a [Row],
     offending: Vec<RecordId>,
+    story: &'a Story,
+    style: Style,
+    /// The tails of the lost arrows so far, each with the bits of its cross's position.
+    crosses: BTreeSet<(usize, u32)>,
+    bufferings: BTreeMap<(RecordId, NodeId), RecordId>,
     graph: Graph,
     by_key: BTreeMap<NodeKey, usize>,
 }
@@ -256,46 +268,87 @@ impl GraphBuilder<'_> {
     }
 
     fn add_folds(&mut self) {
-        let lanes = 0..self.content.lanes.all.len();
-        if lanes.is_empty() {
-            return;
-        }
-        let Some(plan) = &self.content.view.overview else {
+        let content = self.content;
+        let Some(plan) = &content.view.overview else {
             return;
         };
         for (position, section) in plan.sections.iter().enumerate() {
-            if section.detail == StepDetail::Folded && self.content.records.contains(&section.first)
+            let members = member_lanes(content, section);
+            if section.detail == StepDetail::Folded
+                && content.records.contains(&section.first)
+                && let (Some(&first), Some(&last)) = (members.first(), members.last())
             {
-                let strip = self.across(&lanes, 2.0 * BAR_OVERHANG, FOLD_HEIGHT);
+                let lanes = first..last + 1;
+                let strip = self.across(&lanes, BAR_OVERHANG + 3.0, FOLD_HEIGHT);
                 let key = (section.first, Slot::Network);
                 let kind = NodeKind::Fold(position);
-                self.add_node(key, kind, strip.centre.0, lanes.clone(), Some(strip));
+                self.add_node(key, kind, strip.centre.0, lanes, Some(strip));
             }
         }
     }
 
-    /// The mark of a record, or else a point on a lane. A record before the figure is at its start.
-    fn end_of_arrow(&mut self, id: RecordId, lane: usize) -> usize {
-        match self.content.mark_of(id) {
-            Some(mark) => self.by_key[&(self.content.marks[mark].id, Slot::Mark)],
-            None => {
-                let earliest = self.content.records.start.saturating_sub(1);
-                let key = (id.max(earliest), Slot::Lane(lane));
-                let x = self.columns.xs[lane];
-                let dot = Some(Footprint::disc((x, 0.0), DOT_RADIUS));
-                self.add_node(key, NodeKind::Dot, x, lane..lane + 1, dot)
-            }
-        }
+    /// The mark of a record, or else a dot on a lane. A record before the figure is at its start.
+    ///
+    /// An arrow that left a bar would seem to come from any of its members. So it gets a dot too,
+    /// in the slot `beside_bar`.
+    fn end_of_arrow(&mut self, id: RecordId, lane: usize, beside_bar: Slot) -> usize {
+        let content = self.content;
+        let key = match content.mark_of(id).map(|mark| &content.marks[mark]) {
+            Some(mark) if mark.bar.is_some() => (mark.id, beside_bar),
+            Some(mark) => return self.by_key[&(mark.id, Slot::Mark)],
+            None => (
+                id.max(content.records.start.saturating_sub(1)),
+                Slot::Lane(lane),
+            ),
+        };
+        let x = self.columns.xs[lane];
+        let dot = Some(Footprint::disc((x, 0.0), DOT_RADIUS));
+        self.add_node(key, NodeKind::Dot, x, lane..lane + 1, dot)
+    }
+
+    fn tail_of_arrow(&mut self, id: RecordId, lane: usize) -> usize {
+        self.end_of_arrow(id, lane, Slot::Lane(lane))
+    }
+
+    fn head_of_arrow(&mut self, id: RecordId, lane: usize) -> usize {
+        self.end_of_arrow(id, lane, Slot::Arrival(lane))
     }
 
     /// Where an arrow stops that does not reach its receiver.
     fn short_of(&self, sender: usize, receiver: usize) -> f32 {
-        let gap = (SHORTFALL * self.columns.pitch).min(SHORTFALL_MAX_PX);
+        let gap = self.columns.side_padding();
         let tracks = self.content.lanes.tracks_around(receiver);
         if sender < tracks.start {
             self.columns.xs[tracks.start] - gap
         } else {
             self.columns.xs[tracks.end - 1] + gap
+        }
+    }
+
+    /// Where a partition stops a message: at the edge of the receiver's side if that is shaded, and
+    /// otherwise at the edge of the sender's.
+    fn edge_of_partition(&self, loss: RecordId, sender: usize, receiver: usize) -> f32 {
+        let content = self.content;
+        let mut earlier = content
+            .index
+            .changes()
+            .iter()
+            .copied()
+            .filter(|id| *id < loss);
+        let partition = earlier.rfind(|&id| content.trace.record(id).kind == RecordKind::Partition);
+        let sides = partition
+            .filter(|&id| content.end_of_partition(id).is_none_or(|end| end > loss))
+            .map_or(Vec::new(), |id| content.marked_sides(id));
+        let shaded_around = |lane: usize| {
+            let mut ranges = sides.iter().flat_map(|side| self.neighbouring_lanes(side));
+            ranges.find(|lanes| lanes.contains(&lane))
+        };
+        match (shaded_around(receiver), shaded_around(sender)) {
+            (Some(lanes), _) if sender < lanes.start => self.short_of(sender, lanes.start),
+            (Some(lanes), _) if sender >= lanes.end => self.short_of(sender, lanes.end - 1),
+            (None, Some(lanes)) if receiver < lanes.start => self.short_of(receiver, lanes.start),
+            (None, Some(lanes)) => self.short_of(receiver, lanes.end - 1),
+            _ => self.short_of(sender, receiver),
         }
     }
 
@@ -306,7 +359,7 @@ impl GraphBuilder<'_> {
         if drawn.start >= records.end || arrow.end < records.start {
             return;
         }
-        let tail = self.end_of_arrow(drawn.start, sender);
+        let mut tail = self.tail_of_arrow(drawn.start, sender);
         let mut line = self.styled_line(arrow.message, arrow.copy, &drawn.hint);
         line.hitbox.origin = arrow.origin;
         line.hitbox.link = arrow.link;
@@ -319,7 +372,7 @@ impl GraphBuilder<'_> {
             line.wordings = vec![self.content.run.display_message_label(arrow.message)];
         }
         if arrow.link {
-            line.dash = Some((1.5, 3.0));
+            line.dash = Some(LINK_DASH);
         }
         if arrow.end >= records.end {
             return self.add_unreceived(tail, drawn.lanes, line);
@@ -331,17 +384,58 @@ impl GraphBuilder<'_> {
             line.end = ArrowEnd::Lost;
             let (x, lanes) = match drop_reason(end) {
                 DropReason::Crashed => (self.columns.xs[receiver], receiver..receiver + 1),
+                DropReason::Partition => {
+                    (self.edge_of_partition(arrow.end, sender, receiver), 0..0)
+                }
                 _ => (self.short_of(sender, receiver), 0..0),
             };
+            // The copies of a multicast that end at one edge of a partition all look the same.
+            let is_new = self.crosses.insert((tail, x.to_bits()));
+            if !is_new && !self.is_cited(arrow.end) {
+                return;
+            }
             let cross = Some(Footprint::disc((x, 0.0), CROSS_RADIUS));
             self.add_node((arrow.end, Slot::Loss), NodeKind::Cross, x, lanes, cross)
         } else {
-            let head = self.end_of_arrow(arrow.end, receiver);
+            let buffering = self.bufferings.get(&(arrow.origin, end.node)).copied();
+            if let Some(id) = buffering.filter(|id| (drawn.start..arrow.end).contains(id)) {
+                (tail, line) = self.add_early_arrival(id, receiver, tail, line);
+            }
+            let head = self.head_of_arrow(arrow.end, receiver);
             let radius = self.graph.nodes[head].half().1.min(MARK_RADIUS);
             line.end = ArrowEnd::Head(radius + 0.8);
             head
         };
         self.add_link(Link { tail, head, line });
+    }
+
+    fn is_cited(&self, id: RecordId) -> bool {
+        let step = self.story.step_at(id).map(|step| &self.story.steps[step]);
+        step.is_some_and(|step| step.cites(id)) || self.content.is_pinned(id)
+    }
+
+    /// Ends an arrow where the receiver's link layer buffers its message. Returns that node, and the
+    /// line for the wait until the receive.
+    fn add_early_arrival(
+        &mut self,
+        id: RecordId,
+        lane: usize,
+        tail: usize,
+        mut line: ArrowLine,
+    ) -> (usize, ArrowLine) {
+        let mut wait = ArrowLine {
+            stroke: Stroke::Faint,
+            dash: Some(LINK_DASH),
+            is_heavy: false,
+            wordings: vec!["buffered".into()],
+            ..line.clone()
+        };
+        wait.hitbox.link = true;
+        let head = self.head_of_arrow(id, lane);
+        line.hitbox.end = Some(id);
+        line.end = ArrowEnd::Head(DOT_RADIUS + 0.8);
+        self.add_link(Link { tail, head, line });
+        (head, wait)
     }
 
     fn has_boxes(&self, lane: usize) -> bool {
@@ -363,7 +457,7 @@ impl GraphBuilder<'_> {
 
     fn add_unreceived_messages(&mut self) {
         for message in self.content.unreceived_messages() {
-            let tail = self.end_of_arrow(message.send, message.lanes[0]);
+            let tail = self.tail_of_arrow(message.send, message.lanes[0]);
             let mut line = self.styled_line(message.id, 1, message.hint);
             line.hitbox.origin = message.send;
             self.add_unreceived(tail, message.lanes, line);
@@ -420,18 +514,29 @@ impl GraphBuilder<'_> {
         if row.is_thin {
             return;
         }
-        let starts = merge_idle_bands(content.index.hints.lane_bands(row, &content.records));
+        let starts = content.index.hints.lane_bands(row, &content.records);
+        let starts = if self.style.is_dense {
+            merge_similar_bands(starts, |band| band.shape != BandShape::Solid)
+        } else {
+            merge_idle_bands(starts)
+        };
         let mut changes: Vec<(Option<usize>, Option<Arc<BandHint>>)> = Vec::new();
         for (position, start) in starts.iter().enumerate() {
             let next = starts.get(position + 1);
+            let mut band = start.band.clone();
             if next.is_some_and(|next| self.is_instant(start, next, lane)) {
-                continue;
+                // A crash or a pause still has to end at its mark.
+                let previous = changes.last().and_then(|(_, hint)| hint.as_deref());
+                if previous.is_none_or(|hint| hint.shape != BandShape::Dashed) {
+                    continue;
+                }
+                band = None;
             }
             let node = self.start_of_band(start.record, lane);
             // Of several changes at one node, only the last can be seen.
             changes.pop_if(|(previous, _)| *previous == node);
-            if changes.last().is_none_or(|(_, hint)| *hint != start.band) {
-                changes.push((node, start.band.clone()));
+            if changes.last().is_none_or(|(_, hint)| *hint != band) {
+                changes.push((node, band));
             }
         }
         for (position, (from, hint)) in changes.iter().enumerate() {
@@ -564,6 +669,35 @@ impl GraphBuilder<'_> {
             self.graph.cuts.push(Cut { label, crossings });
         }
     }
+}
+
+/// The records at which a step says that a link layer buffers a message, by its send and receiver.
+fn told_bufferings(content: &Content, story: &Story) -> BTreeMap<(RecordId, NodeId), RecordId> {
+    let mut found = BTreeMap::new();
+    for clause in story.steps.iter().flat_map(|step| &step.clauses) {
+        let record = content.trace.record(clause.record);
+        if record.kind == RecordKind::Link && content.view.is_overview() {
+            found.insert((record.cause, record.node), clause.record);
+        }
+    }
+    found
+}
+
+/// The lanes of those who take part in a repetition, ascending. All lanes, if none is known.
+pub(super) fn member_lanes(content: &Content, section: &Section) -> Vec<usize> {
+    let lanes = &content.lanes;
+    let mut members = Vec::from_iter(
+        section
+            .members
+            .iter()
+            .filter_map(|&node| lanes.of_node(node)),
+    );
+    if members.is_empty() {
+        members.extend(0..lanes.all.len());
+    }
+    members.sort_unstable();
+    members.dedup();
+    members
 }
 
 fn mark_radius(mark: &Mark) -> f32 {

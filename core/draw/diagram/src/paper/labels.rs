@@ -8,7 +8,6 @@ use super::VerticalLayout;
 use super::columns::{Columns, NUMBER_RADIUS};
 use super::graph::{Band, Link, NodeKind, Span};
 use super::placement::Placement;
-use super::rows::FIRST_LINE_PX;
 use crate::Orientation;
 use crate::layout::footprint::{Footprint, FootprintIndex};
 use crate::layout::geometry::{direction, distance, distance_to_segment, lerp};
@@ -26,6 +25,8 @@ const TAG_PADDING: f32 = 3.5;
 const SIDE_TAG_CLEARANCE: f32 = 8.0;
 /// A longer tag gives way to a shorter wording, since the sentences say the rest.
 const TAG_LENGTH_PX: f32 = 105.0;
+/// How far a tag may be from the start of its band: one that the figure needs, and a minor one.
+const TAG_DELAYS_MAX: [f32; 2] = [75.0, 18.0];
 /// A narrower text is never split into two lines.
 const SPLIT_WIDTH_MIN: f32 = 52.0;
 /// A label follows an arrow that is flatter than 30°.
@@ -39,6 +40,9 @@ const ARROWS_TRIED: usize = 4;
 const SHORTER_WORDING: f32 = 14.0;
 /// For each pixel.
 const LONG_TAG: f32 = 0.45;
+/// For each pixel between a tag and the start of its band, and for passing the lane's next mark.
+const LATE_TAG: f32 = 0.6;
+const TAG_AFTER_MARK: f32 = 18.0;
 const SECOND_LINE: f32 = 5.0;
 const TAG_OVER_LANE: f32 = 22.0;
 const TEXT_OVER_LANE: f32 = 3.0;
@@ -261,7 +265,7 @@ impl Labeller<'_> {
             let (x, y) = self.point_of(node);
             let number = (
                 columns.lanes_right + 2.0,
-                self.placement.row_edges[row] + FIRST_LINE_PX,
+                self.placement.row_edges[row] + columns.text.first_line,
             );
             let start = (x + graph.nodes[node].half().1 + 1.0, y);
             let bend = ((columns.lanes_right - 2.0 * NUMBER_RADIUS).max(start.0), y);
@@ -367,18 +371,21 @@ impl Labeller<'_> {
         self.labels.needed.1 += 1;
     }
 
+    /// The node after another on a lane, if it is near.
+    fn next_on_lane(&self, node: usize, lane: usize) -> Option<usize> {
+        let nodes = &self.layout.graph.nodes;
+        let mut later = (node + 1..nodes.len()).take(12);
+        later.find(|next| nodes[*next].lanes.contains(&lane))
+    }
+
     /// A node, the next one on its lane, and the next of all.
     fn movers_around(&self, node: usize) -> Vec<usize> {
         let nodes = &self.layout.graph.nodes;
-        let lane = nodes[node].lanes.start;
-        let mut later = (node + 1..nodes.len()).take(12);
         let mut movers = vec![node];
-        movers.extend(
-            later
-                .clone()
-                .find(|next| nodes[*next].lanes.contains(&lane)),
-        );
-        movers.extend(later.next());
+        movers.extend(self.next_on_lane(node, nodes[node].lanes.start));
+        if node + 1 < nodes.len() {
+            movers.push(node + 1);
+        }
         movers.dedup();
         movers
     }
@@ -492,6 +499,10 @@ impl Labeller<'_> {
             .sum();
         let length_price = LONG_TAG * (length - TAG_LENGTH_PX).max(0.0);
         let height = form.height + 1.0;
+        let delay_max = TAG_DELAYS_MAX[usize::from(!band.needs_tag())];
+        let next_mark_y = band.span[0]
+            .and_then(|node| self.next_on_lane(node, band.lane))
+            .map_or(f32::MAX, |next| self.placement.ys[next]);
         // Beside an inner track, a tag would belong to its neighbour just as well.
         let tracks = content.lanes.tracks_around(band.lane);
         let sides = [
@@ -509,7 +520,7 @@ impl Labeller<'_> {
                 y += below_mark;
             }
             let first_y = y;
-            while y == first_y || y + height / 2.0 <= bottom && y <= first_y + 75.0 {
+            while y == first_y || y + height / 2.0 <= bottom && y <= first_y + delay_max {
                 let area =
                     Footprint::rotated((centre_x, y + height / 2.0), (1.0, 0.0), width, height);
                 let own_lanes = f32::from(side == 0.0);
@@ -519,7 +530,10 @@ impl Labeller<'_> {
                 let covered = (self.lanes_under(&surroundings) - own_lanes).max(0.0);
                 // A tag that touches two lanes from the side belongs to neither.
                 if covered == 0.0 || side == 0.0 && y + height <= bottom + 2.0 {
-                    let price = 3.0 * side.abs() + 0.45 * (y - first_y) + TAG_OVER_LANE * covered;
+                    let price = 3.0 * side.abs()
+                        + LATE_TAG * (y - first_y)
+                        + TAG_AFTER_MARK * f32::from(y + height > next_mark_y)
+                        + TAG_OVER_LANE * covered;
                     places.push(Place {
                         price: form.price + length_price + price,
                         form: number,
@@ -641,10 +655,13 @@ impl Labeller<'_> {
         }
     }
 
-    /// Writes the names of bars, and what the lab says about single events.
+    /// Writes the names of bars and repetitions, and what the lab says about single events.
     fn place_notes(&mut self) {
         let VerticalLayout { graph, content, .. } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
+            if let (NodeKind::Fold(section), Some(plan)) = (node.kind, &content.view.overview) {
+                self.place_name_of_bar(position, &plan.sections[section].heading, Hue::Grey);
+            }
             let NodeKind::Mark(mark) = node.kind else {
                 continue;
             };

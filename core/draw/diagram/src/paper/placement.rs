@@ -7,7 +7,6 @@
 use super::VerticalLayout;
 use super::graph::{Link, NodeKey, NodeKind, Slot};
 use super::labels::{TAG_LINE_PX, tag_lines};
-use super::rows::FIRST_LINE_PX;
 use crate::Orientation;
 use crate::layout::footprint::{Footprint, FootprintIndex};
 use crate::layout::routing::{CLEARANCE, COLLISION_COST, Router};
@@ -58,11 +57,12 @@ enum Obstacle {
 
 impl VerticalLayout<'_> {
     pub(super) fn place(&self, pushes: &BTreeMap<NodeKey, f32>) -> Placement {
-        let mut spacings = vec![self.paper.spacing; self.rows.len()];
+        let mut spacings = vec![self.paper.style.spacing; self.rows.len()];
         if self.has_sentences() {
             let tight = Placer::new(self, &spacings, &BTreeMap::new()).estimate();
             for (row, spacing) in spacings.iter_mut().enumerate() {
-                let spare = self.rows[row].text_height() / tight.event_heights[row].max(1.0);
+                let spare = self.rows[row].text_height(self.columns.text)
+                    / tight.event_heights[row].max(1.0);
                 *spacing = spacing.max((*spacing * spare).min(STRETCH_MAX));
             }
         }
@@ -153,15 +153,16 @@ impl<'a> Placer<'a> {
         for (number, row) in layout.rows.iter().enumerate() {
             let top = self.placement.bottom();
             let mut bottom = top;
-            self.floor = top + FIRST_LINE_PX;
+            self.floor = top + layout.columns.text.first_line;
             self.latest = self.floor - INSTANT_GAP;
             self.now_us = None;
             while let Some((position, node)) = nodes.next_if(|(_, node)| node.row == number) {
                 let y = self.place_node(position, top);
-                bottom = bottom.max(y + (node.half().1 + 4.0).max(8.0));
+                let padding = 4.0 * layout.paper.style.spacing.min(1.0);
+                bottom = bottom.max(y + node.half().1.max(4.0) + padding);
             }
             // On a crowded page, a tag may reach into the next row.
-            if layout.paper.spacing > 1.0 || number + 1 == layout.rows.len() {
+            if layout.paper.style.spacing > 1.0 || number + 1 == layout.rows.len() {
                 bottom = self
                     .tag_edges
                     .iter()
@@ -170,7 +171,7 @@ impl<'a> Placer<'a> {
             self.placement.event_heights.push(bottom - top);
             self.placement
                 .row_edges
-                .push(bottom.max(top + row.text_height()));
+                .push(bottom.max(top + row.text_height(layout.columns.text)));
         }
         self.placement
     }

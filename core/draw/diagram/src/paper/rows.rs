@@ -9,11 +9,52 @@ use lightcone_base::json::millis_text;
 use lightcone_engine::story::Story;
 use lightcone_trace::RecordId;
 
-pub(super) const TEXT_FONT: Font = Font::SMALL.sized(12.5);
-pub(super) const LEADING: f32 = 15.5;
-/// From a row's upper edge to the middle of its first line.
-pub(super) const FIRST_LINE_PX: f32 = 11.0;
 const TIME_GAP: f32 = 6.0;
+
+/// How the sentences are set.
+#[derive(Clone, Copy)]
+pub(super) struct TextStyle {
+    pub(super) font: Font,
+    pub(super) leading: f32,
+    /// From a row's upper edge to the middle of its first line.
+    pub(super) first_line: f32,
+}
+
+impl TextStyle {
+    pub(super) const PLAIN: TextStyle = TextStyle {
+        font: Font::SMALL.sized(12.5),
+        leading: 15.5,
+        first_line: 11.25,
+    };
+    /// A row of one line is just as tall as its number.
+    pub(super) const DENSE: TextStyle = TextStyle {
+        font: Font::SMALL,
+        leading: 13.3,
+        first_line: 9.0,
+    };
+
+    /// The height of a row with this many lines.
+    pub(super) fn height_of(self, lines: usize) -> f32 {
+        (lines as f32 - 1.0) * self.leading + 2.0 * self.first_line
+    }
+
+    /// Wraps a text whose first line is shorter by `indent`.
+    fn wrap(self, text: &str, width: f32, indent: f32) -> Vec<String> {
+        let mut words = text.split_whitespace().peekable();
+        let mut first = String::new();
+        while let Some(word) = words.peek() {
+            let longer = format!("{first} {word}").trim_start().to_string();
+            if self.font.width(&longer) > width - indent {
+                break;
+            }
+            first = longer;
+            words.next();
+        }
+        let mut lines = vec![first];
+        lines.extend(self.font.wrap(&Vec::from_iter(words).join(" "), width));
+        lines
+    }
+}
 
 /// Some lines of a row's text, and the record that they stand beside if there is room.
 #[derive(Clone)]
@@ -39,13 +80,9 @@ pub(super) struct Row {
 
 impl Row {
     /// The least height that the text needs.
-    pub(super) fn text_height(&self) -> f32 {
-        lines_height(self.compact.lines.len().max(1))
+    pub(super) fn text_height(&self, style: TextStyle) -> f32 {
+        style.height_of(self.compact.lines.len().max(1))
     }
-}
-
-pub(super) fn lines_height(count: usize) -> f32 {
-    count as f32 * LEADING + 7.0
 }
 
 /// At least one row. The first begins with the view's first record.
@@ -75,7 +112,8 @@ pub(super) fn divide(content: &Content, story: &Story, columns: &Columns) -> Vec
     rows
 }
 
-/// An automatic step begins with its event, or with the send that it receives. An author's names
+/// An automatic step begins with its event, or with the send of a message that it receives or
+/// misses. An author's names
 /// the outcome, so it also covers what led to that since the `previous` step's event.
 fn first_record(
     content: &Content,
@@ -91,7 +129,17 @@ fn first_record(
         let told_until = story
             .step_at(previous)
             .map(|step| story.steps[step].told_until);
-        starts.extend(cause.filter(|cause| Some(*cause) > told_until));
+        let plan = content.view.overview.as_deref();
+        let section = plan
+            .zip(story.step_at(event.id))
+            .map(|(plan, step)| &plan.sections[step]);
+        let causes = [cause, section.and_then(|section| section.first_cause)];
+        starts.extend(
+            causes
+                .into_iter()
+                .flatten()
+                .filter(|cause| Some(*cause) > told_until),
+        );
     } else {
         let episode = story.log.owner(event.id).map(|id| story.log.episode(id));
         starts.extend(episode.map(|episode| episode.first));
@@ -119,7 +167,7 @@ fn step_row(
     let paragraph = |record: RecordId, text: &str, indent: f32| Paragraph {
         record,
         lines: match columns.text_width {
-            Some(width) => wrap_indented(text, width, indent),
+            Some(width) => columns.text.wrap(text, width, indent),
             None => Vec::new(),
         },
     };
@@ -148,23 +196,6 @@ fn step_row(
         compact,
         spread,
     }
-}
-
-/// Wraps a text whose first line is shorter by `indent`.
-fn wrap_indented(text: &str, width: f32, indent: f32) -> Vec<String> {
-    let mut words = text.split_whitespace().peekable();
-    let mut first = String::new();
-    while let Some(word) = words.peek() {
-        let longer = format!("{first} {word}").trim_start().to_string();
-        if TEXT_FONT.width(&longer) > width - indent {
-            break;
-        }
-        first = longer;
-        words.next();
-    }
-    let mut lines = vec![first];
-    lines.extend(TEXT_FONT.wrap(&Vec::from_iter(words).join(" "), width));
-    lines
 }
 
 /// In milliseconds, with a decimal only below 100.

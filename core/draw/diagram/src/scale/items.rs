@@ -76,6 +76,8 @@ pub(super) struct Item {
     pub(super) interval: Interval,
     /// How far the chips of the previous instant reach into that interval.
     pub(super) overhang: f32,
+    /// How far a repair has moved its instant on.
+    pub(super) push: f32,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

@@ -95,54 +95,14 @@ struct Placement {
     pushed: f32,
 }
 
-/// Spaces instants whose times mean nothing equally, unless an arrow would then run through an
-/// event on a lane between its ends.
+/// Spaces instants whose times mean nothing equally.
 fn space_by_order(items: &mut [Item]) {
-    const STRETCHES: [f32; 4] = [1.0, 1.5, 2.0, 2.5];
-    const CLEARANCE_MIN: f32 = 0.4;
-    let mut xs: Vec<f32> = Vec::with_capacity(items.len());
-    while let Some(first) = items.get(xs.len()) {
-        let instant = xs.len()
-            ..items
-                .partition_point(|item| item.at_us <= first.at_us)
-                .max(xs.len() + 1);
-        let previous = xs.last().copied().unwrap_or(0.0);
-        let shortfall = |stretch: &f32| {
-            let clearances = instant
-                .clone()
-                .filter_map(|end| arrow_clearance(items, &xs, &items[end], previous + stretch));
-            CLEARANCE_MIN - clearances.fold(CLEARANCE_MIN, f32::min)
+    for instant in items.chunk_by_mut(|a, b| a.at_us == b.at_us) {
+        instant[0].interval = Interval::Elastic {
+            px: 0.0,
+            stretch: 1.0,
         };
-        let stretch = STRETCHES
-            .into_iter()
-            .min_by(|a, b| shortfall(a).total_cmp(&shortfall(b)))
-            .unwrap_or(1.0);
-        items[instant.start].interval = Interval::Elastic { px: 0.0, stretch };
-        xs.resize(instant.end, previous + stretch);
     }
-}
-
-/// How closely the arrow that ends at `end_x` passes an event on a lane that it crosses.
-fn arrow_clearance(items: &[Item], xs: &[f32], end: &Item, end_x: f32) -> Option<f32> {
-    /// Keeps the layout linear.
-    const PASSED_ITEMS_MAX: usize = 100;
-    let (sender, _) = end.arrow?;
-    let (start_x, from, to) = (
-        *xs.get(sender)?,
-        items[sender].lane? as f32,
-        end.lane? as f32,
-    );
-    let distance = |(item, x): (&Item, &f32)| {
-        let fraction = (item.lane? as f32 - from) / (to - from);
-        (item.half_width > 0.0 && fraction > 0.0 && fraction < 1.0)
-            .then(|| (start_x + fraction * (end_x - start_x) - x).abs())
-    };
-    items[sender..]
-        .iter()
-        .zip(&xs[sender..])
-        .take(PASSED_ITEMS_MAX)
-        .filter_map(distance)
-        .reduce(f32::min)
 }
 
 /// Everything that needs room along the axis of a view.
@@ -158,6 +118,8 @@ pub(crate) struct Spacing {
     row_px: f32,
     is_wrapped: bool,
     has_columns: bool,
+    /// Whether the user has ordered all events by hand, so that their times mean nothing.
+    pub(super) has_only_order: bool,
     /// How much of its room a heading gives up when there is little.
     heading_saving: f32,
     /// Whether a label fits below each lane. Between two tracks, none does.
@@ -232,7 +194,8 @@ impl Spacing {
         );
         collector.link_arrows();
         collector.classify_intervals();
-        if run.scenario().setup.is_always_holding() && !view.is_overview() {
+        let has_only_order = run.scenario().setup.is_always_holding();
+        if has_only_order && !view.is_overview() {
             space_by_order(&mut collector.items);
         }
         let has_columns =
@@ -246,6 +209,7 @@ impl Spacing {
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,
+            has_only_order,
             heading_saving: match view
                 .excerpt
                 .events
@@ -273,6 +237,13 @@ impl Spacing {
     /// Sets the length of a row, and whether there may be several.
     pub(crate) fn set_rows(&mut self, row_px: f32, is_wrapped: bool) {
         (self.row_px, self.is_wrapped) = (row_px, is_wrapped);
+    }
+
+    /// Puts this much more room before the instant of a record.
+    pub(crate) fn set_push(&mut self, id: RecordId, px: f32) {
+        for item in self.items.iter_mut().filter(|item| item.id == id) {
+            item.push = px;
+        }
     }
 
     /// The shortest length in which everything has its room.
@@ -378,6 +349,7 @@ impl Spacing {
             let start = leading
                 .map(|i| state.least_position(&instant[i]))
                 .fold(due, f32::max);
+            let start = start + instant.iter().map(|item| item.push).fold(0.0, f32::max);
             let start = block_widths
                 .get(first)
                 .map_or(start, |&width| self.block_start(start, width));

@@ -105,7 +105,7 @@ impl DetailChooser<'_> {
     }
 
     /// Whether arrows are hard to follow even if they have room. An author may want a round in
-    /// which all talk to all.
+    /// which all talk to all. This estimate is for the screen; a figure counts its defects.
     pub(super) fn is_tangled(&self, content: &Content) -> bool {
         let is_partition =
             |&id: &RecordId| self.run.trace().record(id).kind == RecordKind::Partition;

@@ -12,10 +12,10 @@ use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::layout::SMALL_FONT;
 use crate::overview::Compression;
-use crate::paper::Paper;
+use crate::paper::{Paper, Style};
 use crate::scale::{LabelRoom, Spacing};
-use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out, row_height};
-use crate::{Axis, DiagramIndex, DiagramView, Orientation};
+use crate::sources::run::{EXPORT_MARKS_MAX, ROUTED_ARROWS_MAX, axis_length, lay_out, row_height};
+use crate::{Axis, AxisScale, Defects, DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
@@ -40,6 +40,10 @@ const CAPTION_PX: [f32; 2] = [26.0, 21.0];
 /// A summary becomes an overview if its rows would be wider than this together: with an author's
 /// steps, and without.
 const SUMMARY_PX_MAX: [f32; 2] = [1_300.0, 750.0];
+/// With more curved arrows, a figure along an axis is hard to follow although it has no defect.
+const CLEAR_CURVES_MAX: usize = 6;
+/// An overview has no arrows, which counts as much as this many defects.
+const OVERVIEW_CONFUSION: usize = 2;
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
 /// The widest figure that widening makes, so that it still fits in a PNG.
@@ -352,8 +356,7 @@ impl Planner<'_> {
             height_max_mm: self.request.height_max_mm,
             omits_sentences: false,
             has_rows_of_steps: false,
-            spacing: 1.0,
-            narrowing: 0.0,
+            style: Style::PLAIN,
             pushes: BTreeMap::new(),
         }
     }
@@ -365,18 +368,41 @@ impl Planner<'_> {
         self.hide_idle_lanes();
     }
 
-    fn fit(mut self, chooser: &DetailChooser<'_>) -> DiagramView {
-        let whole = self.clone();
-        self.trim();
-        if self.level == DetailLevel::Overview
-            || self.level == DetailLevel::Automatic
-                && (!self.fits() || chooser.is_tangled(&self.content()))
-        {
-            self = whole;
-            self.level = DetailLevel::Overview;
-            self.hide_idle_lanes();
-            self.choose_overview(chooser);
+    /// Draws the summary if it has room and is clear, and otherwise an overview if that is clearer.
+    fn fit(self, chooser: &DetailChooser<'_>) -> DiagramView {
+        if self.level == DetailLevel::Overview {
+            return self.fit_overview(chooser);
         }
+        let mut summary = self.clone();
+        summary.trim();
+        if self.level != DetailLevel::Automatic {
+            return summary.fit_axis();
+        }
+        if !summary.fits() {
+            return self.fit_overview(chooser);
+        }
+
+        let summary = summary.fit_axis();
+        let confusion = self.confusion(&summary);
+        if confusion <= OVERVIEW_CONFUSION {
+            return summary;
+        }
+        let overview = self.clone().fit_overview(chooser);
+        if self.confusion(&overview) + OVERVIEW_CONFUSION < confusion {
+            overview
+        } else {
+            summary
+        }
+    }
+
+    /// The misleading defects of a view, and the curves that it has too many.
+    fn confusion(&self, view: &DiagramView) -> usize {
+        let scene = lay_out(self.run, self.index, view, &self.run.frame());
+        let curves = scene.curved_arrows().count();
+        Defects::of(&scene, &[]).misleading() + curves.saturating_sub(CLEAR_CURVES_MAX)
+    }
+
+    fn fit_axis(self) -> DiagramView {
         if self.view.axis == Axis::Story
             && (self.request.may_skip || self.content().marks.len() <= EXPORT_MARKS_MAX)
         {
@@ -413,7 +439,7 @@ impl Planner<'_> {
             fill: FILL_MAX,
         };
         let row = self.first_fitting(&[row])?;
-        (!chooser.is_tangled(&self.content())).then(|| self.fit_story_axis(row))
+        Some(self.fit_story_axis(row))
     }
 
     fn content(&self) -> Content<'_> {
@@ -565,24 +591,25 @@ impl Planner<'_> {
     }
 
     /// Takes the overview that gives up least and still fits, or else the smallest.
-    fn choose_overview(&mut self, chooser: &DetailChooser<'_>) {
+    fn fit_overview(mut self, chooser: &DetailChooser<'_>) -> DiagramView {
+        self.level = DetailLevel::Overview;
+        self.hide_idle_lanes();
         let base = self.view.clone();
         if chooser.may_only_fold(&base) {
             self.view = chooser.overview(&base, Compression::Folds);
-            if self
-                .first_fitting(&self.canvases())
-                .is_some_and(|canvas| canvas.rows == 1)
-                && !chooser.is_tangled(&self.content())
-            {
-                return;
+            let canvas = self.first_fitting(&self.canvases());
+            if canvas.is_some_and(|canvas| canvas.rows == 1) {
+                let folded = self.clone().fit_axis();
+                if self.confusion(&folded) == 0 {
+                    return folded;
+                }
             }
         }
-        for compression in [Compression::Outlines, Compression::Bars] {
-            self.view = chooser.overview(&base, compression);
-            if self.request.size == FigureSize::Growing || self.fits() {
-                return;
-            }
+        self.view = chooser.overview(&base, Compression::Outlines);
+        if self.request.size != FigureSize::Growing && !self.fits() {
+            self.view = chooser.overview(&base, Compression::Bars);
         }
+        self.fit_axis()
     }
 
     /// The best canvas that fits. A story that is too long for a page goes on below it.
@@ -604,6 +631,7 @@ impl Planner<'_> {
         (self.view.width, self.view.rows) = (canvas.width, canvas.rows);
         let content = self.content();
         let mut spacing = Spacing::new(&content, None);
+        let is_small = content.arrows.len() <= ROUTED_ARROWS_MAX;
         let lanes = content.lanes;
         if self.request.size == FigureSize::Growing
             && (self.has_clocks() || self.view.is_overview())
@@ -615,10 +643,15 @@ impl Planner<'_> {
         self.set_height();
         let row = axis_length(&lanes, &self.view);
         spacing.set_rows(row, canvas.rows > 1);
-        let scale = spacing.fit(row * f32::from(canvas.rows));
-        (self.view.from, self.view.to) = scale.range();
-        self.view.scale = Some(scale.into());
-        self.view
+        let mut scale = spacing.fit(row * f32::from(canvas.rows));
+        if is_small {
+            let frame = self.run.frame();
+            let lay_out = |scale: &AxisScale| {
+                lay_out(self.run, self.index, &self.view.with_scale(scale), &frame)
+            };
+            scale = spacing.repair(scale, &lay_out);
+        }
+        self.view.with_scale(&scale)
     }
 
     fn grow_axis(&mut self, px: f32) {

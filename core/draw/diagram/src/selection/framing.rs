@@ -6,7 +6,7 @@ use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::overview::{Compression, OverviewPlan};
 use crate::scale::{LabelRoom, STAGGER_PX, Spacing};
-use crate::sources::run::{EXPORT_MARKS_MAX, axis_length};
+use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out};
 use crate::{Axis, AxisScale, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -98,9 +98,12 @@ impl Framing {
             }
             _ => None,
         };
-        let chosen = summary.unwrap_or_else(|| choose_overview(&chooser, &view));
+        let mut chosen = summary.unwrap_or_else(|| choose_overview(&chooser, &view));
         let (scale, overview) = match view.axis {
-            Axis::Story => (Some(Rc::new(chosen.scale())), chosen.view.overview.clone()),
+            Axis::Story => (
+                Some(Rc::new(chosen.scale(run, index))),
+                chosen.view.overview.clone(),
+            ),
             Axis::Time | Axis::Logical => (None, None),
         };
         let order = index.lane_order(
@@ -156,7 +159,7 @@ impl Candidate {
             && self.spacing.length_min(LabelRoom::Readable) <= SUMMARY_CROWDING_MAX * length
     }
 
-    fn scale(&self) -> AxisScale {
+    fn scale(&mut self, run: &Run, index: &DiagramIndex) -> AxisScale {
         let readable = self.spacing.length_min(LabelRoom::Readable);
         let is_legible =
             self.view.is_overview() || readable <= CROWDING_MAX * self.axis_px.max(600.0);
@@ -172,6 +175,19 @@ impl Candidate {
             } else {
                 readable * slack
             });
+        // Only these runs are routed on screen, and they should look like a textbook's.
+        if run.scenario().setup.is_always_holding()
+            && scale.length() <= f64::from(self.axis_px) + 1.0
+        {
+            let view = DiagramView {
+                now_us: None,
+                seen_us: None,
+                ..self.view.clone()
+            };
+            let frame = run.frame();
+            let lay_out = |scale: &AxisScale| lay_out(run, index, &view.with_scale(scale), &frame);
+            scale = self.spacing.repair(scale, &lay_out);
+        }
         // The run may grow while this framing is in use.
         scale.records.end = RecordId::MAX;
         scale

@@ -35,7 +35,8 @@ pub struct Highlights {
 }
 
 impl Highlights {
-    /// The key events among some records.
+    /// The key events among some records. Where events have names, an author's sentence starts with
+    /// that of its event, as an automatic one does.
     pub(super) fn among(
         run: &Run,
         index: &DiagramIndex,
@@ -46,6 +47,13 @@ impl Highlights {
         events.retain(|KeyEvent { id, step }| {
             step.figure && !index.excludes(*id) && records.contains(id)
         });
+        if index.hints.run.features_clocks {
+            for event in events.iter_mut().filter(|event| !event.is_automatic()) {
+                if let Some(name) = event.drawn_name(run, index) {
+                    event.step.says = format!("Event {name}: {}", event.step.says);
+                }
+            }
+        }
         Highlights {
             events,
             numbered: true,

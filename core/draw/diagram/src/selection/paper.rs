@@ -12,8 +12,7 @@ use crate::caption::Caption;
 use crate::content::Content;
 use crate::figure::RunFigure;
 use crate::overview::{OverviewPlan, StepDetail};
-use crate::paper::{Paper, VerticalLayout};
-use crate::scene::{Scene, Shape, ShapeOwner};
+use crate::paper::{Paper, Style, VerticalLayout};
 use crate::{DiagramView, Orientation};
 use lightcone_engine::story::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,50 +25,25 @@ const UNFOLDED_MARKS_MAX: usize = 10_000;
 /// With more of these, one row is hard to read although it has no defect.
 const PLAIN_STEPS_MAX: usize = 8;
 const PLAIN_CURVES_MAX: usize = 1;
-/// From the most generous to the tightest.
-const STYLES: [Style; 7] = [
-    Style::new(2.2, 0.0, 0.4),
-    Style::new(1.4, 0.0, 0.8),
-    Style::PLAIN,
-    Style::new(0.7, 0.0, 0.97),
-    Style::new(0.7, 0.06, 0.98),
-    Style::new(0.5, 0.06, 1.0),
-    Style::new(0.5, 0.12, 1.0),
+/// From the most generous to the tightest, each with the share of the page that the figure may fill
+/// before its repair.
+const STYLES: [(Style, f32); 9] = [
+    (Style::new(2.2, 0.0), 0.4),
+    (Style::new(1.4, 0.0), 0.8),
+    (Style::PLAIN, 0.97),
+    (Style::new(0.7, 0.0), 0.97),
+    (Style::new(0.7, 0.06), 0.97),
+    (Style::new(0.7, 0.0).dense(), 0.97),
+    (Style::new(0.5, 0.0).dense(), 0.99),
+    (Style::new(0.5, 0.06).dense(), 1.0),
+    (Style::new(0.3, 0.1).dense(), 1.0),
 ];
+/// If defects remain, a figure is tried in at most this many of them.
+const STYLES_TRIED_MAX: usize = 3;
 /// The share of the page that is left for repairs when the detail is chosen.
 const REPAIR_SHARE: f32 = 0.06;
 /// The size of the smallest text in a vertical figure, and the least in any figure.
 const TYPE_PT: f32 = 8.0;
-
-/// How generously a vertical figure is spaced. See [`Paper`].
-#[derive(Clone, Copy)]
-struct Style {
-    spacing: f32,
-    narrowing: f32,
-    /// The share of the page that the figure may fill before its repair.
-    fill_max: f32,
-}
-
-impl Style {
-    const PLAIN: Style = Style::new(1.0, 0.0, 0.97);
-
-    const fn new(spacing: f32, narrowing: f32, fill_max: f32) -> Style {
-        Style {
-            spacing,
-            narrowing,
-            fill_max,
-        }
-    }
-
-    fn apply(self, view: &DiagramView) -> DiagramView {
-        let mut view = view.clone();
-        if let Some(paper) = &mut view.paper {
-            paper.spacing = self.spacing;
-            paper.narrowing = self.narrowing;
-        }
-        view
-    }
-}
 
 /// A view with the figure that it gives.
 struct Candidate {
@@ -86,6 +60,10 @@ struct Candidate {
 impl Candidate {
     fn is_clean(&self) -> bool {
         self.fits && self.defects == 0
+    }
+
+    fn is_readable(&self) -> bool {
+        self.fits && !self.misleads && !self.lacks_clocks
     }
 }
 
@@ -123,7 +101,11 @@ impl PaperPlanner<'_> {
                 return Some(row.view.clone());
             }
             let vertical = self.vertical(omits_sentences)?;
-            if let Some(row) = row.filter(|row| row.fits && rank(row) < rank(&vertical)) {
+            // A row that is not plain is hard to follow, which is worse than a missing word.
+            let is_better = |row: &Candidate| {
+                row.fits && rank(row) < rank(&vertical) && (row.is_plain || !vertical.is_readable())
+            };
+            if let Some(row) = row.filter(is_better) {
                 return Some(row.view);
             }
             // Rows along an axis can always make room for a clock.
@@ -163,10 +145,10 @@ impl PaperPlanner<'_> {
         Candidate {
             fits: figure.fits_page(),
             defects: defects.total(),
-            misleads: defects.total() > defects.missing,
+            misleads: defects.misleading() > 0,
             lacks_clocks: figure.scene.clockless > 0,
             is_plain: view.excerpt.events.len() <= PLAIN_STEPS_MAX
-                && count_curves(&figure.scene) <= PLAIN_CURVES_MAX,
+                && figure.scene.curved_arrows().count() <= PLAIN_CURVES_MAX,
             view,
         }
     }
@@ -212,9 +194,7 @@ impl PaperPlanner<'_> {
         if level == DetailLevel::Summary || level == DetailLevel::Automatic && is_authored {
             let summary = self.finish(self.with_range(base.clone()));
             // An author's steps speak of the arrows, so these matter more than a word.
-            let is_good = summary
-                .as_ref()
-                .is_some_and(|all| all.fits && !all.misleads && !all.lacks_clocks);
+            let is_good = summary.as_ref().is_some_and(Candidate::is_readable);
             if is_good || level == DetailLevel::Summary {
                 return summary;
             }
@@ -373,25 +353,26 @@ impl PaperPlanner<'_> {
     }
 
     /// Takes the most generous style that has room, and repairs the figure. If defects remain, a
-    /// tighter one may leave more room for the repair.
+    /// tighter one may leave more room for the repair. A figure rather grows than drops a clock.
     fn finish(&self, view: DiagramView) -> Option<Candidate> {
         let room = self.room(&view)?;
-        let has_room = |style: &Style| {
-            let height = self.with_layout(&style.apply(&view), |layout| layout.height());
-            height.is_some_and(|height| height <= style.fill_max * room)
-        };
-        let mut styles = STYLES.into_iter().filter(has_room);
-        let Some(style) = styles.next() else {
-            return self.repaired(Style::PLAIN.apply(&view), f32::MAX);
-        };
-        let first = self.repaired(style.apply(&view), room)?;
-        if first.defects == 0 {
-            return Some(first);
+        let mut best: Option<Candidate> = None;
+        let styles = STYLES.into_iter().filter(|&(style, fill_max)| {
+            let height = self.with_layout(&with_style(&view, style), |layout| layout.height());
+            height.is_some_and(|height| height <= fill_max * room)
+        });
+        for (style, _) in styles.take(STYLES_TRIED_MAX) {
+            let next = self.repaired(with_style(&view, style), room);
+            best = best.into_iter().chain(next).min_by_key(rank);
+            if best.as_ref().is_some_and(Candidate::is_clean) {
+                break;
+            }
         }
-        let second = styles
-            .next()
-            .and_then(|style| self.repaired(style.apply(&view), room));
-        [Some(first), second].into_iter().flatten().min_by_key(rank)
+        if best.as_ref().is_some_and(|best| !best.lacks_clocks) {
+            return best;
+        }
+        let too_tall = self.repaired(with_style(&view, Style::PLAIN), f32::MAX);
+        best.into_iter().chain(too_tall).min_by_key(rank)
     }
 
     fn repaired(&self, mut view: DiagramView, height_max: f32) -> Option<Candidate> {
@@ -406,13 +387,10 @@ fn rank(candidate: &Candidate) -> (bool, bool, usize) {
     (candidate.lacks_clocks, !candidate.fits, candidate.defects)
 }
 
-/// The number of arrows that are drawn in more pieces than a bend around their own lane takes.
-fn count_curves(scene: &Scene) -> usize {
-    let mut pieces = vec![0; scene.arrows.len()];
-    for item in &scene.items {
-        if let (Some(ShapeOwner::Arrow(arrow)), Shape::Line { .. }) = (item.part, &item.shape) {
-            pieces[arrow] += 1;
-        }
+fn with_style(view: &DiagramView, style: Style) -> DiagramView {
+    let mut view = view.clone();
+    if let Some(paper) = &mut view.paper {
+        paper.style = style;
     }
-    pieces.into_iter().filter(|&count| count > 4).count()
+    view
 }

@@ -1,5 +1,6 @@
 //! Finds a scenario's steps in its run.
 
+use crate::DiagramIndex;
 use lightcone_base::format::shorten;
 use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, find_step_event};
@@ -33,12 +34,12 @@ impl KeyEvent {
         self.step.event.is_empty()
     }
 
-    /// The user's name for the step's event, or for the one that its request causes.
-    pub(crate) fn user_name<'a>(&self, run: &'a Run) -> Option<&'a str> {
+    /// The name beside the step's event, or beside the one that its request causes.
+    pub(crate) fn drawn_name<'a>(&self, run: &Run, index: &'a DiagramIndex) -> Option<&'a str> {
         let trace = run.trace();
         let mut records = (self.id..trace.len())
             .take_while(|id| *id == self.id || trace.record(*id).cause == self.id);
-        run.event_name(records.find(|id| trace.record(*id).kind.ticks())?)
+        index.drawn_name(records.find(|id| trace.record(*id).kind.ticks())?)
     }
 
     /// The step as a scenario stores it.

@@ -45,6 +45,8 @@ const OFF_SCREEN: f32 = -1_000.0;
 /// readers cannot zoom in.
 const MARKS_MAX: usize = 3_000;
 pub(crate) const EXPORT_MARKS_MAX: usize = 50_000;
+/// Among more arrows, curves would only add to the clutter.
+pub(crate) const ROUTED_ARROWS_MAX: usize = 120;
 
 /// The height of a diagram whose lanes are `spacing` pixels apart.
 pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {

@@ -6,8 +6,8 @@
 
 use super::{format_number, format_pair, format_points, line_attributes};
 use crate::font::text_width;
-use crate::layout::geometry::lerp;
-use crate::scene::{ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
+use crate::layout::geometry::{lerp, point_on_path};
+use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use crate::theme::{ColourRole, Theme};
 use std::fmt::Write;
 
@@ -131,16 +131,22 @@ fn point_at_progress(scene: &Scene, from: Point, to: Point, progress: f32) -> Po
     lerp(from, to, fraction)
 }
 
-/// The arrows that get a moving dot, with their colours.
-fn animated_arrows(scene: &Scene) -> impl Iterator<Item = (&ArrowHitbox, ColourRole)> {
-    scene.arrows.iter().enumerate().filter_map(|(i, arrow)| {
+/// The paths of the arrows that get a moving dot, with their colours.
+fn animated_arrows(scene: &Scene) -> impl Iterator<Item = (Vec<Point>, ColourRole)> {
+    let paths = scene.arrow_paths().into_iter().enumerate();
+    paths.filter_map(|(i, path)| {
         let line = scene.items.iter().find(|item| {
             item.part == Some(ShapeOwner::Arrow(i))
                 && item.alpha >= DOT_ALPHA_MIN
                 && matches!(item.shape, Shape::Line { .. })
         })?;
-        Some((arrow, line.ink))
+        Some((path, line.ink))
     })
+}
+
+/// Where the cursor crosses a path, clamped to its ends.
+fn dot_at_progress(scene: &Scene, path: &[Point], progress: f32) -> Point {
+    point_on_path(path, progress, |point| progress_at(scene, point))
 }
 
 /// The ends of the cursor line.
@@ -190,12 +196,12 @@ pub fn animation_frame(scene: &Scene, progress: f32) -> Scene {
             ColourRole::Accent,
         );
     }
-    for (arrow, ink) in animated_arrows(scene) {
-        let (sent, ended) = (progress_at(scene, arrow.from), progress_at(scene, arrow.to));
+    for (path, ink) in animated_arrows(scene) {
+        let (sent, ended) = progress_range(scene, &path);
         if (sent..ended).contains(&progress) {
             put(
                 Shape::Disc {
-                    at: point_at_progress(scene, arrow.from, arrow.to, progress),
+                    at: dot_at_progress(scene, &path, progress),
                     r: DOT_RADIUS,
                 },
                 ink,
@@ -348,19 +354,23 @@ impl Animation<'_> {
     /// The moving dots and the cursor, which are invisible without animation.
     pub(super) fn overlay(&self, theme: Theme) -> String {
         let mut out = String::new();
-        for (arrow, ink) in animated_arrows(self.scene) {
-            let (sent, ended) = (
-                progress_at(self.scene, arrow.from),
-                progress_at(self.scene, arrow.to),
-            );
+        for (path, ink) in animated_arrows(self.scene) {
+            let (sent, ended) = progress_range(self.scene, &path);
             if ended <= sent || ended <= 0.0 || sent >= 1.0 {
                 continue;
             }
-            let place =
-                |progress: f32| point_at_progress(self.scene, arrow.from, arrow.to, progress);
             let ends = [0.0, sent.max(0.0), ended.min(1.0)];
-            let x = ends.map(|progress| (progress, format_number(place(progress).0)));
-            let y = ends.map(|progress| (progress, format_number(place(progress).1)));
+            let bends = path[1..path.len() - 1]
+                .iter()
+                .map(|&bend| progress_at(self.scene, bend));
+            let mut stops = Vec::from_iter(bends.map(|at| at.clamp(ends[1], ends[2])).chain(ends));
+            stops.sort_by(f32::total_cmp);
+            let (mut x, mut y) = (Vec::new(), Vec::new());
+            for progress in stops {
+                let place = dot_at_progress(self.scene, &path, progress);
+                x.push((progress, format_number(place.0)));
+                y.push((progress, format_number(place.1)));
+            }
             let opacity_steps = [
                 (0.0, "0".to_string()),
                 (ends[1], "1".into()),

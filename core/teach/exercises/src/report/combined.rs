@@ -48,6 +48,8 @@ pub struct ReportSection {
     /// `None` if it would be too long.
     pub link: Option<String>,
     pub(super) figures: Vec<Scene>,
+    /// The figures have these sentences too, so only Markdown repeats them, as text.
+    pub(super) steps: Option<TextTable>,
     pub(super) tables: Vec<TextTable>,
     pub(super) answers: Vec<(String, String)>,
     pub(super) source: Source,
@@ -64,6 +66,7 @@ impl ReportSection {
             note: String::new(),
             link: None,
             figures: charts,
+            steps: None,
             tables,
             answers: Vec::new(),
             source: Source::Experiment(script.into()),
@@ -72,7 +75,10 @@ impl ReportSection {
 
     fn lay_out(&self, document: &mut Document) {
         for figure in &self.figures {
-            document.figure(figure);
+            match self.source {
+                Source::Scenario(_) => document.clipped_figure(&figure.at_printed_size()),
+                Source::Experiment(_) => document.figure(figure),
+            }
         }
         document.paragraph(&self.caption, TEXT_SIZE, false);
         document.paragraph(&self.note, SMALL_SIZE, false);
@@ -143,7 +149,9 @@ impl CombinedReport {
         document.paragraph(&self.name, TEXT_SIZE, true);
         for (number, section) in (1..).zip(&self.sections) {
             if number > 1 {
-                document.start_section();
+                let figure = section.figures.first().map(Scene::at_printed_size);
+                document
+                    .start_section(FIRST_LINES_HEIGHT + figure.map_or(0.0, |figure| figure.height));
             }
             if self.sections.len() > 1 {
                 let heading = format!("{number}. {}", section.heading);

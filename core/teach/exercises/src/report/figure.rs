@@ -1,11 +1,11 @@
-//! The part of a run that a report shows, drawn with its steps and the names of its events.
+//! The part of a run that a report shows, as the figure that an export for a page would give.
 
-use crate::document::TEXT_WIDTH;
+use super::questions::events_in_questions;
 use lightcone_base::format::format_ms;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, KeyEvent, ResolvedSteps, figure_view, fit_story_figure, lay_out, visible_records,
+    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
+    FigureRequest, FigureSize, OmittedTexts, RunFigure, fit_story_figure, visible_records,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -16,43 +16,37 @@ use lightcone_trace::{RecordId, RecordKind};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// A run with at most this many events is shown whole.
+/// A run with at most this many events can have all of them in its table.
 const SMALL_RUN_EVENTS: usize = 80;
-/// The most events in a report, and in one of its figures.
+/// The most events in a report that draws or lists each, and the most steps in any other.
 const EVENTS_MAX: usize = 200;
-const FIGURE_EVENTS_MAX: usize = 48;
-/// The most steps of an overview, which fill about as many pages.
 const STEPS_MAX: usize = 60;
-/// Leaves room for the title and the legend on a page.
-const HEIGHT_MAX: f32 = 820.0;
-/// An overview stays legible at this share of its height, which is better than a half-empty page.
-const SQUEEZE_MIN: f32 = 0.8;
+/// Leaves room for the report's title and the section's heading on an A4 page.
+const HEIGHT_MAX_MM: f32 = 232.0;
 
-/// Consecutive figures of a run, and the events in them.
+/// The pages of a run's figure, and the events in them.
 #[derive(Debug, Default)]
 pub struct ReportFigures {
     pub figures: Vec<Scene>,
     pub events: BTreeSet<RecordId>,
     /// Says which run this is, and how much of it is shown.
     pub extent: String,
-    /// Whether the user has chosen clock labels.
+    /// Whether the user has chosen clock labels. The report then lists the events.
     pub shows_clocks: bool,
 }
 
 impl ReportFigures {
-    /// Draws a summary of the records in `range`. Without one, draws a small run whole, and the
-    /// highlights of any other.
+    /// Draws the records in `range`. Without one, draws the run's steps.
     pub fn of(
         run: &Run,
         axis: Axis,
         labels: ClockLabels,
         range: Option<Range<RecordId>>,
     ) -> ReportFigures {
-        ReportFigures::at_detail(run, axis, labels, range, Some(DetailLevel::Summary))
+        ReportFigures::at_detail(run, axis, labels, range, Some(DetailLevel::Automatic))
     }
 
-    /// Like [`ReportFigures::of`], at a level of detail; `None` draws every event. An overview
-    /// covers the whole run.
+    /// Like [`ReportFigures::of`], at a level of detail; `None` draws every event.
     pub fn at_detail(
         run: &Run,
         axis: Axis,
@@ -60,209 +54,159 @@ impl ReportFigures {
         range: Option<Range<RecordId>>,
         detail: Option<DetailLevel>,
     ) -> ReportFigures {
-        let story = Story::of(run);
-        let is_overview = detail == Some(DetailLevel::Overview) && !story.steps.is_empty();
-        let (trace, index) = (run.trace(), &DiagramIndex::of(run));
-        let is_small = trace
-            .ids()
-            .filter(|id| is_event(trace.record(*id)))
-            .nth(SMALL_RUN_EVENTS)
-            .is_none();
-        let mut range = range
-            .or((is_small || is_overview).then_some(trace.ids()))
-            .unwrap_or_else(|| {
-                let view = figure_view(run, index, axis, FigurePreset::Page, None);
-                let (first, end) = visible_records(trace, index, &view);
-                first..end
-            });
-        // A small run whose events are listed is drawn with all of them, unless a summary would
-        // hide none of them.
-        let is_minor = |id: RecordId| {
-            let record = trace.record(id);
-            is_event(record)
-                && (index.is_bookkeeping(trace, id) || record.kind == RecordKind::Timeout)
+        ReportFigures::for_questions(run, axis, labels, range, detail, &[])
+    }
+
+    /// Like [`ReportFigures::at_detail`], and names the events in some
+    /// [questions](super::ReportInput::questions).
+    pub fn for_questions(
+        run: &Run,
+        axis: Axis,
+        labels: ClockLabels,
+        range: Option<Range<RecordId>>,
+        detail: Option<DetailLevel>,
+        questions: &[[String; 2]],
+    ) -> ReportFigures {
+        let mut drawn = ReportFigures {
+            extent: caption_words(run, None),
+            shows_clocks: labels != ClockLabels::None,
+            ..ReportFigures::default()
         };
-        let shows_clocks = labels != ClockLabels::None;
-        let needs_all = is_small && lists_events(run, shows_clocks) && trace.ids().any(is_minor);
-        let folded = is_overview || detail.is_some() && !needs_all;
-        let mut steps = ResolvedSteps::with_story(run, &story).events;
-        steps.retain(|event| event.step.figure);
-        let mut builder = FigureBuilder {
-            run,
-            index,
-            axis,
-            labels,
-            folded,
-            is_overview,
-            steps,
-            drawn: ReportFigures {
-                extent: caption_words(run, None),
-                shows_clocks,
-                ..ReportFigures::default()
-            },
-        };
-        let starts = Vec::from_iter(
-            story
-                .steps
-                .iter()
-                .map(|step| step.first)
-                .filter(|id| range.contains(id)),
-        );
-        let limit = if is_overview {
-            starts.get(STEPS_MAX).copied()
-        } else {
-            builder.events(range.clone()).nth(EVENTS_MAX)
-        };
-        range.end = limit.unwrap_or(range.end);
-        if range.is_empty() {
-            builder.drawn.extent += " This part of the run has no events.";
-            return builder.drawn;
+        if range.as_ref().is_some_and(Range::is_empty) {
+            drawn.extent += " This part of the run has no events.";
+            return drawn;
         }
-        if is_overview {
-            builder.draw_overview(range.clone(), &starts[..starts.len().min(STEPS_MAX)]);
-        } else {
-            builder.draw(range.clone());
+
+        let index = &DiagramIndex::of(run);
+        let builder = FigureBuilder::new(run, index, labels, detail, questions);
+        let mut view = builder.fit(axis, range.clone());
+        let (first, end) = visible_records(run.trace(), index, &view);
+        let limit = builder.limit(first..end);
+        let range = limit.map(|limit| first..limit).or(range);
+        if limit.is_some() {
+            view = builder.fit(axis, range.clone());
         }
-        if range != trace.ids() {
+        let mut figure = builder.draw(&view);
+        // Only the story axis can make room for every name.
+        if figure.scene.clockless > 0 && axis != Axis::Story {
+            figure = builder.draw(&builder.fit(Axis::Story, range.clone()));
+        }
+
+        drawn.figures = figure.pages();
+        drawn.events = named_events(run, &figure.scene);
+        let trace = run.trace();
+        if let Some(range) = range.filter(|range| *range != trace.ids()) {
             let [from, to] =
                 [range.start, range.end - 1].map(|id| format_ms(trace.record(id).at_us));
-            builder.drawn.extent += &format!(" Only the part from {from} to {to} is shown.");
+            drawn.extent += &format!(" Only the part from {from} to {to} is shown.");
         }
-        if range.any(|id| is_event(trace.record(id)) && !builder.drawn.events.contains(&id)) {
-            builder.drawn.extent += " Routine events are counted but not listed.";
+        let is_unlisted = |id: RecordId| is_event(trace.record(id)) && !drawn.events.contains(&id);
+        if drawn.shows_clocks && (first..limit.unwrap_or(end)).any(is_unlisted) {
+            drawn.extent += " Routine events are counted but not listed.";
         }
-        builder.drawn
+        drawn
     }
 }
 
-/// Whether a report lists the events with their clocks. Otherwise the lab's own table takes their
-/// place.
-pub(super) fn lists_events(run: &Run, shows_clocks: bool) -> bool {
-    let spec = run.scenario().lab.spec();
-    shows_clocks || spec.clocks != ClockLabels::None || spec.screen.table.is_empty()
+/// The events that have a mark of their own, and so can have a name.
+fn named_events(run: &Run, scene: &Scene) -> BTreeSet<RecordId> {
+    let boxes = BTreeSet::from_iter(scene.ballots.iter().map(|(_, id)| *id));
+    let marks = scene.events.iter().filter(|event| !event.folded);
+    marks
+        .map(|event| event.id)
+        .filter(|id| is_event(run.trace().record(*id)) && !boxes.contains(id))
+        .collect()
 }
 
 struct FigureBuilder<'a> {
     run: &'a Run,
     index: &'a DiagramIndex,
-    axis: Axis,
-    labels: ClockLabels,
-    /// Whether the figures hide bookkeeping.
-    folded: bool,
-    is_overview: bool,
-    /// The numbered steps of the whole run.
-    steps: Vec<KeyEvent>,
-    drawn: ReportFigures,
+    base: DiagramView,
+    level: DetailLevel,
 }
 
-impl FigureBuilder<'_> {
-    fn events(&self, range: Range<RecordId>) -> impl Iterator<Item = RecordId> {
-        let trace = self.run.trace();
-        range.filter(move |&id| {
-            is_event(trace.record(id)) && !(self.folded && self.index.is_bookkeeping(trace, id))
-        })
-    }
-
-    /// Uses the user's axis if the names fit, and otherwise the story axis. A figure that is too
-    /// tall is split in two.
-    fn draw(&mut self, range: Range<RecordId>) {
-        let events: Vec<RecordId> = self.events(range.clone()).collect();
-        let time = |id: RecordId| self.run.trace().record(id).at_us;
-        // A figure shows whole instants.
-        let middle = events
-            .get(events.len() / 2)
-            .map(|&id| self.run.trace().first_at(time(id)));
-        let middle =
-            middle.filter(|&middle| middle > range.start && time(middle) > time(events[0]));
-        for axis in [self.axis, Axis::Story]
-            .into_iter()
-            .filter(|_| events.len() <= FIGURE_EVENTS_MAX || middle.is_none())
-        {
-            let scene = lay_out(
-                self.run,
-                self.index,
-                &self.view(axis, &range),
-                &self.run.frame(),
-            );
-            if scene.clockless == 0 && scene.height <= HEIGHT_MAX
-                || axis == Axis::Story && middle.is_none()
-            {
-                return self.add(scene);
-            }
-        }
-        if let Some(middle) = middle {
-            self.draw(range.start..middle);
-            self.draw(middle..range.end);
-        }
-    }
-
-    /// An overview that is too tall is split between two steps. `starts` has the first record of
-    /// each.
-    fn draw_overview(&mut self, range: Range<RecordId>, starts: &[RecordId]) {
-        let mut view = self.view(Axis::Story, &range);
-        if view.height * SQUEEZE_MIN <= HEIGHT_MAX || starts.len() < 2 {
-            view.height = view.height.min(HEIGHT_MAX);
-            return self.add(lay_out(self.run, self.index, &view, &self.run.frame()));
-        }
-        let (earlier, later) = starts.split_at(starts.len() / 2);
-        self.draw_overview(range.start..later[0], earlier);
-        self.draw_overview(later[0]..range.end, later);
-    }
-
-    fn add(&mut self, scene: Scene) {
-        // A bar has no name.
-        let is_bar =
-            |id: RecordId| self.is_overview && scene.ballots.iter().any(|(_, bar)| *bar == id);
-        let drawn = scene
-            .events
-            .iter()
-            .filter(|event| !event.folded)
-            .map(|event| event.id);
-        self.drawn
-            .events
-            .extend(drawn.filter(|&id| is_event(self.run.trace().record(id)) && !is_bar(id)));
-        self.drawn.figures.push(scene);
-    }
-
-    fn view(&self, axis: Axis, range: &Range<RecordId>) -> DiagramView {
-        let [from, to] =
-            [range.start, range.end - 1].map(|id| self.index.units(axis, self.run.trace(), id));
-        let whole = DiagramView::whole(TEXT_WIDTH, self.run.names().len(), from, to);
-        let base = DiagramView {
-            height: whole.height.min(HEIGHT_MAX),
-            axis,
-            folded: self.folded,
-            labels: self.labels,
-            numbers_events: !self.is_overview
-                || lists_events(self.run, self.labels != ClockLabels::None),
-            millimetres: Some(FigurePreset::Page.width_mm()),
-            ..whole
+impl<'a> FigureBuilder<'a> {
+    fn new(
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        labels: ClockLabels,
+        detail: Option<DetailLevel>,
+        questions: &[[String; 2]],
+    ) -> FigureBuilder<'a> {
+        let trace = run.trace();
+        let lists_events = labels != ClockLabels::None;
+        let mut events = trace.ids().filter(|&id| is_event(trace.record(id)));
+        let is_small = events.clone().nth(SMALL_RUN_EVENTS).is_none();
+        let is_minor = |id: RecordId| {
+            index.is_bookkeeping(trace, id) || trace.record(id).kind == RecordKind::Timeout
         };
+        // A table with gaps would have clocks that jump for no visible reason.
+        let needs_all = lists_events
+            && is_small
+            && detail != Some(DetailLevel::Overview)
+            && events.any(is_minor);
+        let folded = detail.is_some() && !needs_all;
+        let has_lab_names = folded
+            && !run.has_event_names()
+            && trace.ids().any(|id| index.drawn_name(id).is_some());
+
+        let mut base = DiagramView {
+            folded,
+            labels,
+            omitted: OmittedTexts {
+                title: true,
+                settings: true,
+                ..OmittedTexts::default()
+            },
+            ..DiagramView::summary(run, index, Axis::Story)
+        };
+        base.named = events_in_questions(run, questions);
+        base.numbers_events = lists_events && !has_lab_names;
+        FigureBuilder {
+            run,
+            index,
+            base,
+            level: detail.unwrap_or(DetailLevel::Summary),
+        }
+    }
+
+    fn fit(&self, axis: Axis, range: Option<Range<RecordId>>) -> DiagramView {
+        let units = |id: RecordId| self.index.units(axis, self.run.trace(), id);
+        let range = range.map(|range| (units(range.start), units(range.end - 1)));
         let request = FigureRequest {
-            may_skip: false,
-            ..FigureRequest::story(FigureSize::FixedWidth, Some((from, to)))
+            has_caption: true,
+            height_max_mm: HEIGHT_MAX_MM,
+            ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), range)
         };
-        let level = if self.is_overview {
-            DetailLevel::Overview
-        } else {
-            DetailLevel::Summary
+        let base = DiagramView {
+            axis,
+            ..self.base.clone()
         };
-        let mut view = fit_story_figure(
+        let detail = DetailRequest::new(self.level, Vec::new());
+        fit_story_figure(self.run, self.index, base, request, &detail)
+    }
+
+    fn draw(&self, view: &DiagramView) -> RunFigure {
+        let caption = Caption::of(self.run, None);
+        RunFigure::new(
             self.run,
             self.index,
-            base,
-            request,
-            &DetailRequest::new(level, Vec::new()),
-        );
-        // A step's number is its position in this list, and continues from one figure to the next.
-        if let Some(last) = view.excerpt.events.last().map(|event| event.id) {
-            view.excerpt.events = self
-                .steps
-                .iter()
-                .filter(|event| event.id <= last)
-                .cloned()
-                .collect();
+            view,
+            &self.run.frame(),
+            Some(&caption),
+        )
+    }
+
+    /// The record before which a report has to end, if some records would fill too many pages.
+    fn limit(&self, records: Range<RecordId>) -> Option<RecordId> {
+        let trace = self.run.trace();
+        let has_each_event = self.base.labels != ClockLabels::None || !self.base.folded;
+        if has_each_event && self.level != DetailLevel::Overview {
+            let is_hidden = |id: RecordId| self.base.folded && self.index.is_bookkeeping(trace, id);
+            let mut events = records.filter(|&id| is_event(trace.record(id)) && !is_hidden(id));
+            return events.nth(EVENTS_MAX);
         }
-        view
+        let starts = Story::of(self.run).steps.into_iter().map(|step| step.first);
+        starts.filter(|id| records.contains(id)).nth(STEPS_MAX)
     }
 }

@@ -59,7 +59,7 @@ impl ReportSection {
         let mut blocks = Vec::from_iter((1..=self.figures.len()).map(image));
         blocks.extend(self.caption.lines().map(escape_markdown));
         blocks.push(escape_markdown(&self.note));
-        for table in &self.tables {
+        for table in self.steps.iter().chain(&self.tables) {
             let cells = TextTable {
                 columns: table.columns.clone(),
                 rows: table.rows.clone(),

@@ -2,7 +2,7 @@
 
 use super::{answer_happened_before, find_event, format_question};
 use lightcone_base::clock::Relation;
-use lightcone_diagram::{DiagramIndex, display_event_name, event_name, tooltips};
+use lightcone_diagram::{DiagramIndex, display_event_name, drawn_event_name, event_name, tooltips};
 use lightcone_engine::Run;
 use lightcone_trace::causality::{self, Cut};
 use lightcone_trace::{MessageId, RecordId};
@@ -38,24 +38,27 @@ pub struct CausalAnswer {
 /// What the events of a run are called in questions and answers.
 pub struct EventNames<'a> {
     run: &'a Run,
-    /// `None` in a report, whose figures number the events themselves.
+    /// `None` if the lab has no names of its own.
     index: Option<DiagramIndex>,
 }
 
 impl<'a> EventNames<'a> {
     /// The names in the run's diagram and table.
     pub fn as_drawn(run: &'a Run) -> Self {
-        let index = Some(DiagramIndex::of(run));
+        let has_names = run
+            .start_hints()
+            .is_some_and(|(hints, _)| hints.features_clocks);
+        let index = has_names.then(|| DiagramIndex::of(run));
         EventNames { run, index }
     }
 
     /// Empty if the record is not an event.
     pub fn name(&self, id: RecordId) -> String {
-        let drawn = self.index.as_ref().and_then(|index| index.drawn_name(id));
-        drawn
-            .map(String::from)
-            .or_else(|| display_event_name(self.run, id))
-            .unwrap_or_default()
+        let name = match &self.index {
+            Some(index) => drawn_event_name(self.run, index, id),
+            None => display_event_name(self.run, id),
+        };
+        name.unwrap_or_default()
     }
 
     /// Finds an event by its name, or by its process and its number there.
@@ -221,6 +224,16 @@ fn answer_cut(names: &EventNames<'_>, last_events: &[RecordId]) -> Result<Causal
     })
 }
 
+/// The events that some entries of [`ReportInput::questions`](super::ReportInput::questions) name.
+/// Sorted.
+pub(super) fn events_in_questions(run: &Run, questions: &[[String; 2]]) -> Vec<RecordId> {
+    let names = questions.iter().flatten().flat_map(|names| names.lines());
+    let mut events = Vec::from_iter(names.filter_map(|name| find_event(run, name)));
+    events.sort_unstable();
+    events.dedup();
+    events
+}
+
 /// An entry of [`ReportInput::questions`](super::ReportInput::questions) as a sentence, with its
 /// answer or the reason why it has none.
 pub fn question_and_answer(run: &Run, entry: &[String; 2]) -> (String, Result<String, String>) {
@@ -239,7 +252,7 @@ pub fn question_and_answer(run: &Run, entry: &[String; 2]) -> (String, Result<St
             return (format!("Is {}?", format_question(run, entry)), answer);
         }
     };
-    let names = EventNames { run, index: None };
+    let names = EventNames::as_drawn(run);
     (
         question.text(&names),
         question.answer(&names).map(|answer| answer.text),

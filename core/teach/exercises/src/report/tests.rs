@@ -8,13 +8,20 @@ fn first_run(lab: usize) -> Run {
     lightcone_engine::run(parse(&LABS[lab].spec().scenarios[0].json()).expect("a scenario"))
 }
 
+fn texts(drawing: &ReportFigures) -> Vec<&str> {
+    let items = drawing.figures.iter().flat_map(|figure| &figure.items);
+    items
+        .filter_map(|item| match &item.shape {
+            Shape::Text { text, .. } => Some(text.as_str()),
+            _ => None,
+        })
+        .collect()
+}
+
 #[test]
 fn every_event_in_the_table_is_named_in_a_figure() {
     for run in (0..LABS.len()).map(first_run) {
-        let figures = ReportFigures {
-            shows_clocks: true,
-            ..ReportFigures::of(&run, Axis::Story, ClockLabels::None, None)
-        };
+        let figures = ReportFigures::of(&run, Axis::Story, ClockLabels::Lamport, None);
         let table = Report {
             run: &run,
             drawing: &figures,
@@ -23,16 +30,33 @@ fn every_event_in_the_table_is_named_in_a_figure() {
         }
         .event_table();
         assert!(table.rows.len() > 3, "{}", figures.extent);
+        let words = Vec::from_iter(texts(&figures).into_iter().flat_map(str::split_whitespace));
+        let names = EventNames::as_drawn(&run);
         for (row, id) in table.rows.iter().zip(&figures.events) {
-            let mut items = figures.figures.iter().flat_map(|figure| &figure.items);
-            assert!(
-                items
-                    .any(|item| matches!(&item.shape, Shape::Text { text, .. } if *text == row[0])),
-                "{row:?}"
-            );
-            assert_eq!(find_event(&run, &row[0]), Some(*id));
+            assert!(words.contains(&row[0].as_str()), "{row:?}");
+            assert_eq!(names.find(&row[0]), Ok(*id));
         }
     }
+}
+
+#[test]
+fn without_clocks_a_figure_names_only_the_events_of_the_questions() {
+    let spec = lightcone_labs::find("mesi").expect("a lab").spec();
+    let intro = parse(&spec.scenario("intro").expect("a scenario").json()).expect("valid");
+    let run = lightcone_engine::run(intro);
+    let questions = [["C1.1".to_string(), "C2.1".to_string()]];
+    let drawing = ReportFigures::for_questions(
+        &run,
+        Axis::Story,
+        ClockLabels::None,
+        None,
+        Some(DetailLevel::Automatic),
+        &questions,
+    );
+    let mut names = texts(&drawing);
+    names.retain(|text| find_event(&run, text).is_some());
+    names.sort_unstable();
+    assert_eq!(names, ["C1.1", "C2.1"]);
 }
 
 #[test]
@@ -40,27 +64,22 @@ fn the_textbook_run_is_one_figure_and_its_questions_get_reasons() {
     let run = first_run(0);
     let figures = ReportFigures::of(&run, Axis::Time, ClockLabels::Vector, None);
     assert_eq!((figures.figures.len(), figures.events.len()), (1, 14));
-    let has = |wanted: &str| {
-        figures.figures[0]
-            .items
-            .iter()
-            .any(|item| matches!(&item.shape, Shape::Text { text, .. } if text == wanted))
-    };
-    assert!(has("P3.2") && has("(2,3,2)") && has("Send") && !has("Request"));
+    let has = |wanted: &str| texts(&figures).concat().contains(wanted);
+    assert!(has("c2") && has("(2,3,2)") && has("Send") && !has("Request"));
     let ask =
         |a: &str, b: &str| answer_happened_before(&run, &[a.into(), b.into()]).unwrap_or_default();
-    let path = "P1.1 → P1.2 → P2.1 → P2.3 → P3.2. The clocks agree: (1, 0, 0) < (2, 3, 2).";
+    let path = "a1 → a2 → b1 → b3 → c2. The clocks agree: (1, 0, 0) < (2, 3, 2).";
     assert_eq!(
         ask("P1.1", "P3.2"),
         format!("Yes. There is a causal path: {path}")
     );
     assert_eq!(
         ask("P3.2", "P1.1"),
-        format!("No, P1.1 happened before P3.2: {path}")
+        format!("No, a1 happened before c2: {path}")
     );
     assert_eq!(
         ask("P1.2", "P1.1"),
-        "No. Both events happen at the same process, where P1.1 comes first."
+        "No. Both events happen at the same process, where a1 comes first."
     );
     assert!(
         ask("P1.3", "P3.2")
@@ -145,7 +164,7 @@ fn a_report_on_mesi_has_all_accesses_and_no_clocks() {
 }
 
 #[test]
-fn figures_follow_the_level_of_detail_and_number_the_steps_as_the_table_does() {
+fn figures_follow_the_level_of_detail_and_have_the_sentences() {
     let spec = lightcone_labs::find("raft-lock").expect("a lab").spec();
     let run = lightcone_engine::run(
         parse(&spec.scenario("first-election").expect("a scenario").json()).expect("valid"),
@@ -159,7 +178,6 @@ fn figures_follow_the_level_of_detail_and_number_the_steps_as_the_table_does() {
     assert!(
         overview.events.len() < summary.events.len() && summary.events.len() < all.events.len()
     );
-    assert!(summary.figures.len() > 1);
     for drawing in [&overview, &summary] {
         let table = Report {
             run: &run,
@@ -168,28 +186,12 @@ fn figures_follow_the_level_of_detail_and_number_the_steps_as_the_table_does() {
             link: None,
         }
         .step_table();
-        let items = drawing
-            .figures
-            .iter()
-            .flat_map(|figure| figure.items.windows(2));
-        let mut drawn =
-            Vec::from_iter(
-                items.filter_map(|pair| match (&pair[0].shape, &pair[1].shape) {
-                    (Shape::Disc { r, .. }, Shape::Text { text, .. }) if *r > 9.0 => Some(text),
-                    _ => None,
-                }),
-            );
-        drawn.sort();
-        assert_eq!(
-            drawn,
-            Vec::from_iter(
-                table
-                    .rows
-                    .iter()
-                    .map(|row| &row[0])
-                    .filter(|number| !number.is_empty())
-            )
-        );
+        let words = texts(drawing).join(" ");
+        let numbered = table.rows.iter().filter(|row| !row[0].is_empty());
+        assert!(numbered.clone().count() > 1);
+        for row in numbered {
+            assert!(words.contains(row.last().unwrap()), "{row:?}: {words}");
+        }
     }
 }
 
@@ -216,10 +218,10 @@ fn a_report_lists_concurrent_events_and_judges_cuts() {
     assert_eq!(
         Vec::from_iter(answers.flat_map(<[String; 2]>::from)),
         [
-            "Which events are concurrent with P3.1?",
-            "7 events: P1.1, P1.2, P1.3, P2.1, P2.2, P2.3, P2.4.",
-            "Is the cut after P1.1, P2.1 consistent?",
-            "No. m1 (P1 → P2) is received at P2.1, inside the cut, but sent at P1.2, outside it.",
+            "Which events are concurrent with c1?",
+            "7 events: a1, a2, a3, b1, b2, b3, b4.",
+            "Is the cut after a1, b1 consistent?",
+            "No. m1 (P1 → P2) is received at b1, inside the cut, but sent at a2, outside it.",
         ]
     );
 }

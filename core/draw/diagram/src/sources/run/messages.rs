@@ -1,9 +1,9 @@
 //! The arrows of messages, from the send to the receive or the loss.
 
-use super::RunRow;
+use super::{ROUTED_ARROWS_MAX, RunRow};
 use crate::content::Transmission;
 use crate::layout::footprint::{Footprint, FootprintIndex};
-use crate::layout::geometry::{centre, lerp};
+use crate::layout::geometry::{centre, lerp, point_on_path};
 use crate::layout::routing::{CLEARANCE, Router};
 use crate::layout::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer};
 use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
@@ -19,8 +19,6 @@ use lightcone_trace::{DropReason, NONE, RecordId, RecordKind, drop_reason};
 const MINOR_ALPHA: f32 = 0.35;
 /// With more arrows than this on a screen, none is labelled.
 const LABELLED_ARROWS_MAX: usize = 900;
-/// Among more arrows, curves would only add to the clutter.
-const ROUTED_ARROWS_MAX: usize = 120;
 /// How far the arrow of a held message reaches towards its receiver.
 const HELD_FRACTION: f32 = 0.85;
 /// A still picture must show where a message in transit is going. So its arrow is at least this long
@@ -52,13 +50,18 @@ impl RunRow<'_> {
             line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot.right() + 8.0
         });
         self.move_crosses_off_arrows(&mut lines);
-        if self.is_finished_figure() && lines.len() <= ROUTED_ARROWS_MAX {
+        if self.is_still_enough_to_route() && lines.len() <= ROUTED_ARROWS_MAX {
             self.route_around_marks(&mut lines);
         }
         lines
     }
 
-    /// On screen and in a sequence of slides, messages travel along straight lines.
+    /// A run that plays on screen is laid out for each frame, and has no time for this. One whose
+    /// messages are all held moves only when the user acts.
+    fn is_still_enough_to_route(&self) -> bool {
+        self.view.now_us.is_none() || self.run.scenario().setup.is_always_holding()
+    }
+
     fn is_finished_figure(&self) -> bool {
         self.view.footer && self.x_of_now().is_none()
     }
@@ -109,7 +112,8 @@ impl RunRow<'_> {
         for line in lines {
             let ArrowHitbox { from, to, .. } = line.hitbox;
             // The painter gives a message to the sender's own lane its detour.
-            if (from.1 - to.1).abs() < 1.0 {
+            let is_growing = line.hitbox.in_flight && self.x_of_now().is_some();
+            if (from.1 - to.1).abs() < 1.0 || is_growing {
                 continue;
             }
             let count_touched = |path: &[Point]| {
@@ -428,7 +432,7 @@ impl RunRow<'_> {
             };
             let ArrowHitbox { from, to, .. } = line.hitbox;
             let fraction = ((x - from.0) / (to.0 - from.0).max(0.01)).clamp(0.02, 0.97);
-            let at = lerp(from, to, fraction);
+            let at = point_on_path(&line.path(), lerp(from, to, fraction).0, |point| point.0);
             self.painter.owner = Some(ShapeOwner::Arrow(self.painter.scene.arrows.len()));
             self.painter.add(
                 Shape::Disc { at, r: DOT_RADIUS },

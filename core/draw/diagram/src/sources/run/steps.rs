@@ -7,6 +7,7 @@ use crate::layout::{FORBIDDEN, Font, Size};
 use crate::marks::point_before_end;
 use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
+use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, RecordId, RecordKind};
 
 const NUMBER_RADIUS: f32 = 9.5;
@@ -108,14 +109,16 @@ impl RunRow<'_> {
 
     /// Whether a step needs neither a number nor a line among the lanes.
     fn is_identified_otherwise(&self, event: &KeyEvent) -> bool {
-        if !event.is_automatic() {
-            return false;
-        }
-        if !event.step.figure {
-            return true;
-        }
         // Its sentence names the event, and a number beside it would look like a Lamport clock.
-        if self.index.hints.run.features_clocks && event.user_name(self.run).is_some() {
+        let is_named = self.index.hints.run.features_clocks
+            && self.view.folded
+            && (self.view.labels != ClockLabels::None || self.run.has_event_names())
+            && event.drawn_name(self.run, self.index).is_some();
+        if !event.is_automatic() {
+            // On screen, an author's sentence stands as it was written.
+            return is_named && self.view.footer;
+        }
+        if is_named || !event.step.figure {
             return true;
         }
         self.starts_section(event.id) && self.trace.record(event.id).kind != RecordKind::Violation

@@ -1,0 +1,54 @@
+//! Moves the ends of arrows along the story axis, so that fewer have to curve around a mark.
+
+use super::{AxisScale, Spacing};
+use crate::Defects;
+use crate::scene::Scene;
+use std::collections::BTreeSet;
+
+/// Each attempt lays out the picture. With more curves, it would not become plain anyway.
+const CURVES_MAX: usize = 4;
+/// About one mark, two, and four.
+const PUSHES: [f32; 3] = [14.0, 30.0, 56.0];
+
+impl Spacing {
+    /// Improves a `scale` that [`Spacing::fit`] has given. Marks that are to scale keep their places.
+    pub(crate) fn repair(
+        &mut self,
+        mut scale: AxisScale,
+        lay_out: &dyn Fn(&AxisScale) -> Scene,
+    ) -> AxisScale {
+        let length = scale.length() as f32;
+        let judge = |scene: &Scene| {
+            (
+                Defects::of(scene, &[]).total(),
+                scene.curved_arrows().count(),
+            )
+        };
+        let scene = lay_out(&scale);
+        let ends = BTreeSet::from_iter(scene.curved_arrows().filter_map(|arrow| arrow.end));
+        if scale.is_to_scale && !self.has_only_order || ends.len() > CURVES_MAX {
+            return scale;
+        }
+
+        let mut best = judge(&scene);
+        for end in ends {
+            let mut best_push = 0.0;
+            for push in PUSHES {
+                self.set_push(end, push);
+                let pushed = self.fit(length);
+                if pushed.length() > scale.length() + 0.5 {
+                    break;
+                }
+                let result = judge(&lay_out(&pushed));
+                if result < best {
+                    best = result;
+                    best_push = push;
+                    scale = pushed;
+                    break;
+                }
+            }
+            self.set_push(end, best_push);
+        }
+        scale
+    }
+}
