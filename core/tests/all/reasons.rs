@@ -23,6 +23,14 @@ fn a_lost_retry_is_not_a_lost_request() {
 }
 
 #[test]
+fn a_message_from_before_a_partition_may_outlast_it_too() {
+    assert_told_in_order(
+        "lab vector-clocks\nat 0: P1 send P3 m\nat 2: partition P3\nat 5: heal",
+        &["heals", "m from P1 to P3, which is still in transit"],
+    );
+}
+
+#[test]
 fn a_restarted_client_does_not_get_the_lock_of_its_old_session() {
     assert_told_in_order(
         "lab raft-lock\nset servers=3\ntimeout S1\nclient_A acquire a\nclient_B acquire a\n\

@@ -332,6 +332,11 @@ impl ItemTracker {
         let Some(item) = state.item.filter(|_| !state.is_lost && !state.is_received) else {
             return;
         };
+        // The original is still on its way, or waits at a paused process.
+        let cause = record.cause_id().map(|cause| trace.record(cause).kind);
+        if cause == Some(RecordKind::Link) {
+            return;
+        }
         state.is_lost = true;
         // The message has reached its receiver's link layer. Only a retransmission is lost.
         if state.is_out_of_order {

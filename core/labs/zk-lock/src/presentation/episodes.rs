@@ -154,7 +154,7 @@ struct ClientState {
     /// The latest request that has reached a server.
     arrived_cxid: u32,
     /// The latest request that has reached a leader.
-    led_cxid: u32,
+    led_cxid: Option<u32>,
     /// The latest of a user's operations on the tree that a server has answered.
     answered_cxid: u32,
     /// The latest episode that features a create. The first client creates twice, since the lock's

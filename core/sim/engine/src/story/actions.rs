@@ -16,6 +16,8 @@ use lightcone_trace::{
     RecordKind, drop_reason,
 };
 
+/// How many records before a partition are searched for messages that outlast it.
+const SENDS_SEARCHED_MAX: RecordId = 500;
 /// Quoted labels are cut to this length.
 const LABEL_CHARS_MAX: usize = 60;
 /// More simultaneous changes of links or timers than this are only counted.
@@ -184,8 +186,8 @@ impl StepWriter<'_> {
         }
     }
 
-    /// A partition loses a message only when that arrives. So one that a request has sent across it
-    /// may still get through.
+    /// A partition loses a message only when that arrives. So one that a request has sent across it,
+    /// or just before it, may still get through.
     fn describe_survivors(&self, heal: RecordId) -> Option<Clause> {
         let trace = self.run.trace();
         let (start, sides) = (0..heal)
@@ -199,7 +201,7 @@ impl StepWriter<'_> {
         let side_of = |node: NodeId| sides.iter().position(|side| side.contains(&node));
 
         let mut survivors = Vec::new();
-        for id in start..heal {
+        for id in start.saturating_sub(SENDS_SEARCHED_MAX)..heal {
             let record = trace.record(id);
             let episode = self.log.owner(id).map(|owner| self.log.episode(owner));
             let is_requested = episode.is_some_and(|episode| episode.request.is_some());
@@ -251,7 +253,12 @@ impl StepWriter<'_> {
                 shorten(&action.label(names), LABEL_CHARS_MAX)
             );
         };
-        if let Some(purpose) = self.ask(NarratorQuery::RequestPurpose(request)) {
+        // A lab can read only a complete request. One that is refused may lack arguments.
+        let mut params = request.operation.args.iter();
+        let is_complete = params.all(|param| {
+            param.default.is_some() || request.args.explicit_value(param.name).is_some()
+        });
+        if is_complete && let Some(purpose) = self.ask(NarratorQuery::RequestPurpose(request)) {
             return format!("{}'s request {}", self.name(request.node), purpose.text);
         }
         let (mut arguments, operation) = (JsonObject::new(), request.operation);

@@ -199,7 +199,7 @@ impl Episodes {
         let client = self.client(node);
         let is_request = op_of(message).is_some();
         if record.kind == RecordKind::Receive && is_request && is_to_leader {
-            client.led_cxid = client.cxid;
+            client.led_cxid = Some(client.cxid);
         }
         let is_delete = matches!(op_of(message), Some(Op::Delete { .. }));
         match (record.kind, message) {
@@ -216,7 +216,7 @@ impl Episodes {
                     || is_delete
                     || client.is_tree_op
                 {
-                    let fact = if is_request && client.led_cxid == client.cxid {
+                    let fact = if is_request && client.led_cxid == Some(client.cxid) {
                         Fact::RetryLost
                     } else {
                         Fact::MessageLost(reason)
