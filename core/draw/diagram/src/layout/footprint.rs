@@ -105,11 +105,19 @@ impl Footprint {
     }
 }
 
+/// A footprint with its value.
+struct Entry<T> {
+    footprint: Footprint,
+    /// Comparing these is much cheaper, and rules out most entries.
+    bounds: Rect,
+    first_bucket: usize,
+    value: T,
+}
+
 /// Footprints with a value each, in buckets along the time axis.
 pub(crate) struct FootprintIndex<T> {
     orientation: Orientation,
-    /// Each entry with the first of its buckets.
-    entries: Vec<(Footprint, T, usize)>,
+    entries: Vec<Entry<T>>,
     buckets: Vec<Vec<usize>>,
 }
 
@@ -141,7 +149,12 @@ impl<T: Copy> FootprintIndex<T> {
         for bucket in buckets.clone() {
             self.buckets[bucket].push(self.entries.len());
         }
-        self.entries.push((footprint, value, *buckets.start()));
+        self.entries.push(Entry {
+            footprint,
+            bounds: footprint.bounds(),
+            first_bucket: *buckets.start(),
+            value,
+        });
     }
 
     /// Calls `visit` once for each entry that overlaps a footprint.
@@ -164,12 +177,16 @@ impl<T: Copy> FootprintIndex<T> {
     ) -> bool {
         let buckets = self.buckets_of(footprint);
         let start = *buckets.start();
+        let bounds = footprint.bounds();
         for bucket in buckets.take_while(|bucket| *bucket < self.buckets.len()) {
             for &entry in &self.buckets[bucket] {
-                let (other, value, first) = &self.entries[entry];
+                let entry = &self.entries[entry];
                 // An entry counts in the first bucket that it shares with the footprint.
-                let is_new = bucket == start.max(*first);
-                if is_new && other.overlaps(footprint) && is_wanted(other, *value) {
+                if entry.bounds.overlaps(&bounds)
+                    && bucket == start.max(entry.first_bucket)
+                    && entry.footprint.overlaps(footprint)
+                    && is_wanted(&entry.footprint, entry.value)
+                {
                     return true;
                 }
             }

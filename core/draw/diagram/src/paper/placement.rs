@@ -18,6 +18,11 @@ const MARK_GAP: f32 = 5.0;
 const CHIP_GAP: f32 = 2.5;
 /// The least distance between two instants.
 const INSTANT_GAP: f32 = 2.0;
+/// The same after a silence of this many message delays, which must not look like no time.
+const SILENCE_GAP: f32 = 14.0;
+const SILENCE_DELAYS: f64 = 10.0;
+/// The least distance between marks on different tracks of one process.
+const TRACK_GAP: f32 = 7.0;
 /// An arrow falls by at least this much, plus a share of its width, so that it points forwards.
 const DROP_PX: f32 = 9.0;
 const DROP_SHARE: f32 = 0.05;
@@ -52,7 +57,6 @@ enum Obstacle {
     Node(usize),
     /// A whole bar or fold. Arrows may cross it, but it would hide their ends.
     Body,
-    Arrow,
 }
 
 impl VerticalLayout<'_> {
@@ -83,9 +87,13 @@ struct Placer<'a> {
     avoids_collisions: bool,
     placement: Placement,
     obstacles: FootprintIndex<Obstacle>,
+    /// Their many pieces are kept apart, because the search for a route ignores them.
+    arrows: FootprintIndex<()>,
     /// For each lane, the lower edge of its last mark, and of its last tag.
     mark_edges: Vec<f32>,
     tag_edges: Vec<f32>,
+    /// For each lane, the middle of the last mark on any track of its process.
+    process_ys: Vec<f32>,
     /// The lanes and heights of the tags that follow each node.
     tags: BTreeMap<usize, Vec<(usize, f32)>>,
     /// The time of the last node, the lowest node so far, and the highest place for this instant.
@@ -132,8 +140,10 @@ impl<'a> Placer<'a> {
                 event_heights: Vec::new(),
             },
             obstacles: FootprintIndex::new(Orientation::Down),
+            arrows: FootprintIndex::new(Orientation::Down),
             mark_edges: vec![0.0; lanes],
             tag_edges: vec![0.0; lanes],
+            process_ys: vec![0.0; lanes],
             tags,
             now_us: None,
             latest: top,
@@ -183,7 +193,14 @@ impl<'a> Placer<'a> {
         if is_across && self.now_us.is_some() {
             self.floor = self.latest + 2.0 * MARK_GAP + node.half().1;
         } else if self.now_us != Some(node.at_us) {
-            self.floor = self.floor.max(self.latest + INSTANT_GAP);
+            let silence_us = SILENCE_DELAYS * self.layout.content.index.story_unit();
+            let is_late = |now_us: u64| node.at_us.saturating_sub(now_us) as f64 > silence_us;
+            let gap = if self.now_us.is_some_and(is_late) {
+                SILENCE_GAP * spacing.min(1.0)
+            } else {
+                INSTANT_GAP
+            };
+            self.floor = self.floor.max(self.latest + gap);
         }
         self.now_us = Some(node.at_us);
 
@@ -201,6 +218,10 @@ impl<'a> Placer<'a> {
         }
         if is_across {
             self.floor = y + node.half().1 + 2.0 * MARK_GAP;
+        }
+        if let NodeKind::Mark(mark) = node.kind {
+            let content = &self.layout.content;
+            self.process_ys[content.lanes.tracks_around(content.marks[mark].lane)].fill(y);
         }
         let edge = y + node.half().1;
         self.mark_edges[node.lanes.clone()].fill(edge);
@@ -228,6 +249,9 @@ impl<'a> Placer<'a> {
             _ => MARK_GAP * spacing,
         };
         let mut y = self.floor;
+        if let NodeKind::Mark(mark) = node.kind {
+            y = y.max(self.process_ys[content.marks[mark].lane] + TRACK_GAP);
+        }
         for lane in node.lanes.clone() {
             let free = (self.mark_edges[lane] + gap).max(self.tag_edges[lane] + 1.5);
             y = y.max(free + node.half().1);
@@ -282,7 +306,7 @@ impl<'a> Placer<'a> {
         for (&link, path) in node.incoming.iter().zip(paths) {
             for piece in path.windows(2) {
                 let line = Footprint::of_segment(piece[0], piece[1], 1.5);
-                self.obstacles.insert(line, Obstacle::Arrow);
+                self.arrows.insert(line, ());
             }
             self.placement.paths[link] = path;
         }
@@ -314,14 +338,11 @@ impl<'a> Placer<'a> {
         let mut count = 0;
         if let Some(footprint) = node.footprint(y) {
             self.obstacles
-                .visit_overlapping(&footprint.padded(1.0, 1.0), |_, obstacle| {
-                    count += usize::from(!matches!(obstacle, Obstacle::Arrow));
-                });
+                .visit_overlapping(&footprint.padded(1.0, 1.0), |_, _| count += 1);
         }
         for part in self.solid_parts(position, y) {
             let room = part.padded(CLEARANCE, CLEARANCE - 0.75);
-            let is_arrow = |_: &Footprint, obstacle: Obstacle| matches!(obstacle, Obstacle::Arrow);
-            count += usize::from(self.obstacles.any_overlapping(&room, is_arrow));
+            count += usize::from(self.arrows.any_overlapping(&room, |_, ()| true));
         }
         count
     }
