@@ -85,3 +85,13 @@ fn shares_follow_their_formulas() {
     let [fast, slow] = values("vector-clocks", 0, [1, 13]);
     assert!(fast < slow && slow < 75.0);
 }
+
+#[test]
+fn a_caption_has_no_code() {
+    let text = "lab raft-lock\nvary rate 4 8\nmeasure latency\n\
+                workload work resource_ids=[\"a\"] count=60 rate=$rate";
+    let experiment = Experiment::parse(BUILT_IN, text, None).unwrap();
+    let conditions = experiment.empty_results().conditions;
+    let expected = "In each run: a series of “work” requests (locks: a, count: 60, rate: varied).";
+    assert!(conditions.contains(expected), "{conditions}");
+}

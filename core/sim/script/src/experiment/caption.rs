@@ -5,10 +5,13 @@ use super::factor::{find_setting, level};
 use super::{Experiment, directives};
 use crate::header::words_after;
 use crate::source::{body, lines};
-use crate::words::{Fragment, join, join_words};
-use lightcone_base::format::{shorten, with_thousands};
+use crate::words::{Dialect, Fragment, Word, join, join_words};
+use lightcone_base::format::{capitalised, identifier_to_words, shorten, with_thousands};
+use lightcone_spec::LabSpec;
 
-const COMMANDS_CHARS_MAX: usize = 200;
+const COMMANDS_CHARS_MAX: usize = 300;
+/// Stands for a value with a variable, which the chart's axis gives.
+const VARIED: &str = "varied";
 
 pub(super) fn describe(experiment: &Experiment) -> String {
     let (lines, base) = (lines(&experiment.text), &experiment.base);
@@ -40,14 +43,15 @@ pub(super) fn describe(experiment: &Experiment) -> String {
         {
             Some(setting) if told.contains(&setting) => {}
             Some(setting) => {
-                sentences.push(format!(
-                    "{}: {}",
-                    setting.name,
+                let value = if word.text.contains('$') {
+                    VARIED.into()
+                } else {
                     setting.with_unit(&level(&word, &setting.unit).label)
-                ));
+                };
+                sentences.push(format!("{}: {value}", setting.name));
                 told.push(setting);
             }
-            None => sentences.push(word.to_source()),
+            None => sentences.push(capitalised(&describe_word(base.lab.spec(), &word))),
         }
     }
     let directives = directives(&lines);
@@ -63,7 +67,10 @@ pub(super) fn describe(experiment: &Experiment) -> String {
         ),
         (
             "In each run",
-            join(commands.map(|line| line.whole.text), "; "),
+            join(
+                commands.map(|line| describe_command(base.lab.spec(), line.whole)),
+                "; ",
+            ),
         ),
     ];
     for (heading, list) in lists.iter().filter(|(_, list)| !list.is_empty()) {
@@ -74,4 +81,50 @@ pub(super) fn describe(experiment: &Experiment) -> String {
     sentences.push(format!("Runs: {runs}{each}, from seed {}.", base.seed));
     let subtitle = base.subtitle().map(|text| format!("{text} "));
     subtitle.unwrap_or_default() + &sentences.join(". ")
+}
+
+/// A command without the syntax of scripts, such as "a series of “work” requests (locks: a)".
+fn describe_command(spec: &LabSpec, line: Fragment<'_>) -> String {
+    let Ok(words) = line.words(Dialect::SingleCommand) else {
+        return line.text.into();
+    };
+    let mut plain = Vec::new();
+    let mut arguments = Vec::new();
+    for word in &words {
+        match word.key {
+            Some(_) => arguments.push(describe_word(spec, word)),
+            None => plain.push(describe_word(spec, word)),
+        }
+    }
+    let command = match &plain[..] {
+        [first, operation] if first == "workload" => format!("a series of “{operation}” requests"),
+        [first, time] if first == "wait" && time.parse::<f64>().is_ok() => {
+            format!("wait {time} ms")
+        }
+        _ => plain.join(" "),
+    };
+    if arguments.is_empty() {
+        command
+    } else {
+        format!("{command} ({})", arguments.join(", "))
+    }
+}
+
+/// A value without its brackets and quotes, after the name of its key.
+fn describe_word(spec: &LabSpec, word: &Word) -> String {
+    let value = if word.text.contains('$') {
+        VARIED.into()
+    } else {
+        word.value()
+            .replace(['[', ']', '"'], "")
+            .replace('&', "and")
+    };
+    match word.key.as_deref() {
+        None => value,
+        Some("every") if value.parse::<f64>().is_ok() => format!("every {value} ms"),
+        Some(key) => match key.strip_suffix("_ms") {
+            Some(name) => format!("{} in ms: {value}", identifier_to_words(name)),
+            None => format!("{}: {value}", spec.plain_name(key)),
+        },
+    }
 }
