@@ -36,16 +36,25 @@ export async function sendRequest(page: Page): Promise<void> {
   await (await openMenu(await showSection(page, 'Requests'), 'Choose a request')).locator('button:enabled').first().click();
 }
 
-/** Clicks a button of the export dialog, which may be under Other. */
+/** Chooses a button or an entry of a list in the export dialog, which may be under More. */
 export async function chooseExport(dialog: Locator, name: string): Promise<void> {
   await expect(dialog).toBeVisible();
-  if (await dialog.locator('[popover]').getByText(name, { exact: true }).count()) {
-    await choose(dialog, /^Other/, name);
-    await expect(button(dialog, `Other: ${name}`)).toBeVisible();
+  const list = dialog.locator('select').filter({ has: dialog.page().locator('option').getByText(name, { exact: true }) });
+  const control = list.or(dialog.locator('button').getByText(name, { exact: true }));
+  await expect(control).toBeAttached();
+  if (!(await control.isVisible())) await openMoreExportOptions(dialog);
+  if (await list.count()) {
+    await list.selectOption({ label: name });
   } else {
     await button(dialog, name).click();
     await expect(button(dialog, name)).toHaveAttribute('aria-pressed', 'true');
   }
+}
+
+export async function openMoreExportOptions(dialog: Locator): Promise<void> {
+  const closed = dialog.locator('details.more-options:not([open]) > summary');
+  await expect(dialog.locator('details.more-options')).toBeVisible();
+  if (await closed.count()) await closed.click();
 }
 
 /** Clicks Present, Export… or an entry of the main menu, wherever the window's width has put it. */

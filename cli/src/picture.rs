@@ -13,6 +13,7 @@ use lightcone_diagram::theme::Theme;
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::pdf;
 use lightcone_export::picture::pdf::FontFiles;
+use lightcone_export::picture::png::with_printed_width;
 use lightcone_export::picture::source::{attach, attach_to_svg};
 use lightcone_export::picture::{missing_characters_warning, tex, text_warning, typst};
 use resvg::tiny_skia;
@@ -49,9 +50,10 @@ pub(crate) const WRITE_ERROR: &str = "cannot write the figure";
 
 /// Writes an SVG as a PNG.
 pub(crate) fn encode_png(scene: &Scene, svg: &str, scale: f32) -> Result<Vec<u8>, Failure> {
-    render_svg(svg, &load_fonts(scene), scale)?
+    let png = render_svg(svg, &load_fonts(scene), scale)?
         .encode_png()
-        .context(WRITE_ERROR)
+        .context(WRITE_ERROR)?;
+    Ok(with_printed_width(png, scene.millimetres))
 }
 
 /// Writes Typst, and warns about the characters that the installed fonts lack, because Typst does

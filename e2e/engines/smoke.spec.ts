@@ -129,7 +129,12 @@ test('a figure is saved, and a link opens the same run', async ({ engine, site }
       }),
   );
   await click(engine, '.actions > button', 'Export…');
-  await click(engine, 'dialog button', 'SVG');
+  await expect.poll(() => text(engine, 'dialog select[aria-label="Format"]')).toContain('SVG');
+  await engine.run(() => {
+    const list = document.querySelector<HTMLSelectElement>('dialog select[aria-label="Format"]')!;
+    list.selectedIndex = [...list.options].findIndex((option) => option.text === 'SVG');
+    list.dispatchEvent(new Event('change', { bubbles: true }));
+  });
   await click(engine, 'dialog button', 'Save file');
   expect(await svg).toMatch(/^<svg [\s\S]*<text[\s\S]*P1[\s\S]*<\/svg>\s*$/);
   await engine.run(() => window.lightcone.act({ crash: { node: 'P2' } }));

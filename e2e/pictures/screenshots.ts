@@ -51,7 +51,9 @@ test('the tutorial', async ({ page }) => {
 
   await headerCommand(page, 'Export…');
   const dialog = page.getByRole('dialog');
-  await button(dialog, '2').click();
+  await button(dialog, 'From … to').click();
+  await dialog.getByLabel('From step').selectOption({ index: 1 });
+  await dialog.getByLabel('Size').selectOption('Half page');
   await capture(page, 'tutorial-export', dialog);
   await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
 

@@ -323,7 +323,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'export the diagram as SVG', changes: 'the downloaded file',
+    name: 'export the diagram', changes: 'the downloaded file',
     from: async (page) => {
       await atHalf(page);
       saved = '';
@@ -331,7 +331,7 @@ const ACTIONS: Action[] = [
     },
     seen: async () => saved,
     steps: [
-      inTurn([{ ...press(named('Export…')), touch: inMenu('Menu', 'Export…').touch! }, press(inExport('SVG')), press(inExport('Save file'))], /\.svg$/),
+      inTurn([{ ...press(named('Export…')), touch: inMenu('Menu', 'Export…').touch! }, press(inExport('Save file'))], /\.png$/),
     ],
     after: key('Escape'),
   },

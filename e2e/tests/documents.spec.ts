@@ -26,7 +26,10 @@ test('a report answers questions, survives a reload and is saved with its link',
   await page.keyboard.up('Shift');
   await openReport(page);
   const dialog = page.getByRole('dialog', { name: 'Report' });
-  await dialog.getByRole('button', { name: /^Add the selected pair/ }).click();
+  await dialog.getByRole('button', { name: 'Add question' }).click();
+  await dialog.getByLabel('First event').selectOption({ index: 0 });
+  await dialog.getByLabel('Second event').selectOption({ index: 1 });
+  await expect(button(dialog, 'List events concurrent with a1')).toBeVisible();
   await dialog.getByRole('button', { name: 'Add question' }).click();
   await dialog.getByRole('textbox', { name: 'Your name' }).fill('Zoë 李 <b>');
   await page.keyboard.press('Escape');
@@ -34,11 +37,11 @@ test('a report answers questions, survives a reload and is saved with its link',
   await page.reload();
   await ready(page);
   await openReport(page);
-  await expect(dialog.getByRole('group', { name: 'Questions' }).getByRole('listitem')).toContainText(['No, they are concurrent', 'Is P1.1 → P1.2? Yes.']);
+  await expect(dialog.getByRole('group', { name: 'Questions' }).getByRole('listitem')).toContainText(['No, they are concurrent', 'Is a1 → a2? Yes.']);
   const preview = dialog.getByRole('region', { name: 'Preview' });
   await expect(preview).toContainText('Zoë 李 <b>');
   // Once in the figure and once in the table.
-  await expect(preview.getByText('P3.4', { exact: true })).toHaveCount(2);
+  await expect(preview.getByText('c3', { exact: true })).toHaveCount(2);
   const pdf = await saved(page, 'Save PDF');
   expect(pdf).toMatch(/\/URI \(http.*#lab=vector-clocks/);
   expect(pdf).toContain('/ImageMask true');
@@ -50,6 +53,12 @@ test('a report answers questions, survives a reload and is saved with its link',
   await dialog.getByRole('textbox', { name: 'Heading' }).fill('Election');
   await button(dialog, 'Move section 2 up').click();
   await expect(preview).toContainText(/1\. Election.*2\. The textbook example/s);
+  const clips = await preview.locator('clipPath').evaluateAll((all) => all.map((clip) => clip.id));
+  expect(new Set(clips).size, 'each figure has its own clip').toBe(2);
+  await button(dialog, '2. The textbook example').click();
+  await expect(preview.getByText('2. The textbook example')).toBeInViewport();
+  await dialog.getByRole('checkbox', { name: 'End each section with its link' }).uncheck();
+  await expect(preview).not.toContainText('Open the run');
 });
 
 test('a class gets a sheet each and one key from typed names, CSV or a workbook, and a wrong file loses nothing', async ({ page }) => {

@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, hash, openFile, save, start, still, text, toEnd as seekToEnd } from '../helpers.ts';
-import { button, headerCommand } from '../screen.ts';
+import { button, chooseExport, headerCommand, openMoreExportOptions } from '../screen.ts';
 
 async function toEnd(page: Page): Promise<string> {
   await seekToEnd(page);
@@ -22,8 +22,10 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
   await still(page, 'intro');
   await headerCommand(page, 'Export…');
   const dialog = page.getByRole('dialog', { name: 'Export' });
-  await expect(dialog.getByRole('button', { pressed: true })).toHaveText(['Diagram', 'PNG', 'Steps', 'Page, 170 mm', 'Automatic', 'Light', '4×']);
-  await expect(dialog.getByRole('checkbox', { name: 'Title, steps and legend' })).toBeChecked();
+  await expect(dialog.getByRole('button', { pressed: true })).toHaveText(['Diagram', 'All']);
+  await expect(dialog.locator('figcaption')).toContainText(/170 × \d+ mm/);
+  const controls = dialog.locator('a, button, input, select, summary, textarea, [tabindex]').filter({ visible: true });
+  expect(await controls.count()).toBeLessThanOrEqual(15);
   await expect(dialog.getByRole('img', { name: 'Export preview' })).toBeVisible();
   const [download] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
   expect(download.suggestedFilename()).toBe('vector-clocks-page.png');
@@ -39,8 +41,8 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
 
   await atEnd(page);
   await headerCommand(page, 'Export…');
-  for (const name of ['PNG', 'Visible part', 'As on screen', '2×']) await button(dialog, name).click();
-  await dialog.getByRole('checkbox', { name: 'Title, steps and legend' }).uncheck();
+  for (const name of ['PNG', 'Visible part', 'As on screen', '2×']) await chooseExport(dialog, name);
+  for (const name of ['Title', 'Settings', 'Sentences']) await dialog.getByRole('checkbox', { name }).uncheck();
   const [png] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
   expect(png.suggestedFilename()).toBe('textbook.png');
   const bytes = await readFile(await png.path());
@@ -66,12 +68,51 @@ test('a figure that is too tall for half a page says so, and its PDF has several
   await start(page, '#lab=raft-lock&scenario=figure-8');
   await headerCommand(page, 'Export…');
   const dialog = page.getByRole('dialog', { name: 'Export' });
-  for (const name of ['Half page', 'Down']) await button(dialog, name).click();
-  await expect(dialog.locator('figcaption')).toContainText(/The figure is \d+ mm tall, which is more than 120 mm; steps 1 to \d+ would fit/);
-  await button(dialog, 'PDF').click();
+  for (const name of ['Half page', 'Down']) await chooseExport(dialog, name);
+  await expect(dialog.locator('figcaption')).toContainText(/The figure is \d+ mm tall, which is more than 120 mm; step.* would fit/);
+  await chooseExport(dialog, 'PDF');
   const [download] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
   expect(download.suggestedFilename()).toBe('figure-8-half.pdf');
   expect((await text(download)).match(/\/MediaBox/g)?.length).toBeGreaterThan(1);
+});
+
+test('words are changed by a click in the preview, and the sentences are copied as a list', async ({ page, context }) => {
+  await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+  await start(page, '#lab=raft-lock&scenario=intro');
+  await headerCommand(page, 'Export…');
+  const dialog = page.getByRole('dialog', { name: 'Export' });
+  const picture = dialog.locator('.words');
+  const frame = (await dialog.locator('.figure-frame').boundingBox())!;
+  const box = (await picture.boundingBox())!;
+  expect(box.y + box.height, 'the whole figure is in view').toBeLessThanOrEqual(frame.y + frame.height);
+  // The title starts in the corner.
+  await picture.click({ position: { x: 0.04 * box.width, y: 0.012 * box.width } });
+  const field = dialog.locator('.phrase-editor').getByRole('textbox');
+  await expect(field).toBeFocused();
+  await page.keyboard.press('Escape');
+  await expect(field).toHaveCount(0);
+  await picture.click({ position: { x: 0.04 * box.width, y: 0.012 * box.width } });
+  await field.fill('Pemilihan <pertama>');
+  await page.keyboard.press('Enter');
+  await expect(field).toHaveCount(0);
+
+  await openMoreExportOptions(dialog);
+  await dialog.getByText('All words', { exact: true }).click();
+  const leader = dialog.getByRole('textbox', { name: 'Leader, term 1', exact: true });
+  await leader.fill('Pemimpin, periode 2');
+  await leader.press('Enter');
+  await expect(dialog.getByRole('alert')).toContainText('cannot be changed');
+  await leader.fill('Pemimpin, periode 1');
+  await leader.press('Enter');
+  await expect(dialog.getByRole('textbox', { name: 'Candidate, term 1', exact: true })).toHaveValue('Candidate, periode 1');
+
+  await button(dialog, 'Numbered list').click();
+  await expect(dialog.getByRole('status')).toContainText('Copied the sentences');
+  const html = await page.evaluate(async () => (await (await navigator.clipboard.read())[0]!.getType('text/html')).text());
+  expect(html).toMatch(/<ol.*<li.*periode 1/s);
+  await chooseExport(dialog, 'SVG');
+  const [download] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
+  expect(await text(download)).toMatch(/>Pemilihan &lt;pertama&gt;<.*>Pemimpin, periode 1<|>Pemimpin, periode 1<.*>Pemilihan &lt;pertama&gt;</s);
 });
 
 test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@phone' }, async ({ page }) => {

@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '../fixtures.ts';
 import { start } from '../helpers.ts';
+import { chooseExport } from '../screen.ts';
 
-test('a figure of the steps has movable edges, fills a slide and prints on one page', async ({ page }) => {
+test('a figure has the chosen steps, fills a slide and prints on one page', async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=leader-crash&t=0');
   const dialog = page.getByRole('dialog', { name: 'Export' });
   const open = async () => {
@@ -14,21 +15,18 @@ test('a figure of the steps has movable edges, fills a slide and prints on one p
     return readFileSync(await file.path(), 'utf8');
   };
   await open();
-  for (const name of ['SVG', 'Steps', 'Page, 170 mm']) await dialog.getByRole('button', { name, exact: true }).click();
+  for (const name of ['SVG', 'From … to']) await chooseExport(dialog, name);
+  await dialog.getByLabel('From step').selectOption({ index: 1 });
   const [title, button] = await Promise.all([dialog.getByRole('heading', { name: 'Export' }).boundingBox(), dialog.getByRole('button', { name: 'Save file' }).boundingBox()]);
   expect(title!.y, 'the form comes before its buttons').toBeLessThan(button!.y);
-  const before = await save();
-  expect(before).toContain('S1 crashes');
-  expect(before).not.toContain('client_A sends');
+  const part = await save();
+  expect(part).toContain('The heartbeats stop');
+  expect(part).not.toContain('>The leader, S1, crashes');
   await open();
-  await dialog.getByRole('slider', { name: 'Left edge' }).press('Home');
-  await expect(dialog.getByLabel('From')).toHaveValue('0');
-  const after = await save();
-  expect(after).toContain('S1 crashes');
-  expect(after).toContain('client_A sends');
+  expect(await save(), 'the next export has all steps again').toContain('>The leader, S1, crashes');
 
   await open();
-  for (const name of [/^Steps/, /^Slide,/, /^PNG/, /^1×/]) await dialog.getByRole('button', { name }).click();
+  for (const name of ['Slide, 16:9', 'PNG', '1×']) await chooseExport(dialog, name);
   const [file] = await Promise.all([page.waitForEvent('download'), dialog.getByRole('button', { name: 'Save file' }).click()]);
   const png = readFileSync(await file.path());
   expect(png.readUInt32BE(16)).toBeGreaterThanOrEqual(1920);

@@ -58,8 +58,6 @@ test('crashing the leader and saving a PNG takes at most 30 presses of Tab', asy
   await expect.poll(() => records(page, 'crash')).toHaveLength(1);
   await activate('Skip to Export');
   await activate('Export…');
-  await goTo(page.getByRole('group', { name: 'Format' }));
-  await activate('PNG', 'ArrowRight');
   const download = page.waitForEvent('download');
   await activate('Save file');
   expect((await download).suggestedFilename()).toMatch(/\.png$/);

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, isSmall, text, trace } from '../helpers.ts';
-import { chooseExport, headerCommand } from '../screen.ts';
+import { chooseExport, headerCommand, openMoreExportOptions } from '../screen.ts';
 
 function dialog(page: Page): Locator {
   return page.getByRole('dialog', { name: 'Export' });
@@ -41,7 +41,10 @@ test('a PNG has the selected resolution, and a PDF has the selected width and re
   const sizes: [number, number][] = [];
   for (const scale of ['1×', '4×']) {
     const download = await saved(page, 'PNG', 'Page, 170 mm', scale);
-    sizes.push(sizeOf(await readFile(await download.path())));
+    const png = await readFile(await download.path());
+    sizes.push(sizeOf(png));
+    const pixelsPerMetre = png.readUInt32BE(png.indexOf('pHYs') + 4);
+    expect(sizeOf(png)[0] / pixelsPerMetre).toBeCloseTo(0.17, 3);
   }
   const [one, four] = sizes as [[number, number], [number, number]];
   expect(one[0]).toBeGreaterThan(300);
@@ -70,7 +73,6 @@ test('an SVG has the selected size, colours and caption, and plays without scrip
   await atEnd(page);
   await open(page);
   await pick(page, 'SVG', 'Column, 85 mm', 'Dark');
-  await dialog(page).getByLabel('Title, steps and legend').check();
   await dialog(page).getByRole('checkbox', { name: 'Link' }).check();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
@@ -92,6 +94,7 @@ test('an SVG has the selected size, colours and caption, and plays without scrip
 
   await open(page);
   await pick(page, 'Page, 170 mm');
+  await openMoreExportOptions(dialog(page));
   await dialog(page).getByRole('checkbox', { name: 'Animated' }).check();
   const [animated] = await Promise.all([
     page.waitForEvent('download'),
@@ -121,7 +124,7 @@ test("an export can be limited to a time range or an event's causes", async ({ p
   await pick(page, 'JSON lines', 'Time range');
   const save = dialog(page).getByRole('button', { name: 'Save file' });
   await dialog(page).getByLabel('From').fill('90');
-  await dialog(page).getByLabel('to', { exact: false }).last().fill('40');
+  await dialog(page).getByLabel('To', { exact: true }).fill('40');
   await page.keyboard.press('Enter');
   await expect(save).toBeDisabled();
   await expect(dialog(page).getByRole('alert')).toHaveText('The range must end after it starts.');
@@ -168,7 +171,7 @@ test('the dialog traps focus, shows a preview and copies images and text', { tag
   await page.keyboard.press('Escape');
   await expect(dialog(page)).toHaveCount(0);
   await open(page);
-  await expect(dialog(page).getByRole('button', { name: 'Causes of the selected event' })).toBeVisible();
+  await expect(dialog(page).locator('option', { hasText: 'Causes of the selected event' })).toBeAttached();
 
   await pick(page, 'Mermaid');
   await dialog(page).getByRole('button', { name: 'Copy as text' }).click();

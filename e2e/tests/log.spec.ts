@@ -25,7 +25,7 @@ async function click(page: Page, event: number): Promise<void> {
 async function saveSvg(page: Page): Promise<Download> {
   await headerCommand(page, 'Export…');
   await expect(page.getByRole('img', { name: 'Export preview' })).toBeVisible();
-  await button(page, 'SVG').click();
+  await page.getByLabel('Format', { exact: true }).selectOption('SVG');
   const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save file').click()]);
   return download;
 }

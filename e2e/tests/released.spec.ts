@@ -41,7 +41,7 @@ test('the drafts of sheets and reports from the release still open', async ({ pa
   await expect(field(page, 'Title')).toHaveValue('Lab 1');
   await expect(field(page, 'Your name')).toHaveValue('Zoë King');
   await expect(field(page, 'Caption')).toHaveValue('Three clocks');
-  await expect(page.getByRole('group', { name: 'Questions' }).getByRole('listitem')).toContainText(['P1.1 → P1.2']);
+  await expect(page.getByRole('group', { name: 'Questions' }).getByRole('listitem')).toContainText(['a1 → a2']);
   await page.keyboard.press('Escape');
 
   await headerCommand(page, 'Exercise…');

@@ -26,8 +26,8 @@ pub(crate) use browser_history::{
 };
 pub(crate) use canvas::{fit_canvas, offscreen_canvas, size_canvas};
 pub(crate) use download::{
-    copy_png, copy_to_clipboard, download_bytes, download_pdf, download_png, download_slides,
-    download_text, fetch_files, has_glyph,
+    copy_html, copy_png, copy_to_clipboard, download_bytes, download_pdf, download_png,
+    download_slides, download_text, fetch_files, has_glyph,
 };
 pub(crate) use editor::Editor;
 pub(crate) use files::{

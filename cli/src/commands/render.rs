@@ -13,16 +13,19 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
     Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
-    FigureRequest, FigureSize, Orientation, RecordFilter, ResolvedSteps, RunFigure,
+    FigureRequest, FigureSize, OmittedTexts, Orientation, RecordFilter, ResolvedSteps, RunFigure,
     fit_story_figure, is_dense, svg,
 };
 use lightcone_engine::story::Story;
 use lightcone_engine::{Run, run};
+use lightcone_export::picture::png::with_printed_width;
 use lightcone_export::picture::source::{attach, public_source};
 use lightcone_export::picture::{Page, pdf};
 use lightcone_export::{ExportFormat, ExportSource, selected_records};
 use lightcone_figures::figure::Moment;
 use lightcone_spec::ClockLabels;
+use lightcone_trace::RecordId;
+use std::ops::Range;
 use std::path::PathBuf;
 
 /// In pixels.
@@ -55,10 +58,22 @@ enum Detail {
     All,
 }
 
+/// A text around a figure.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Text {
+    Title,
+    Settings,
+    Sentences,
+    Legend,
+}
+
+const TEXTS: [Text; 4] = [Text::Title, Text::Settings, Text::Sentences, Text::Legend];
+
 #[derive(clap::Args)]
 #[command(after_help = "\
 Examples:
   lightcone render raft-lock/leader-crash -o crash.pdf --preset page
+  lightcone render raft-lock/leader-crash -o part.png --preset half --steps 2-3 --caption
   lightcone render raft-lock/figure-8 -o logs.svg --view logs --step all
   lightcone render mesi/intro -o lecture.pdf --slides
   lightcone render vector-clocks/textbook -o - --format mmd")]
@@ -81,6 +96,10 @@ pub(crate) struct Options {
     /// Write a page for each step: a .pdf, a .gif, or numbered .png files
     #[arg(long, help_heading = "Views and slides")]
     slides: bool,
+    /// Show only these steps, such as 3-5 or 4
+    #[arg(long, value_name = "N-M", value_parser = parse_steps, help_heading = "Range")]
+    #[arg(conflicts_with_all = ["from_us", "to_us", "story_of"])]
+    steps: Option<(u32, u32)>,
     /// Start at this time
     #[arg(long = "from-ms", value_name = "MS", value_parser = millis(), help_heading = "Range")]
     from_us: Option<u64>,
@@ -115,6 +134,15 @@ pub(crate) struct Options {
     /// Add a caption with the lab, title, seed, steps and outcome
     #[arg(long, help_heading = "Appearance")]
     caption: bool,
+    /// Leave out these texts, such as title,legend
+    #[arg(
+        long,
+        value_name = "TEXTS",
+        value_delimiter = ',',
+        help_heading = "Appearance"
+    )]
+    #[arg(value_parser = one_of(["title", "settings", "sentences", "legend"], TEXTS))]
+    without: Vec<Text>,
     /// Animate an SVG or PNG for this many seconds
     #[arg(long = "play", value_name = "SECONDS", help_heading = "Appearance")]
     #[arg(value_parser = number(1, PLAY_SECONDS_MAX).map(|n| n as u32))]
@@ -130,7 +158,25 @@ pub(crate) struct Options {
     scale: Option<f32>,
 }
 
+fn parse_steps(text: &str) -> Result<(u32, u32), String> {
+    let (first, last) = text.split_once(['-', '–']).unwrap_or((text, text));
+    match (first.trim().parse(), last.trim().parse()) {
+        (Ok(first), Ok(last)) => Ok((first, last)),
+        _ => Err("expected a step's number, or the first and the last, as in 3-5".into()),
+    }
+}
+
 impl Options {
+    /// The records of `--steps`.
+    fn step_records(&self, run: &Run) -> Result<Option<Range<RecordId>>, Failure> {
+        let Some(numbers) = self.steps else {
+            return Ok(None);
+        };
+        let story = Story::of(run);
+        let records = ResolvedSteps::with_story(run, &story).records_of(run, &story, numbers);
+        records.map(Some).context("--steps")
+    }
+
     fn png_scale(&self) -> f32 {
         self.scale
             .unwrap_or(picture::default_scale(self.figure_preset()))
@@ -218,7 +264,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let bytes = match format {
         ExportFormat::Svg => svg().into_bytes(),
         ExportFormat::Png => match options.animation_seconds {
-            Some(seconds) => apng::encode(&scene, theme, seconds, options.scale.unwrap_or(1.0))?,
+            Some(seconds) => {
+                let png = apng::encode(&scene, theme, seconds, options.scale.unwrap_or(1.0))?;
+                with_printed_width(png, scene.millimetres)
+            }
             None => picture::encode_png(&scene, &svg(), options.png_scale())?,
         },
         _ => return picture::save(out, format, &scene, theme, title, source.as_deref(), svg),
@@ -239,7 +288,10 @@ fn records_text(
     if from_us >= to_us {
         return Err(input_error(INVALID_RANGE_MESSAGE));
     }
-    let ids = selected_records(run, index, from_us, to_us);
+    let mut ids = selected_records(run, index, from_us, to_us);
+    if let Some(records) = options.step_records(run)? {
+        ids.retain(|id| records.contains(id));
+    }
     let has_level = options.detail.is_some() || options.preset.is_some();
     let text = if !has_level || !format.is_sequence_diagram() {
         format.write_records(run, &ids)
@@ -260,9 +312,10 @@ fn build_view(
     orientation: Option<Orientation>,
 ) -> Result<DiagramView, Failure> {
     let detail = detail_request(run, options)?;
+    let has_steps = options.step_records(run)?.is_some();
     let has_only_order = run.scenario().setup.is_always_holding();
     let is_summary = options.detail.map_or(
-        has_only_order || options.preset.is_some() || !detail.open.is_empty(),
+        has_only_order || has_steps || options.preset.is_some() || !detail.open.is_empty(),
         |detail| detail != Detail::All,
     );
     // The timers of anysystem take seconds, and its messages milliseconds.
@@ -278,7 +331,7 @@ fn build_view(
     } else {
         Axis::Time
     });
-    let shows_steps = options.preset.is_some() || is_summary;
+    let shows_steps = options.preset.is_some() || is_summary || has_steps;
     if shows_steps {
         ResolvedSteps::with_story(run, &Story::of(run))
             .problems
@@ -286,7 +339,7 @@ fn build_view(
             .for_each(warn);
     }
     let has_range = options.from_us.is_some() || options.to_us.is_some();
-    let range = if has_range || options.preset.is_none() {
+    let range = if has_range || options.preset.is_none() && !has_steps {
         Some(requested_range(run, index, axis, options)?)
     } else {
         None
@@ -299,6 +352,7 @@ fn build_view(
     let request = FigureRequest {
         size,
         range,
+        steps: options.steps,
         may_skip: range.is_none(),
         shows_steps,
         has_caption: options.caption,
@@ -321,6 +375,9 @@ fn build_figure(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Ru
     let view = build_view(run, index, options, options.orientation)?;
     let caption = options.caption.then(|| Caption::of(run, None));
     let figure = RunFigure::new(run, index, &view, &run.frame(), caption.as_ref());
+    if figure.has_dropped_sentences() {
+        warn("the sentences do not fit on half a page, so the steps have only their numbers");
+    }
     let scene = &figure.scene;
     if is_dense(run, index, &view) {
         warn(
@@ -453,6 +510,12 @@ fn base_view(
         axis,
         folded: is_summary,
         labels: options.labels.unwrap_or(clocks),
+        omitted: OmittedTexts {
+            title: options.without.contains(&Text::Title),
+            settings: options.without.contains(&Text::Settings),
+            sentences: options.without.contains(&Text::Sentences),
+            legend: options.without.contains(&Text::Legend),
+        },
         ..view
     }
 }

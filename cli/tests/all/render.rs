@@ -471,3 +471,58 @@ fn a_wrong_view_or_step_is_answered_with_those_that_exist() {
         );
     }
 }
+
+#[test]
+fn steps_choose_a_part_and_a_png_states_its_width() {
+    let render = |more: &[&str]| {
+        let args = [
+            "render",
+            "raft-lock/leader-crash",
+            "--preset",
+            "half",
+            "-o",
+            "-",
+        ];
+        lightcone(&[&args[..], more].concat())
+    };
+    let result = stdout_json(&lightcone(&["run", "raft-lock/leader-crash"]));
+    let first_words = |step: usize| &result["steps"][step]["says"].as_str().unwrap()[..12];
+    let tex = render(&[
+        "--format",
+        "tex",
+        "--caption",
+        "--steps",
+        "2",
+        "--without",
+        "settings",
+    ]);
+    let tex = String::from_utf8_lossy(&tex.stdout);
+    assert!(
+        tex.contains(first_words(1)) && !tex.contains(first_words(0)),
+        "{tex}"
+    );
+    assert!(!tex.contains("Seed"));
+
+    let png = render(&["--format", "png", "--steps", "2-3"]).stdout;
+    let number = |at: usize| u32::from_be_bytes(*png[at..].first_chunk().unwrap());
+    assert_eq!(&png[37..41], b"pHYs");
+    let millimetres = 1_000.0 * f64::from(number(16)) / f64::from(number(41));
+    assert!((169.9..=170.0).contains(&millimetres), "{millimetres}");
+
+    for (steps, problem) in [
+        ("2-99", "there is no step 99"),
+        ("3-2", "step 3 comes after step 2"),
+    ] {
+        assert_rejected(
+            &[
+                "render",
+                "raft-lock/leader-crash",
+                "-o",
+                "x.svg",
+                "--steps",
+                steps,
+            ],
+            problem,
+        );
+    }
+}

@@ -153,6 +153,9 @@ impl DiagramView {
             paper: scale.and_then(|scale| scale.paper.clone()),
             named: Vec::new(),
             omitted: current::OmittedTexts::default(),
+            part: None,
+            remarks: Vec::new(),
+            phrase_log: None,
             width: view.width,
             height: view.height,
             from: view.from,
@@ -344,6 +347,7 @@ impl FigureRequest {
         current::FigureRequest {
             size: self.size,
             range: self.range,
+            steps: None,
             may_skip: self.may_skip,
             shows_steps: self.shows_steps,
             has_caption: self.has_caption,

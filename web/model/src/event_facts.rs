@@ -79,7 +79,12 @@ fn clock_rows(run: &Run, id: RecordId) -> Option<Vec<(String, String)>> {
 }
 
 /// Names events process by process. `events` are in the order of the trace.
-fn list_events(run: &Run, index: &DiagramIndex, events: &[RecordId], selected: RecordId) -> String {
+pub(crate) fn list_events(
+    run: &Run,
+    index: &DiagramIndex,
+    events: &[RecordId],
+    selected: RecordId,
+) -> String {
     let omitted = events.len().saturating_sub(LISTED_MAX);
     let first = events
         .partition_point(|&id| id < selected)

@@ -1,30 +1,35 @@
 //! Export options and commands, and the picture or records that they select from a session.
 
 mod figures;
+mod marks;
 mod records;
 #[cfg(test)]
 mod tests;
 
 pub use figures::{ViewChoice, ViewMoment, exportable_views, lay_out_deck, lay_out_view};
+pub use marks::has_marks;
 pub use records::RecordSelection;
 
-use crate::session::{Session, completed_run, run_at_latest_record};
+use crate::session::{Session, StoryStep, completed_run, run_at_latest_record};
 use crate::share_link;
 use lightcone_base::format::capitalised;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
-    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
-    FigureRequest, FigureSize, Orientation, RecordFilter, RunFigure, axis_range, figure_view,
-    fit_story_figure, svg, visible_records,
+    Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, OmittedTexts, Orientation, Phrase, PhraseLog, RecordFilter, ResolvedSteps,
+    RunFigure, axis_range, figure_view, fit_story_figure, svg, visible_records,
 };
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_export::picture::source::{attach_to_svg, without_speaker_notes};
 use lightcone_export::picture::{tex, text_warning, typst};
 use lightcone_export::{ExportFormat, ExportSource};
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
+use lightcone_scenario::Replacements;
 use lightcone_trace::RecordId;
+use marks::{with_marks, without_marks};
 
 /// Formats of the one-click exports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,8 +48,10 @@ pub enum ExportRange {
     Visible,
     /// The scenario's steps and its violation, with as much context as fits.
     Highlights,
-    /// The same, between edges that the user has moved.
-    TrimmedHighlights,
+    /// The step that the cursor has reached.
+    CurrentStep,
+    /// From one step to another.
+    Steps,
     /// Everything simulated so far.
     WholeRun,
     /// A time range, inclusive.
@@ -53,14 +60,36 @@ pub enum ExportRange {
     CausalPast,
 }
 
+impl ExportRange {
+    /// Whether it is given in steps, and so is drawn as their story.
+    pub fn is_of_steps(self) -> bool {
+        matches!(
+            self,
+            ExportRange::Highlights | ExportRange::CurrentStep | ExportRange::Steps
+        )
+    }
+}
+
+/// The steps that a figure numbers. An author can keep some out of it.
+pub fn figure_steps(s: &Session) -> impl Iterator<Item = &StoryStep> {
+    s.story.steps().iter().filter(|step| step.event.step.figure)
+}
+
+/// The number of the last of those that the cursor has reached, or else of the first.
+pub fn current_step(s: &Session) -> Option<u32> {
+    figure_steps(s).next()?;
+    let reached = figure_steps(s).filter(|step| step.event.id < s.run().position());
+    Some(reached.count().max(1) as u32)
+}
+
 /// The export options.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ExportOptions {
     pub format: ExportFormat,
     pub range: ExportRange,
-    /// The range for [`ExportRange::TimeRange`] and [`ExportRange::TrimmedHighlights`].
+    /// The range for [`ExportRange::TimeRange`].
     pub range_us: (u64, u64),
-    /// The same for a log, whose time is its steps.
+    /// The first and the last number for [`ExportRange::Steps`].
     pub steps: (u32, u32),
     /// `None` uses the size on screen.
     pub size: Option<FigurePreset>,
@@ -71,16 +100,16 @@ pub struct ExportOptions {
     pub theme: Theme,
     /// PNG pixels per picture unit, from 1 to 4.
     pub scale: u8,
-    /// Adds the legend, title, seed and steps below the picture.
-    pub caption: bool,
+    /// A view, a log or a history has only a title.
+    pub omitted: OmittedTexts,
+    /// Shows the selected events and the cut.
+    pub marks: bool,
     /// Adds the run's link to the caption.
     pub link: bool,
     /// Animates an SVG.
     pub animated: bool,
     /// Keeps the speaker notes in the scenario that an SVG file contains.
     pub speaker_notes: bool,
-    /// A bit for each step that is open in an overview.
-    pub open_steps: u64,
 }
 
 impl ExportOptions {
@@ -96,11 +125,11 @@ impl ExportOptions {
             orientation: None,
             theme,
             scale: 2,
-            caption: false,
+            omitted: OmittedTexts::CAPTION,
+            marks: true,
             link: false,
             animated: false,
             speaker_notes: false,
-            open_steps: 0,
         }
     }
 
@@ -111,7 +140,7 @@ impl ExportOptions {
             range: ExportRange::Highlights,
             size: Some(FigurePreset::Page),
             scale: 4,
-            caption: true,
+            omitted: OmittedTexts::default(),
             ..ExportOptions::new(Theme::Light)
         }
     }
@@ -152,36 +181,23 @@ impl ExportOptions {
         })
     }
 
-    pub fn is_highlights(&self) -> bool {
-        matches!(
-            self.range,
-            ExportRange::Highlights | ExportRange::TrimmedHighlights
-        )
-    }
-
-    /// Whether [`Self::range_us`] applies.
-    pub fn has_time_range(&self) -> bool {
-        matches!(
-            self.range,
-            ExportRange::TimeRange | ExportRange::TrimmedHighlights
-        )
-    }
-
     pub fn is_range_reversed(&self) -> bool {
-        self.has_time_range() && self.range_us.0 >= self.range_us.1
+        self.range == ExportRange::TimeRange && self.range_us.0 >= self.range_us.1
     }
 
-    /// The options after the user has moved an edge.
-    pub fn with_time_range(self, range_us: (u64, u64)) -> ExportOptions {
-        ExportOptions {
-            range: if self.is_highlights() {
-                ExportRange::TrimmedHighlights
-            } else {
-                ExportRange::TimeRange
-            },
-            range_us,
-            ..self
+    /// The numbers of the first and the last step, if only some are exported.
+    pub(crate) fn chosen_steps(&self, s: &Session) -> Option<(u32, u32)> {
+        match self.range {
+            ExportRange::CurrentStep => current_step(s).map(|number| (number, number)),
+            ExportRange::Steps => Some(self.known_steps(s)),
+            _ => None,
         }
+    }
+
+    /// [`Self::steps`], as far as the run has them. Its story may change while the dialog is open.
+    pub fn known_steps(&self, s: &Session) -> (u32, u32) {
+        let count = figure_steps(s).count() as u32;
+        (self.steps.0.min(count), self.steps.1.min(count))
     }
 
     pub fn is_picture(&self) -> bool {
@@ -208,6 +224,15 @@ pub enum Destination {
     ClipboardText,
 }
 
+/// How the sentences of a figure are copied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SentenceFormat {
+    /// A numbered list for a word processor.
+    List,
+    Markdown,
+    Latex,
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub enum ExportCommand {
     Open,
@@ -217,6 +242,9 @@ pub enum ExportCommand {
     Save(ExportOptions),
     CopyPicture(ExportOptions),
     CopyText(ExportOptions),
+    /// These two leave the dialog open, since the picture is still to be saved.
+    CopySentences(ExportOptions, SentenceFormat),
+    SetReplacements(Replacements),
     View(ExportOptions, ViewChoice, Destination),
     /// Exports the log or history that the dialog was opened for.
     File(ExportOptions, Destination),
@@ -240,10 +268,8 @@ const SLIDE_WIDTH_PX: f64 = 1_920.0;
 
 pub struct ExportPicture {
     pub figure: RunFigure,
-    /// The times at its edges.
-    pub range_us: (u64, u64),
-    /// How many steps can be opened. 0 unless it is an overview that is fitted to the export.
-    pub closable_steps: u32,
+    /// The texts that the user can change.
+    pub phrases: Vec<Phrase>,
     source: ExportedRun,
 }
 
@@ -258,7 +284,10 @@ impl ExportedRun {
         let run = match range {
             ExportRange::Visible => None,
             // These must not depend on how far the user has played.
-            ExportRange::Highlights | ExportRange::TrimmedHighlights | ExportRange::TimeRange => {
+            ExportRange::Highlights
+            | ExportRange::CurrentStep
+            | ExportRange::Steps
+            | ExportRange::TimeRange => {
                 let mut run = completed_run(s.run());
                 run.extend(s.run().now_us());
                 Some(run)
@@ -298,45 +327,44 @@ pub fn lay_out_picture(
 ) -> ExportPicture {
     let source = ExportedRun::new(s, options.range);
     let (run, index) = source.run_and_index(s);
-    let view = match (options.size, options.range) {
-        (None, ExportRange::Visible) => visible_view(s, screen_size),
+    let mut view = match (options.size, options.range) {
+        (None, ExportRange::Visible) => {
+            let view = visible_view(s, screen_size);
+            if options.marks {
+                view
+            } else {
+                without_marks(view)
+            }
+        }
         _ => fitted_view(s, run, index, options, screen_size),
     };
-    let time = |units: f64| {
-        let scaled = view
-            .scale
-            .as_ref()
-            .filter(|_| view.axis == Axis::Story)
-            .map(|scale| scale.time_at(scale.px(units)));
-        scaled
-            .unwrap_or_else(|| index.us_at(view.axis, run.trace(), units))
-            .clamp(0.0, s.end_us()) as u64
-    };
-    let range_us = if options.has_time_range() {
-        options.range_us
-    } else {
-        (time(view.from), time(view.to))
-    };
-    let is_fitted = (options.size, options.range) != (None, ExportRange::Visible);
-    let closable_steps = if view.is_overview() && is_fitted {
-        u64::BITS.min(view.excerpt.events.len() as u32)
-    } else {
-        0
-    };
-    let caption = options
-        .caption
-        .then(|| Caption::of(run, link.filter(|_| options.link)));
+    let log = PhraseLog::default();
+    view.phrase_log = Some(log.clone());
+    view.omitted = options.omitted;
+
+    let mut caption = None;
+    if has_caption(options) {
+        caption = Some(Caption::of(run, if options.link { link } else { None }));
+    }
+    let figure = RunFigure::new(run, index, &view, &run.frame(), caption.as_ref());
     ExportPicture {
-        figure: RunFigure::new(run, index, &view, &run.frame(), caption.as_ref()),
-        range_us,
-        closable_steps,
+        phrases: log.locate(&figure.scene),
+        figure,
         source,
     }
+}
+
+fn has_caption(options: &ExportOptions) -> bool {
+    options.link || !options.omitted.omits_caption()
 }
 
 impl ExportPicture {
     /// Says what becomes of a figure that is too tall for its page.
     pub fn overflow_notice(&self, format: ExportFormat) -> Option<String> {
+        if self.figure.has_dropped_sentences() {
+            let text = "The sentences do not fit. Choose fewer steps, or copy them under More.";
+            return Some(text.into());
+        }
         let overflow = self.figure.overflow()?;
         Some(match format {
             ExportFormat::Pdf => format!("The PDF has {} pages.", self.figure.pages().len()),
@@ -415,10 +443,11 @@ fn exported_axis_range(
     match options.range {
         ExportRange::Visible => Some(s.viewport.window()),
         ExportRange::WholeRun => Some((0.0, s.end_units())),
-        ExportRange::TimeRange | ExportRange::TrimmedHighlights => {
-            Some(axis_range(run, index, s.viewport.axis(), from_us, to_us))
-        }
-        ExportRange::CausalPast | ExportRange::Highlights => None,
+        ExportRange::TimeRange => Some(axis_range(run, index, s.viewport.axis(), from_us, to_us)),
+        ExportRange::CausalPast
+        | ExportRange::Highlights
+        | ExportRange::CurrentStep
+        | ExportRange::Steps => None,
     }
 }
 
@@ -433,23 +462,21 @@ fn fitted_view(
     let mut base = DiagramView {
         now_us: None,
         seen_us: None,
-        focus: None,
+        omitted: options.omitted,
         ..s.unframed_view(screen_size.0, screen_size.1)
     };
-    if options.size.is_some() {
-        (base.chosen, base.ringed) = ([None; 2], Vec::new());
-    }
-    // The cut refers to the whole run on screen.
     if options.size.is_some() || index.filter().is_some() {
-        (base.cut, base.orientation) = (None, Orientation::Right);
+        base.orientation = Orientation::Right;
     }
     let size = options
         .size
         .map_or(FigureSize::FixedWidth, FigureSize::Preset);
+    let is_story = options.range.is_of_steps();
     let story = FigureRequest::story(size, exported_axis_range(s, run, index, options));
     let request = FigureRequest {
-        may_skip: options.is_highlights(),
-        has_caption: options.caption,
+        steps: options.chosen_steps(s),
+        may_skip: is_story,
+        has_caption: has_caption(options),
         orientation: options.orientation,
         height_max_mm: match options.is_half_page {
             true => FigureRequest::HALF_PAGE_HEIGHT_MM,
@@ -458,28 +485,27 @@ fn fitted_view(
         ..story
     };
     let level = match s.effective_detail() {
-        _ if s.viewport.is_overview() && !options.is_highlights() && index.filter().is_none() => {
+        _ if s.viewport.is_overview() && !is_story && index.filter().is_none() => {
             DetailLevel::Overview
         }
-        level if options.is_highlights() => level,
+        level if is_story => level,
         _ => DetailLevel::Summary,
     };
-    let fit = |open| {
-        fit_story_figure(
-            run,
-            index,
-            base.clone(),
-            request,
-            &DetailRequest::new(level, open),
-        )
-    };
-    let mut view = fit(Vec::new());
-    if view.is_overview() && options.open_steps != 0 {
-        let open = (0..u64::BITS)
-            .zip(&view.excerpt.events)
-            .filter(|(bit, _)| options.open_steps >> bit & 1 == 1);
-        view = fit(open.map(|(_, event)| event.id).collect());
+    let detail = DetailRequest::new(level, Vec::new());
+    let fit = |base| fit_story_figure(run, index, base, request, &detail);
+
+    let mut marked = None;
+    if options.marks && has_marks(s) {
+        marked = Some(fit(with_marks(s, run, index, base.clone())));
     }
+    // The caption must not speak of an event that lies outside the figure.
+    let has_its_events = |view: &DiagramView| {
+        let (first, end) = visible_records(run.trace(), index, view);
+        view.named.iter().all(|id| (first..end).contains(id))
+    };
+    let mut view = marked
+        .filter(has_its_events)
+        .unwrap_or_else(|| fit(without_marks(base)));
     view.excerpt
         .events
         .retain(|event| event.id < run.position());
@@ -525,9 +551,13 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
             first..end
         }
         ExportRange::WholeRun => 0..trace.len(),
-        ExportRange::TimeRange | ExportRange::TrimmedHighlights => {
-            trace.first_at(from_us)..trace.count_until(to_us)
+        ExportRange::CurrentStep | ExportRange::Steps => {
+            let story = Story::of(run);
+            let steps = ResolvedSteps::with_story(run, &story);
+            let numbers = options.chosen_steps(s).unwrap_or_default();
+            steps.records_of(run, &story, numbers).unwrap_or_default()
         }
+        ExportRange::TimeRange => trace.first_at(from_us)..trace.count_until(to_us),
         ExportRange::CausalPast => {
             selection.past_of = selected_events(s);
             0..trace.len()

@@ -214,6 +214,8 @@ pub trait Platform {
     fn download_slides(&self, deck: DeckFile, on_error: Callback<String>);
     /// `on_done` gets whether it worked.
     fn copy_to_clipboard(&self, text: &str, on_done: Callback<bool>);
+    /// `text` is for programs that take no HTML.
+    fn copy_html(&self, html: &str, text: &str, on_done: Callback<bool>);
     fn copy_png(&self, image: PngImage<'_>, on_done: Callback<bool>);
 
     // Workers. Starting one gives `None` if the browser has none.

@@ -29,6 +29,8 @@ pub struct Draft {
     pub title: String,
     pub name: String,
     pub sections: Vec<Section>,
+    #[serde(default)]
+    pub omits_links: bool,
 }
 
 /// A change to the report, or to its selected section.
@@ -36,6 +38,7 @@ pub struct Draft {
 pub enum ReportEdit {
     Title(String),
     Name(String),
+    OmitLinks(bool),
     Select(usize),
     /// Swaps a section with the next one.
     MoveDown(usize),
@@ -145,6 +148,7 @@ impl ReportEditor {
         match (edit, sections.get_mut(self.selected)) {
             (ReportEdit::Title(title), _) => self.draft.title = title,
             (ReportEdit::Name(name), _) => self.draft.name = name,
+            (ReportEdit::OmitLinks(omits), _) => self.draft.omits_links = omits,
             (ReportEdit::Select(index), _) => self.selected = index,
             (ReportEdit::MoveDown(index), _) if index + 1 < count => {
                 sections.swap(index, index + 1);
@@ -211,6 +215,8 @@ impl ReportEditor {
             result.map_err(|error| format!("Section {number} cannot be shown. {error}"))
         });
         let sections = sections.collect::<Result<_, _>>()?;
-        Ok(CombinedReport::new(&draft.title, &draft.name, sections))
+        let mut report = CombinedReport::new(&draft.title, &draft.name, sections);
+        report.has_links = !draft.omits_links;
+        Ok(report)
     }
 }

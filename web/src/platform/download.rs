@@ -8,6 +8,7 @@ pub(crate) use slides::download_slides;
 
 use super::window::{document, window};
 use js_sys::{Array, Object, Promise, Reflect, Uint8Array};
+use lightcone_export::picture::png::with_printed_width;
 use lightcone_export::picture::source::attach;
 use lightcone_model::platform::{Callback, FigureFile};
 use lightcone_split::split_point;
@@ -17,11 +18,15 @@ use web_sys::{
     Blob, BlobPropertyBag, ClipboardItem, HtmlAnchorElement, HtmlCanvasElement, Response,
 };
 
-pub(crate) fn download_bytes(bytes: &[u8], name: &str, mime_type: &str) {
+fn blob_of(bytes: &[u8], mime_type: &str) -> Option<Blob> {
     let options = BlobPropertyBag::new();
     options.set_type(mime_type);
     let parts = Array::of1(&Uint8Array::from(bytes));
-    if let Ok(blob) = Blob::new_with_u8_array_sequence_and_options(&parts, &options) {
+    Blob::new_with_u8_array_sequence_and_options(&parts, &options).ok()
+}
+
+pub(crate) fn download_bytes(bytes: &[u8], name: &str, mime_type: &str) {
+    if let Some(blob) = blob_of(bytes, mime_type) {
         download_blob(&blob, name);
     }
 }
@@ -33,10 +38,15 @@ fn download_figure(bytes: Vec<u8>, file: &FigureFile, mime_type: &str) {
 
 /// Downloads a canvas as a PNG. That fails, for example, if it is too large.
 #[split_point("tools")]
-pub(crate) fn download_png(canvas: HtmlCanvasElement, file: FigureFile, on_error: Callback<()>) {
+pub(crate) fn download_png(
+    canvas: HtmlCanvasElement,
+    millimetres: Option<f32>,
+    file: FigureFile,
+    on_error: Callback<()>,
+) {
     spawn_local(async move {
         match png_bytes(&canvas).await {
-            Some(png) => download_figure(png, &file, "image/png"),
+            Some(png) => download_figure(with_printed_width(png, millimetres), &file, "image/png"),
             None => on_error(()),
         }
     });
@@ -52,7 +62,23 @@ async fn png_bytes(canvas: &HtmlCanvasElement) -> Option<Vec<u8>> {
 /// Copies a canvas as a PNG. `on_done` gets whether that worked.
 pub(crate) fn copy_png(canvas: &HtmlCanvasElement, on_done: impl FnOnce(bool) + 'static) {
     // Write a promise now: browsers allow clipboard access only right after a click.
-    let pending_write = write_png_to_clipboard(png_blob_promise(canvas));
+    let pending_write = write_to_clipboard(&[("image/png", png_blob_promise(canvas))]);
+    report_write(pending_write, on_done);
+}
+
+/// Copies HTML, with `text` for programs that take none.
+pub(crate) fn copy_html(html: &str, text: &str, on_done: impl FnOnce(bool) + 'static) {
+    let entries = [("text/html", html), ("text/plain", text)].map(|(media_type, content)| {
+        let promise = match blob_of(content.as_bytes(), media_type) {
+            Some(blob) => Promise::resolve(&JsValue::from(blob)),
+            None => Promise::reject(&JsValue::NULL),
+        };
+        (media_type, promise)
+    });
+    report_write(write_to_clipboard(&entries), on_done);
+}
+
+fn report_write(pending_write: Option<Promise>, on_done: impl FnOnce(bool) + 'static) {
     spawn_local(async move {
         let succeeded = match pending_write {
             Some(pending_write) => JsFuture::from(pending_write).await.is_ok(),
@@ -62,14 +88,17 @@ pub(crate) fn copy_png(canvas: &HtmlCanvasElement, on_done: impl FnOnce(bool) + 
     });
 }
 
-fn write_png_to_clipboard(png: Promise) -> Option<Promise> {
+/// Each entry is a media type and the promise of a blob.
+fn write_to_clipboard(entries: &[(&str, Promise)]) -> Option<Promise> {
     let clipboard = clipboard()?;
     // Some browsers support only text.
     if !Reflect::has(&window(), &"ClipboardItem".into()).unwrap_or(false) {
         return None;
     }
     let record = Object::new();
-    Reflect::set(&record, &"image/png".into(), &png).ok()?;
+    for (media_type, blob) in entries {
+        Reflect::set(&record, &(*media_type).into(), blob).ok()?;
+    }
     let item = ClipboardItem::new_with_record_from_str_to_blob_promise(&record).ok()?;
     Some(clipboard.write(&Array::of1(&item)))
 }

@@ -9,13 +9,14 @@ pub(crate) use report::ReportDialog;
 pub(crate) use sheet::SheetDialog;
 
 use crate::ui::controls::{event_value, manual_link, select_option, selected_index, use_modal};
-use lightcone_diagram::svg::write_plain;
+use lightcone_diagram::svg::{with_unique_ids, write_plain};
 use lightcone_diagram::theme::Theme;
 use lightcone_export::picture;
 use lightcone_model::command::Command;
 use lightcone_model::documents::ExerciseId;
 use lightcone_model::page::Page;
 use lightcone_split::split_point;
+use web_sys::Element;
 use yew::prelude::*;
 
 /// Typing must pause this long before the preview is updated.
@@ -31,6 +32,9 @@ struct DocumentEditorProps {
     /// The form.
     children: Html,
     preview: Html,
+    /// Where to scroll the preview to, as a share of its height. A new number repeats a request.
+    #[prop_or_default]
+    scroll_request: (u32, f32),
     buttons: Html,
     error: Option<String>,
     on_close: Callback<()>,
@@ -40,6 +44,15 @@ struct DocumentEditorProps {
 #[component]
 fn DocumentEditor(props: &DocumentEditorProps) -> Html {
     let dialog_ref = use_modal();
+    let pages_ref = use_node_ref();
+    use_effect_with(
+        (pages_ref.clone(), props.scroll_request),
+        |(pages_ref, (_, share))| {
+            if let Some(pages) = pages_ref.cast::<Element>() {
+                pages.set_scroll_top((share * pages.scroll_height() as f32) as i32);
+            }
+        },
+    );
     html! {
         <dialog
             class="dialog document"
@@ -55,7 +68,7 @@ fn DocumentEditor(props: &DocumentEditorProps) -> Html {
             </div>
             <div class="document-body">
                 <div class="document-form">{ props.children.clone() }</div>
-                <section class="document-pages" aria-label="Preview" tabindex="0">
+                <section class="document-pages" aria-label="Preview" tabindex="0" ref={pages_ref}>
                     { props.preview.clone() }
                 </section>
             </div>
@@ -72,10 +85,10 @@ fn DocumentEditor(props: &DocumentEditorProps) -> Html {
 
 fn render_preview(pages: &[picture::Page], theme: Theme) -> Html {
     // The SVG writer escapes all text.
-    let pages = pages
-        .iter()
-        .zip(1..)
-        .map(|(page, number)| write_plain(&page.scene, theme, &format!("Page {number}")));
+    let pages = pages.iter().zip(1..).map(|(page, number)| {
+        let svg = write_plain(&page.scene, theme, &format!("Page {number}"));
+        with_unique_ids(&svg, number)
+    });
     Html::from_html_unchecked(pages.collect::<String>().into())
 }
 

@@ -9,7 +9,7 @@ use crate::testing::worker::Outcome;
 use crate::testing::{
     Verdict, failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem,
 };
-use lightcone_diagram::svg::escape;
+use lightcone_diagram::svg::{escape, with_unique_ids};
 use lightcone_grading::TestResult;
 use lightcone_guides::link_packing::run_link::percent_encode;
 use std::collections::BTreeSet;
@@ -137,11 +137,4 @@ impl FeedbackFolder {
         }
         html + "</section>\n"
     }
-}
-
-/// The figures of one document share their ids, so each would be clipped to the first one's plot. Users' text is not
-/// affected, because its quotes are escaped.
-fn with_unique_ids(svg: &str, number: usize) -> String {
-    svg.replace(" id=\"", &format!(" id=\"f{number}-"))
-        .replace("=\"url(#", &format!("=\"url(#f{number}-"))
 }

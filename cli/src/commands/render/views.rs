@@ -59,6 +59,8 @@ pub(super) fn write_chart(experiment: &Experiment, options: &Options) -> Result<
 
 fn reject_diagram_options(options: &Options, mode: &str) -> Result<(), Failure> {
     let given = [
+        ("--steps", options.steps.is_some()),
+        ("--without", !options.without.is_empty()),
         ("--from-ms", options.from_us.is_some()),
         ("--to-ms", options.to_us.is_some()),
         ("--story-of", options.story_of.is_some()),

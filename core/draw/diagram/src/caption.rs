@@ -5,6 +5,8 @@ use crate::scene::{Point, Scene, SceneItem, Shape};
 use crate::theme::ColourRole;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
+use lightcone_trace::RecordId;
+use std::ops::Range;
 
 const TITLE_FONT: Font = Font::PLAIN.sized(13.5).bold();
 const LINE_HEIGHT: f32 = 16.0;
@@ -27,13 +29,62 @@ pub struct OmittedTexts {
     pub legend: bool,
 }
 
+impl OmittedTexts {
+    /// Everything but the legend.
+    pub const CAPTION: OmittedTexts = OmittedTexts {
+        title: true,
+        settings: true,
+        sentences: true,
+        legend: false,
+    };
+
+    pub fn omits_caption(self) -> bool {
+        self.title && self.settings && self.sentences
+    }
+}
+
+/// The caption of a finished figure in the user's words, with what the picture leaves out.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FigureText {
+    pub title: String,
+    pub settings: String,
+    pub steps: Vec<String>,
+    /// The closing sentence, and those about what the user has marked.
+    pub closing: Vec<String>,
+}
+
+/// What a figure says of a part of its run, in the place of the run's title and closing sentence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PartText {
+    pub(crate) caption: Caption,
+    pub(crate) outcome: String,
+}
+
+impl PartText {
+    /// `None` if the records have the whole story.
+    pub(crate) fn of(run: &Run, story: &Story, records: &Range<RecordId>) -> Option<PartText> {
+        let mut steps = story.steps.iter();
+        if steps.all(|step| records.contains(&step.first) && records.contains(&step.told_until)) {
+            return None;
+        }
+        let part = Story::of_part(run, records.clone());
+        Some(PartText {
+            caption: Caption::of_story(run, &part, None),
+            outcome: part.outcome,
+        })
+    }
+}
+
 /// What stands above a figure.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Caption {
     pub title: String,
-    /// The lab, what was run if it is unusual, the seed and an optional link.
+    /// The lab, what was run if it is unusual, and the seed.
     pub settings: String,
+    pub link: Option<String>,
 }
 
 impl Caption {
@@ -44,8 +95,8 @@ impl Caption {
     /// A caption without a title.
     pub fn plain(text: &str) -> Caption {
         Caption {
-            title: String::new(),
             settings: text.into(),
+            ..Caption::default()
         }
     }
 
@@ -65,10 +116,10 @@ impl Caption {
                 sentence.push('.');
             }
         }
-        sentences.extend(link.map(String::from));
         Caption {
             title,
             settings: sentences.join(" "),
+            link: link.map(String::from),
         }
     }
 
@@ -93,6 +144,9 @@ impl Caption {
                 Font::MUTED.wrap(settings, width),
                 Font::MUTED,
             );
+        }
+        if let Some(link) = &self.link {
+            add_lines(scene, MARGIN, Font::MUTED.wrap(link, width), Font::MUTED);
         }
         scene.height += 2.0 * PARAGRAPH_GAP;
     }

@@ -2,6 +2,7 @@
 //! process one mark.
 
 mod clocks;
+mod marking;
 mod notes;
 mod partitions;
 
@@ -14,6 +15,7 @@ use crate::index::{
 };
 use crate::lanes::Lanes;
 use crate::overview::OverviewPlan;
+use crate::words::Words;
 use crate::{DiagramIndex, DiagramView, LINK_LAYER};
 use lightcone_base::format::shorten;
 use lightcone_engine::Run;
@@ -79,6 +81,9 @@ pub(crate) struct Content<'a> {
     pub(crate) index: &'a DiagramIndex,
     pub(crate) view: &'a DiagramView,
     plan: Option<&'a OverviewPlan>,
+    pub(crate) words: Words,
+    /// The event whose past and future are shown.
+    pub(crate) focus: Option<RecordId>,
     pub(crate) lanes: Lanes,
     pub(crate) records: Range<RecordId>,
     /// In the order of the trace.
@@ -136,6 +141,10 @@ impl<'a> Content<'a> {
             index,
             view,
             plan,
+            words: Words::of(run, view),
+            focus: view
+                .focus
+                .filter(|&id| id < trace.len() && trace.record(id).stamp != NONE),
             lanes,
             records,
             marks: Vec::new(),
@@ -150,6 +159,15 @@ impl<'a> Content<'a> {
         if !content.is_dense {
             content.select_arrows();
             clocks::add_clocks(run, index, view, &mut content.marks);
+            for mark in &mut content.marks {
+                let texts = [
+                    &mut mark.chip,
+                    &mut mark.note,
+                    &mut mark.callout,
+                    &mut mark.column,
+                ];
+                content.words.reword(texts.into_iter().flatten());
+            }
         }
         content
     }

@@ -1,13 +1,14 @@
 //! A run's diagram with its caption, as one picture or as pages.
 
-use crate::caption::{Caption, add_paragraph, add_steps};
+use crate::caption::{Caption, FigureText, add_paragraph, add_steps};
 use crate::defects::{Defects, footprint_of};
-use crate::legend::add_footer;
+use crate::legend::add_footer_of_view;
 use crate::overview::losses::explaining_losses;
 use crate::paper::VerticalLayout;
 use crate::scene::{Rect, Scene, SceneItem};
 use crate::sources::run::{lay_out_along_axis, visible_records};
-use crate::{DiagramIndex, DiagramView, FigurePreset};
+use crate::words::Words;
+use crate::{DiagramIndex, DiagramView, FigurePreset, Highlights};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::frame::Frame;
@@ -22,14 +23,21 @@ const BOTTOM_MARGIN: f32 = 3.0;
 const PAGE_FILL_MIN: f32 = 0.55;
 /// A shape of at most this height is a mark or a word, which a page must not cut.
 const SMALL_SHAPE_PX: f32 = 30.0;
+/// How far a break may move from the edge of a step, to pass a word that lies on it.
+const NUDGES: [f32; 7] = [0.0, 4.0, -4.0, 8.0, -8.0, 14.0, -14.0];
 
 /// A finished figure.
 #[derive(Clone, Debug)]
 pub struct RunFigure {
     pub scene: Scene,
+    /// Empty if the figure has no caption.
+    pub text: FigureText,
     height_max_mm: Option<f32>,
+    has_dropped_sentences: bool,
     /// Where a page may end, from the top.
     breaks: Vec<f32>,
+    /// Only the closing sentence and the legend lie below this.
+    steps_end: f32,
     /// If the steps are rows: the strip with the lanes' names, and the lower edge of each row.
     names: Option<Range<f32>>,
     row_ends: Vec<f32>,
@@ -59,22 +67,32 @@ impl RunFigure {
             width: view.width,
             ..Scene::default()
         };
+        let mut text = FigureText::default();
         if let Some(caption) = caption {
-            caption.add_to(&mut heading, view.omitted);
+            text = figure_text(run, index, &view, &story, caption);
+            let worded = Caption {
+                title: text.title.clone(),
+                settings: text.settings.clone(),
+                link: caption.link.clone(),
+            };
+            worded.add_to(&mut heading, view.omitted);
         }
+        let mut below = TextBelow::of(&text, &view);
         let mut figure = RunFigure {
             scene: Scene::default(),
+            text,
             height_max_mm: view.paper.as_ref().map(|paper| paper.height_max_mm),
+            has_dropped_sentences: view
+                .paper
+                .as_ref()
+                .is_some_and(|paper| paper.omits_sentences),
             breaks: Vec::new(),
+            steps_end: f32::MAX,
             names: None,
             row_ends: Vec::new(),
             heights_by_step: Vec::new(),
             told: told_records(run, index, &view, &story),
         };
-        let mut below = TextBelow::default();
-        if caption.is_some() {
-            below = TextBelow::of(run, index, &view, &story);
-        }
 
         if let Some(paper) = view.step_rows() {
             let layout = VerticalLayout::new(run, index, &view, paper, caption.is_some());
@@ -89,17 +107,17 @@ impl RunFigure {
                 .row_ends
                 .extend(body.row_edges[1..].iter().map(|y| y + heading.height));
             figure.add_heading(heading);
-            figure.add_text_below_rows(&below);
+            figure.add_text_below_rows(run, &view, &below);
         } else {
             figure.lay_out_along_axis(run, index, view.clone(), frame, heading, &below);
         }
         figure
     }
 
-    fn add_text_below_rows(&mut self, below: &TextBelow) {
+    fn add_text_below_rows(&mut self, run: &Run, view: &DiagramView, below: &TextBelow) {
         let rows_end = self.scene.height;
         let edges = below.add_to(&mut self.scene, 1);
-        add_footer(&mut self.scene);
+        add_footer_of_view(&mut self.scene, run, view);
 
         let text_end = edges.last().copied().unwrap_or(0.0);
         for (row, row_end) in self.row_ends.iter().enumerate() {
@@ -109,7 +127,7 @@ impl RunFigure {
         }
         self.breaks = [self.row_ends.clone(), edges].concat();
         // The legend does not get a page of its own.
-        self.breaks.pop();
+        self.steps_end = self.breaks.pop().unwrap_or(f32::MAX);
     }
 
     fn lay_out_along_axis(
@@ -137,7 +155,7 @@ impl RunFigure {
         }
         self.scene = lay_out_along_axis(run, index, &view, frame);
         if heading.height > 0.0 {
-            add_footer(&mut self.scene);
+            add_footer_of_view(&mut self.scene, run, &view);
         }
         self.add_heading(heading);
         if let Some(clip) = self.scene.clip {
@@ -166,6 +184,11 @@ impl RunFigure {
     fn exceeded_height(&self) -> Option<f32> {
         let height = self.height_max_mm? * self.scene.width / self.scene.millimetres?;
         (self.scene.height > height + 0.01).then_some(height)
+    }
+
+    /// Whether the steps have only their numbers, because their sentences did not fit.
+    pub fn has_dropped_sentences(&self) -> bool {
+        self.has_dropped_sentences
     }
 
     pub fn fits_page(&self) -> bool {
@@ -228,37 +251,38 @@ impl RunFigure {
         pages
     }
 
-    /// The last break that fits and cuts no mark or word. Without one, the last break that fits,
-    /// or the end of the room.
+    /// The last break that fits and cuts no mark or word. Without one, any place that cuts nothing,
+    /// or else the end of the room.
     fn end_of_page(&self, extents: &[Rect], start: f32, room: f32) -> f32 {
         if self.scene.height <= start + room {
             return self.scene.height;
         }
         let cuts_nothing = |y: &f32| {
             let is_cut = |rect: &Rect| rect.y + 1.0 < *y && *y < rect.bottom() - 1.0;
-            let is_small =
-                |rect: &&Rect| rect.h <= SMALL_SHAPE_PX && rect.w <= self.scene.width / 2.0;
-            !extents.iter().filter(is_small).any(is_cut)
+            !extents
+                .iter()
+                .any(|rect| self.is_small(rect) && is_cut(rect))
         };
         let allowed = start + PAGE_FILL_MIN * room..=start + room;
-        let mut breaks = self
-            .breaks
-            .iter()
-            .copied()
-            .rev()
-            .filter(|y| allowed.contains(y));
-        let mut anywhere = (0..(room / 4.0) as u32).map(|step| start + room - step as f32);
-        let found = breaks.clone().find(cuts_nothing).or_else(|| breaks.next());
-        found
-            .or_else(|| anywhere.find(cuts_nothing))
-            .unwrap_or(start + room)
+        let breaks = self.breaks.iter().rev();
+        let nudged = breaks.flat_map(|y| NUDGES.map(|nudge| y + nudge));
+        // The last page needs more than the legend.
+        let lowest = (start + room).min(self.steps_end - SMALL_SHAPE_PX);
+        let anywhere = (0..(room / 4.0) as u32).map(|step| lowest - step as f32);
+        let mut places = nudged.chain(anywhere).filter(|y| allowed.contains(y));
+        places.find(cuts_nothing).unwrap_or(start + room)
+    }
+
+    /// Whether a shape is a mark or a word, which belongs on one page.
+    fn is_small(&self, extent: &Rect) -> bool {
+        extent.h <= SMALL_SHAPE_PX && extent.w <= self.scene.width / 2.0
     }
 
     /// Adds a horizontal strip of the scene below a page. Bands and arrows are clipped to it.
     fn copy_strip(&self, extents: &[Rect], strip: Range<f32>, page: &mut Scene) {
         let shift = page.height - strip.start;
         for (item, extent) in self.scene.items.iter().zip(extents) {
-            let is_inside = match item.clipped {
+            let is_inside = match item.clipped && !self.is_small(extent) {
                 true => extent.y < strip.end && extent.bottom() > strip.start,
                 false => strip.contains(&(extent.y + extent.h / 2.0)),
             };
@@ -281,43 +305,67 @@ impl RunFigure {
     }
 }
 
+fn figure_text(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    story: &Story,
+    caption: &Caption,
+) -> FigureText {
+    let words = Words::of(run, view);
+    let caption = view.part.as_ref().map_or(caption, |part| &part.caption);
+    let outcome = match &view.part {
+        Some(part) => Some(&part.outcome),
+        None => closes_story(run, index, view, story).then_some(&story.outcome),
+    };
+    // The view has its steps in the user's words already, but the log needs their originals.
+    if view.phrase_log.is_some() {
+        for event in Highlights::before_replacements(run, index, story, &run.trace().ids()).events {
+            words.sentences(&event.step.says);
+        }
+    }
+    let steps = view.excerpt.events.iter();
+    let closing = outcome.into_iter().chain(&view.remarks);
+    FigureText {
+        title: words.sentences(&caption.title),
+        settings: words.sentences(&caption.settings),
+        steps: steps.map(|event| event.step.says.clone()).collect(),
+        closing: closing.map(|text| words.sentences(text)).collect(),
+    }
+}
+
 /// The sentences under a diagram.
 #[derive(Default)]
 struct TextBelow {
     steps: Vec<String>,
-    outcome: Option<String>,
+    closing: Vec<String>,
 }
 
 impl TextBelow {
-    fn of(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Story) -> TextBelow {
-        let mut steps = Vec::new();
-        if !view
-            .paper
-            .as_ref()
-            .is_some_and(|paper| paper.omits_sentences)
-        {
-            steps.extend(
-                view.excerpt
-                    .events
-                    .iter()
-                    .map(|event| event.step.says.clone()),
-            );
+    fn of(text: &FigureText, view: &DiagramView) -> TextBelow {
+        let mut below = TextBelow::default();
+        if view.omitted.sentences {
+            return below;
         }
-        let outcome = closes_story(run, index, view, story).then(|| story.outcome.clone());
-        TextBelow { steps, outcome }
+        let paper = view.paper.as_ref();
+        if !paper.is_some_and(|paper| paper.omits_sentences) {
+            below.steps.clone_from(&text.steps);
+        }
+        below.closing.clone_from(&text.closing);
+        below
     }
 
     /// Returns the upper edge of each step, and then the lower edge of the last.
     fn add_to(&self, scene: &mut Scene, columns: usize) -> Vec<f32> {
-        if self.steps.is_empty() && self.outcome.is_none() {
+        if self.steps.is_empty() && self.closing.is_empty() {
             return Vec::new();
         }
         scene.height += BOTTOM_MARGIN;
         let steps = Vec::from_iter(self.steps.iter().map(String::as_str));
         let mut edges = add_steps(scene, &steps, columns);
         edges.extend((!steps.is_empty()).then_some(scene.height));
-        if let Some(outcome) = &self.outcome {
-            add_paragraph(scene, outcome);
+        for paragraph in &self.closing {
+            add_paragraph(scene, paragraph);
         }
         edges
     }

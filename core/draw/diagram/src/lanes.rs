@@ -1,6 +1,7 @@
 //! Which lanes a view has, and which processes share one.
 
 use crate::index::{SubjectId, TrackRow};
+use crate::words::Words;
 use crate::{DiagramIndex, DiagramView, lane_order};
 use lightcone_engine::Run;
 use lightcone_protocol::TrackOwner;
@@ -62,6 +63,7 @@ impl Lanes {
             .scale
             .as_ref()
             .map_or_else(|| hints.tracks.rows(), |scale| Arc::clone(&scale.tracks));
+        let words = Words::of(run, view);
         let has_groups = view.folded && (!hints.groups_need_overview || view.is_overview());
         for node in index.lane_order(names.len(), &view.order) {
             let is_left_out = view.left_out.contains(&node) && !needed.contains(&node);
@@ -99,7 +101,11 @@ impl Lanes {
                 lane.is_group = true;
                 lane.leads_open_group = false;
             }
+            words.reword([&mut lane.name, &mut lane.subtitle]);
             lanes.push_with_tracks(lane, &tracks);
+        }
+        for track in lanes.all.iter_mut().flat_map(|lane| &mut lane.track) {
+            track.label = words.label(&track.label).into();
         }
         lanes
     }
@@ -242,6 +248,16 @@ impl DiagramView {
     /// evidence.
     pub(crate) fn pinned_messages(&self, trace: &Trace, pinned: &[RecordId]) -> Vec<MessageId> {
         let mut all = self.evidence.clone();
+        // The reader of a figure cannot open a step to check what its caption says.
+        if self.footer {
+            all.extend(self.cut.iter().flat_map(|cut| &cut.backwards));
+            for hop in self.causal_path(trace).windows(2) {
+                let arrival = trace.record(hop[1]);
+                if arrival.node != trace.record(hop[0]).node {
+                    all.extend(arrival.message_id());
+                }
+            }
+        }
         // An automatic step needs only a place for its number, and must not take a group apart.
         let needs_arrow = |id: &&RecordId| {
             self.chosen.contains(&Some(**id))

@@ -5,7 +5,9 @@ use crate::layout::{FAINT_ALPHA, Font, MARK_RADIUS, SMALL_FONT};
 use crate::marks::{arrowhead, cross, mark_shapes, rounded_rect};
 use crate::scene::{Rect, Scene, SceneItem, Shape};
 use crate::theme::ColourRole;
-use crate::{DiagramIndex, tear_edges};
+use crate::words::Words;
+use crate::{DiagramIndex, DiagramView, tear_edges};
+use lightcone_engine::Run;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::BandKey;
 
@@ -191,7 +193,18 @@ impl LegendSymbol {
 /// Adds the legend and the note below a picture, increasing its height. It does nothing if they are
 /// there already.
 pub fn add_footer(scene: &mut Scene) {
-    let note = scene.note.text();
+    add_footer_in_words(scene, &Words::default());
+}
+
+/// The same in the user's words, unless the view omits its legend.
+pub(crate) fn add_footer_of_view(scene: &mut Scene, run: &Run, view: &DiagramView) {
+    if !view.omitted.legend {
+        add_footer_in_words(scene, &Words::of(run, view));
+    }
+}
+
+fn add_footer_in_words(scene: &mut Scene, words: &Words) {
+    let note = words.sentences(&scene.note.text());
     if std::mem::replace(&mut scene.has_footer, true) || scene.legend.is_empty() && note.is_empty()
     {
         return;
@@ -201,7 +214,8 @@ pub fn add_footer(scene: &mut Scene) {
     let baseline = |top: f32| top + ROW_HEIGHT / 2.0 + SMALL_FONT * 0.35;
     for &(symbol, meaning) in &scene.legend {
         let mut icon = symbol.icon();
-        let width = icon.width + LABEL_GAP + Font::SMALL.width(meaning);
+        let meaning = words.label(meaning);
+        let width = icon.width + LABEL_GAP + Font::SMALL.width(&meaning);
         if x > MARGIN && x + width > right {
             (x, top) = (MARGIN, top + ROW_HEIGHT);
         }
@@ -211,7 +225,7 @@ pub fn add_footer(scene: &mut Scene) {
         scene.items.extend(icon.items);
         scene
             .items
-            .push(Font::MUTED.item((x + icon.width + LABEL_GAP, baseline(top)), meaning.into()));
+            .push(Font::MUTED.item((x + icon.width + LABEL_GAP, baseline(top)), meaning));
         x += width + ENTRY_GAP;
     }
     if x + Font::SMALL.width(&note) <= right {

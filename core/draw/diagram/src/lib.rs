@@ -36,9 +36,10 @@ pub mod time_series;
 pub mod tooltips;
 mod transcript;
 pub mod violation_summary;
+mod words;
 
 pub use axis::{Axis, LOGICAL_STEP};
-pub use caption::{Caption, OmittedTexts};
+pub use caption::{Caption, FigureText, OmittedTexts, PartText};
 pub use compat::moments::KeyMoment;
 pub use compat::overview::{Overview, lay_out_overview};
 pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
@@ -64,6 +65,7 @@ pub use sources::log::{
 };
 pub use sources::run::{is_dense, lay_out, ring_upcoming_event, visible_records};
 pub use transcript::{Transcript, TranscriptArrow, TranscriptNote, record_note};
+pub use words::{Phrase, PhraseLog};
 
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
@@ -157,11 +159,17 @@ pub struct DiagramView {
     pub hides_faint: bool,
     /// Write each event's [`display_event_name`] beside it.
     pub numbers_events: bool,
-    /// The only events that get their name, because a text refers to them. Sorted.
+    /// Events that get their name, because a text refers to them. Sorted.
     pub named: Vec<RecordId>,
     /// Draw the legend and the note at the bottom, within the height.
     pub footer: bool,
     pub omitted: OmittedTexts,
+    /// What the caption says, if the figure shows only a part of the story.
+    pub part: Option<PartText>,
+    /// Sentences about what the user has marked, which end the caption.
+    pub remarks: Vec<String>,
+    /// Receives the texts that the layout writes.
+    pub phrase_log: Option<PhraseLog>,
 }
 
 /// An event's process and its number there: `P2.3`. `None` if the record does not advance a clock.
@@ -244,6 +252,9 @@ impl DiagramView {
             named: Vec::new(),
             footer: false,
             omitted: OmittedTexts::default(),
+            part: None,
+            remarks: Vec::new(),
+            phrase_log: None,
         }
     }
 

@@ -127,6 +127,7 @@ impl<'a> VerticalLayout<'a> {
         }
         let has_sentences = has_caption
             && !paper.omits_sentences
+            && !view.omitted.sentences
             && view.millimetres != Some(FigurePreset::Column.width_mm())
             && content.lanes.count() <= LANES_BESIDE_TEXT_MAX;
         let columns = Columns::new(&content, has_sentences, paper.style);

@@ -510,6 +510,13 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
     let _ = writeln!(out, "<{element}{alpha}/>");
 }
 
+/// The figures of one document share their ids, so each would be clipped to the first one's plot.
+/// Users' text is not affected, because its quotes are escaped.
+pub fn with_unique_ids(svg: &str, number: usize) -> String {
+    svg.replace(" id=\"", &format!(" id=\"f{number}-"))
+        .replace("=\"url(#", &format!("=\"url(#f{number}-"))
+}
+
 /// Text for XML; characters that XML cannot hold become a replacement character.
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());

@@ -134,7 +134,7 @@ impl Content<'_> {
             message: id,
             copy,
             lanes,
-            label,
+            label: self.words.apply(&label),
             send,
             end,
         })
@@ -160,7 +160,7 @@ impl Content<'_> {
             .map(|(id, text)| TranscriptNote {
                 id,
                 lanes: Vec::new(),
-                text,
+                text: self.words.apply(&text),
             })
             .collect()
     }
@@ -170,10 +170,11 @@ impl Content<'_> {
             let timestamp: String = clock.runs.iter().map(|(text, _)| text.as_str()).collect();
             format!("{} {timestamp}", clock.name).trim().to_string()
         });
+        let chip_meaning = self.words.apply(self.index.hints.run.chip_meaning);
         let chip = mark
             .chip
             .as_ref()
-            .map(|chip| format!("{}: {chip}", self.index.hints.run.chip_meaning));
+            .map(|chip| format!("{chip_meaning}: {chip}"));
         let mut texts = Vec::from_iter(
             [&mark.column, &chip, &mark.note, &mark.callout]
                 .into_iter()
@@ -188,7 +189,7 @@ impl Content<'_> {
             && !is_named
             && !matches!(mark.kind, RecordKind::Send | RecordKind::Receive)
         {
-            texts.push(record_note(self.run, mark.id));
+            texts.push(self.words.apply(&record_note(self.run, mark.id)));
         }
         let lane = self.lanes.all[mark.lane].node;
         let notes = texts.into_iter().chain(clock).map(|text| TranscriptNote {
@@ -212,7 +213,7 @@ impl Content<'_> {
         let kind = log.owner(mark.id).map_or("round of messages", |episode| {
             log.episode(episode).kind.singular
         });
-        let text = format!("{kind}: {}", names.join(", "));
+        let text = format!("{}: {}", self.words.apply(kind), names.join(", "));
         // The round comes before the change of state that its last message causes.
         let follows_message = self.trace.record(mark.step.start).kind == RecordKind::Receive;
         let id = if follows_message {
@@ -247,7 +248,7 @@ impl Content<'_> {
             if starts_idle || lane.is_thin || start.record >= records.end {
                 return None;
             }
-            let state = band.wordings.first()?;
+            let state = self.words.apply(band.wordings.first()?);
             let track = lane.track.as_ref().filter(|track| !track.label.is_empty());
             let text = track.map_or_else(
                 || state.clone(),

@@ -8,6 +8,8 @@ mod caption;
 mod legibility;
 #[cfg(feature = "pdf")]
 pub mod pdf;
+pub mod png;
+pub mod sentences;
 pub mod source;
 pub mod tex;
 mod tex_escape;

@@ -50,11 +50,31 @@ impl Replacements {
         Ok(())
     }
 
-    /// Makes a whole text read `new`. If that is empty, the text loses its entry.
+    /// Makes some sentences read `new`, or as they were if that is empty. If it has as many, each
+    /// gets its own entry, which then survives a change to the others.
     ///
     /// # Errors
     /// As for [`Self::insert`].
-    pub fn reword(&mut self, old: &str, new: &str) -> Result<(), String> {
+    pub fn reword_sentences(&mut self, old: &str, new: &str) -> Result<(), String> {
+        let mut changed = self.clone();
+        changed.reword(old, "")?;
+        let old_sentences = sentences(old);
+        let mut new_sentences = sentences(new);
+        if new_sentences.is_empty() {
+            new_sentences = vec![""; old_sentences.len()];
+        }
+        if old_sentences.len() == new_sentences.len() {
+            for (old, new) in old_sentences.into_iter().zip(new_sentences) {
+                changed.reword(old, new)?;
+            }
+        }
+        changed.reword(old, new)?;
+        *self = changed;
+        Ok(())
+    }
+
+    /// Makes a whole text read `new`. If that is empty, the text loses its entry.
+    fn reword(&mut self, old: &str, new: &str) -> Result<(), String> {
         let new = Vec::from_iter(new.split_whitespace()).join(" ");
         let mut changed = self.clone();
         changed.pairs.retain(|(known, _)| known != old);
@@ -65,12 +85,16 @@ impl Replacements {
         Ok(())
     }
 
-    /// Like [`Self::reword`], but it stores only the words that differ. So "Leader, term 1" also
-    /// translates "Leader, term 2" and "Leader".
+    /// Like [`Self::reword_sentences`], but it stores only the words that differ. So "Leader,
+    /// term 1" also translates "Leader, term 2" and "Leader".
     ///
     /// # Errors
-    /// As for [`Self::insert`].
+    /// As for [`Self::insert`], and if `new` changes a number, which may be a clock or a time.
     pub fn reword_label(&mut self, old: &str, new: &str) -> Result<(), String> {
+        let old_numbers = numbers(old);
+        if !old_numbers.is_empty() && numbers(new).iter().any(|n| !old_numbers.contains(n)) {
+            return Err("the numbers in a label come from the run, and cannot be changed".into());
+        }
         let mut changed = self.clone();
         if new.trim().is_empty() || new.trim() == old {
             changed
@@ -87,6 +111,26 @@ impl Replacements {
         *self = changed;
         Ok(())
     }
+}
+
+/// A full stop before a digit ends no sentence, as in "no. 1".
+fn sentences(text: &str) -> Vec<&str> {
+    let mut sentences = Vec::new();
+    let mut start = 0;
+    for (at, end) in text.match_indices(". ") {
+        if !text[at + end.len()..].starts_with(|c: char| c.is_ascii_digit()) {
+            sentences.push(text[start..=at].trim());
+            start = at + end.len();
+        }
+    }
+    sentences.push(text[start..].trim());
+    sentences.retain(|sentence| !sentence.is_empty());
+    sentences
+}
+
+fn numbers(text: &str) -> Vec<&str> {
+    let parts = text.split(|c: char| !c.is_ascii_digit());
+    parts.filter(|digits| !digits.is_empty()).collect()
 }
 
 fn check_text(text: &str) -> Result<(), String> {

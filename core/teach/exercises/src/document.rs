@@ -28,8 +28,8 @@ pub(crate) const LINE_HEIGHT: f32 = 1.42;
 const PARAGRAPH_GAP: f32 = 6.0;
 /// Semibold text is up to this much wider than regular text.
 const BOLD_WIDTH_FACTOR: f32 = 1.08;
-/// Nobody would type in a longer link, so the rest is only clickable.
-const LINK_CHARS_MAX: usize = 900;
+/// Nobody would type in a longer address, so it is only clickable.
+const ADDRESS_CHARS_MAX: usize = 90;
 const FOOTER_CHARS_MAX: usize = 56;
 
 /// Collects shapes.
@@ -143,6 +143,12 @@ impl Document {
         }
     }
 
+    /// How far below the top of the first page the next block goes, with all pages end to end.
+    pub(crate) fn position(&self) -> f32 {
+        let earlier = self.finished_pages.iter().map(|page| page.scene.height);
+        earlier.sum::<f32>() + self.used_height
+    }
+
     /// Reserves a block. Returns the shapes of its page and the block's top edge.
     pub(crate) fn reserve_block(&mut self, height: f32) -> (&mut ShapeList, f32) {
         self.keep_together(height);
@@ -184,19 +190,22 @@ impl Document {
         wrap_lines(text, size, self.width()).len() as f32 * size * LINE_HEIGHT + PARAGRAPH_GAP
     }
 
-    /// Writes a section of small text that opens `address` when clicked.
-    pub(crate) fn link(&mut self, heading: &str, text: &str, address: Option<&str>) {
-        let text = shorten(text, LINK_CHARS_MAX);
+    /// Writes a line of small text that opens `address` when clicked.
+    pub(crate) fn link(&mut self, text: &str, address: &str) {
+        let text = if address.chars().count() <= ADDRESS_CHARS_MAX {
+            format!("{text}: {address}")
+        } else {
+            format!("{text} (click here)")
+        };
         let h = self.paragraph_height(&text, SMALL_SIZE);
-        self.heading(heading, h);
+        self.keep_together(h);
         let area = Rect {
             x: MARGIN,
             y: MARGIN + self.used_height,
             w: self.width(),
             h,
         };
-        self.links
-            .extend(address.map(|address| (area, address.into())));
+        self.links.push((area, address.into()));
         self.paragraph(&text, SMALL_SIZE, false);
     }
 

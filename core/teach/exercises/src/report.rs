@@ -156,7 +156,8 @@ impl Report<'_> {
     /// Like [`Report::title`], but a changed run has the title of its story.
     fn heading(&self) -> String {
         if self.draft.title.trim().is_empty() {
-            Story::of(self.run).title
+            let replacements = self.run.scenario().replacements();
+            replacements.apply(&Story::of(self.run).title)
         } else {
             self.title().into()
         }
@@ -181,7 +182,11 @@ impl Report<'_> {
         ReportSection {
             heading: self.heading(),
             caption: self.draft.caption.clone(),
-            note: self.drawing.extent.clone(),
+            note: self
+                .run
+                .scenario()
+                .replacements()
+                .apply(&self.drawing.extent),
             link: self.link.map(String::from),
             figures: self.drawing.figures.clone(),
             steps: Some(self.step_table()).filter(|table| !table.rows.is_empty()),
@@ -224,7 +229,11 @@ impl Report<'_> {
         };
         TextTable {
             title: "What happens".into(),
-            says: format!("At the end: {}", story.outcome),
+            says: self
+                .run
+                .scenario()
+                .replacements()
+                .apply(&format!("At the end: {}", story.outcome)),
             columns: ["Step", "Time (ms)", "Description"]
                 .map(String::from)
                 .into(),

@@ -19,8 +19,8 @@ const PAGE: FigureRequest = FigureRequest {
 };
 /// A run with more steps may need a second page.
 const STEPS_MAX: usize = 20;
-/// The aim is 95. Most of the others are runs of `total-order` with many losses.
-const CLEAN_PERCENT_MIN: usize = 90;
+/// Most of the others are runs of `total-order` with many losses.
+const CLEAN_PERCENT_MIN: usize = 95;
 
 fn figure(run: &Run, index: &DiagramIndex, request: FigureRequest) -> RunFigure {
     let base = DiagramView::summary(run, index, Axis::Story);

@@ -32,7 +32,9 @@ fn a_whole_text_wins_over_its_words_and_nothing_is_replaced_twice() {
     let mut table = Replacements::default();
     table.reword_label("Vote", "Send").unwrap();
     table.reword_label("Send", "Kirim").unwrap();
-    table.reword("Send a Vote.", " Send\tsuara. ").unwrap();
+    table
+        .reword_sentences("Send a Vote.", " Send\tsuara. ")
+        .unwrap();
     assert_eq!(table.apply("Vote"), "Send");
     assert_eq!(table.apply("Send a Vote. Send"), "Send suara. Kirim");
 }
@@ -40,12 +42,17 @@ fn a_whole_text_wins_over_its_words_and_nothing_is_replaced_twice() {
 #[test]
 fn a_refused_change_leaves_the_table_as_it_was() {
     let mut table = Replacements::default();
-    table.reword("a", "b").unwrap();
+    table.reword_sentences("a", "b").unwrap();
     let before = table.clone();
-    assert!(table.reword("(1,0)", "x").unwrap_err().contains("clocks"));
     assert!(
         table
-            .reword("a", &"x".repeat(501))
+            .reword_sentences("(1,0)", "x")
+            .unwrap_err()
+            .contains("clocks")
+    );
+    assert!(
+        table
+            .reword_sentences("a", &"x".repeat(501))
             .unwrap_err()
             .contains("500")
     );

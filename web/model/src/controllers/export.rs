@@ -82,7 +82,13 @@ impl ExportState {
 
 #[split_point("tools")]
 pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
-    page.export.dialog_options = None;
+    let keeps_dialog = matches!(
+        command,
+        ExportCommand::CopySentences(..) | ExportCommand::SetReplacements(_)
+    );
+    if !keeps_dialog {
+        page.export.dialog_options = None;
+    }
     match command {
         ExportCommand::Open => open_dialog(page, page.imported_file()),
         ExportCommand::OpenForHistory => {
@@ -97,6 +103,12 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
             export_run(page, &options, Destination::ClipboardImage)
         }
         ExportCommand::CopyText(options) => export_run(page, &options, Destination::ClipboardText),
+        ExportCommand::CopySentences(options, format) => {
+            figures::copy_sentences(page, &options, format)
+        }
+        ExportCommand::SetReplacements(replacements) => {
+            page.store.change(|s| s.set_replacements(&replacements))
+        }
         ExportCommand::View(options, choice, destination) => {
             figures::export_view(page, &options, &choice, destination)
         }
@@ -121,9 +133,10 @@ fn open_dialog(page: &mut Page, file: Option<ImportedFile>) {
                 .clamp(0.0, s.end_us()) as u64
         })
         .into();
-    if options.range == ExportRange::TrimmedHighlights {
-        options.range = ExportRange::Highlights;
-    }
+    // The appearance carries over to the next export, but not the choice of a part.
+    options.range = ExportRange::Highlights;
+    options.steps = (1, u32::MAX);
+    options.marks = true;
     page.export.dialog_options = Some(
         file.as_ref()
             .map_or(options, |file| file.export_options(options)),

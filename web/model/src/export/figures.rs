@@ -54,7 +54,7 @@ pub fn lay_out_view(
     let mut figure = ViewFigure::default();
     figure.view.clone_from(&choice.name.title);
     figure.preset = options.size;
-    figure.has_title = options.caption;
+    figure.has_title = !options.omitted.title;
     if choice.moment == ViewMoment::EveryStep {
         figure.moment = Moment::EveryStep;
     }

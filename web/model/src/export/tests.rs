@@ -189,7 +189,7 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
     let with = lay_out_picture(
         &s,
         &ExportOptions {
-            caption: true,
+            omitted: OmittedTexts::default(),
             link: true,
             ..slide
         },
@@ -207,7 +207,7 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
     let without = lay_out_picture(
         &s,
         &ExportOptions {
-            caption: true,
+            omitted: OmittedTexts::default(),
             ..slide
         },
         SCREEN_SIZE,

@@ -12,12 +12,12 @@ use lightcone_split::split_point;
 impl ImportedFile {
     /// The ranges that can be exported with their names, the default first.
     pub fn export_ranges(&self) -> [(ExportRange, &'static str); 3] {
-        use ExportRange::{Highlights, TimeRange, Visible, WholeRun};
+        use ExportRange::{Highlights, Steps, Visible, WholeRun};
         match self.is_log() {
             true => [
                 (WholeRun, "Whole log"),
                 (Visible, "Visible part"),
-                (TimeRange, "Range of steps"),
+                (Steps, "Range of steps"),
             ],
             false => [
                 (Highlights, "Main part"),
@@ -85,10 +85,10 @@ impl ImportedFile {
             add_footer(&mut scene);
             return Ok((scene, 0));
         }
-        let title = if options.caption {
-            self.caption()
-        } else {
+        let title = if options.omitted.title {
             String::new()
+        } else {
+            self.caption()
         };
         let width = |(width, _): (f32, f32)| (width > 0.0).then_some(width);
         let figure = if let Some((execution, view)) = log {
@@ -112,13 +112,11 @@ impl ImportedFile {
     fn step_range(&self, options: &ExportOptions) -> Result<Option<(u32, u32)>, String> {
         let ((first, last), count) = (options.steps, self.log.get().view.step_count());
         match options.range {
-            ExportRange::TimeRange if first > count || last == 0 => {
+            ExportRange::Steps if first > count || last == 0 => {
                 Err(format!("This log has the steps 1 to {count}."))
             }
-            ExportRange::TimeRange if first > last => {
-                Err("The range must end after it starts.".into())
-            }
-            ExportRange::TimeRange => Ok(Some(options.steps)),
+            ExportRange::Steps if first > last => Err("The range must end after it starts.".into()),
+            ExportRange::Steps => Ok(Some(options.steps)),
             ExportRange::Visible => Ok(Some(self.visible_steps())),
             _ => Ok(None),
         }

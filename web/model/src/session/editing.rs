@@ -12,7 +12,7 @@ use lightcone_base::json::{InputError, JsonValue};
 use lightcone_diagram::{Axis, DiagramIndex, default_view, step_at};
 use lightcone_engine::{MessageInTransit, Run};
 use lightcone_protocol::Lab;
-use lightcone_scenario::{Labs, Scenario, TITLE_BYTES_MAX};
+use lightcone_scenario::{Labs, Replacements, Scenario, TITLE_BYTES_MAX};
 use lightcone_script::edit::{self, Insertion};
 use lightcone_script::{
     CompiledScript, MessageFate, Placement, ScriptError, action_command, message_command,
@@ -400,6 +400,7 @@ impl Session {
             label,
             !is_at_end && (self.is_in_the_past() || !edited.dropped.is_empty()),
         );
+        self.continue_own_steps();
         let mut compiled = edited.compiled;
         compiled
             .scenario
@@ -592,6 +593,12 @@ impl Session {
         let mut scenario = self.run.scenario().clone();
         scenario.set_subtitle(Some(subtitle.trim().to_string()).filter(|text| !text.is_empty()));
         self.store_texts("change the subtitle", scenario);
+    }
+
+    pub(crate) fn set_replacements(&mut self, replacements: &Replacements) {
+        let mut scenario = self.run.scenario().clone();
+        scenario.set_replacements(replacements);
+        self.store_texts("change the figure’s words", scenario);
     }
 
     fn store_texts(&mut self, undo_label: &str, edited: Scenario) {

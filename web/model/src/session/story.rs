@@ -2,6 +2,7 @@
 //! apply.
 
 use super::{ScenarioCacheKey, completed_run};
+use lightcone_base::format::capitalised;
 use lightcone_diagram::{KeyEvent, ResolvedSteps};
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryBuilder};
@@ -13,12 +14,23 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq)]
 pub struct StoryStep {
     pub event: KeyEvent,
+    /// Its text before the user's replacements.
+    original_text: String,
     /// The time at which playback rests, and the record there.
     pub at_us: u64,
     pub(super) stop: RecordId,
     /// The event that "Why?" explains: an author's, a fault or repair, or the one that decides the
     /// outcome.
     pub explained: RecordId,
+}
+
+impl StoryStep {
+    /// The step as its author wrote it.
+    fn original(&self) -> KeyEvent {
+        let mut event = self.event.clone();
+        event.step.says.clone_from(&self.original_text);
+        event
+    }
 }
 
 /// The steps of a run, in its order.
@@ -108,8 +120,10 @@ impl StoryState {
         let earlier = self.builder.take().filter(|_| self.is_for(key));
         let mut builder = earlier.unwrap_or_else(|| StoryBuilder::new(&run));
         let story = builder.build(&run);
-        let resolved = ResolvedSteps::with_story(&run, &story);
-        let step = |(stop, event): (RecordId, KeyEvent)| {
+        let resolved = ResolvedSteps::before_replacements(&run, &story);
+        let replacements = run.scenario().replacements();
+        let step = |(stop, mut event): (RecordId, KeyEvent)| {
+            let reworded = replacements.apply(&event.step.says);
             let decision = event
                 .is_automatic()
                 .then(|| deciding_record(&story, event.id, stop))
@@ -119,6 +133,7 @@ impl StoryState {
                 at_us: run.trace().record(stop).at_us,
                 stop,
                 explained,
+                original_text: std::mem::replace(&mut event.step.says, reworded),
                 event,
             }
         };
@@ -207,7 +222,7 @@ impl StoryState {
 
     /// The steps on the screen as a scenario stores them, followed by those that cannot be shown.
     fn steps_to_store(&self, run: &Run) -> Result<Vec<Step>, String> {
-        let is_skipped = |own: &Step| self.steps().iter().all(|step| step.event.step != *own);
+        let is_skipped = |own: &Step| self.steps().iter().all(|step| step.original().step != *own);
         let skipped: Vec<Step> = run
             .scenario()
             .own_steps()
@@ -224,9 +239,31 @@ impl StoryState {
         Ok(self
             .steps()
             .iter()
-            .map(|step| step.event.to_stored(&run))
+            .map(|step| step.original().to_stored(&run))
             .chain(skipped)
             .collect())
+    }
+
+    /// The scenario in which an automatic step reads `text`. All steps stay automatic.
+    fn reworded(run: &Run, step: &StoryStep, text: &str) -> Result<Scenario, String> {
+        let mut scenario = run.scenario().clone();
+        let mut replacements = scenario.replacements();
+        replacements
+            .reword_sentences(&step.original_text, text)
+            .map_err(|problem| format!("{}.", capitalised(&problem)))?;
+        scenario.set_replacements(&replacements);
+        Ok(scenario)
+    }
+
+    /// The first time after all that the steps tell.
+    fn end_of_steps_us(&self, run: &Run) -> u64 {
+        let run = completed_run(run);
+        let trace = run.trace();
+        let automatic = self.episodes.steps.iter().map(|step| step.first);
+        let known = automatic.filter(|&id| id < trace.len());
+        let times = known.map(|id| trace.record(id).at_us);
+        let last_us = times.chain(self.steps.iter().map(|step| step.at_us)).max();
+        last_us.map_or(0, |us| us + 1)
     }
 
     /// The scenario with all steps on the screen and one change, and the label for undo.
@@ -237,6 +274,13 @@ impl StoryState {
         edit: StepEdit,
         at_selection: Option<Step>,
     ) -> Result<(&'static str, Scenario), String> {
+        if let StepEdit::SetText(index, text) = &edit
+            && let Some(step) = self.steps.get(*index)
+            && step.event.is_automatic()
+            && !text.trim().is_empty()
+        {
+            return Ok(("change a step’s text", Self::reworded(run, step, text)?));
+        }
         let (mut steps, shown) = (self.steps_to_store(run)?, self.steps().len());
 
         let no_event = "Select an event that has no step yet.";
@@ -286,7 +330,8 @@ impl StoryState {
         };
         let mut scenario = run.scenario().clone();
         scenario.set_own_steps(steps);
-        scenario.set_automatic_steps_from_us(None);
+        // What the user adds to the run later still gets its steps.
+        scenario.set_automatic_steps_from_us(Some(self.end_of_steps_us(run)));
         Ok((label, scenario))
     }
 }

@@ -464,6 +464,10 @@ impl Platform for Browser {
         on_done(has_clipboard);
     }
 
+    fn copy_html(&self, html: &str, _text: &str, on_done: Callback<bool>) {
+        self.copy_to_clipboard(html, on_done);
+    }
+
     fn copy_png(&self, _image: PngImage<'_>, on_done: Callback<bool>) {
         self.copy_to_clipboard("", on_done);
     }

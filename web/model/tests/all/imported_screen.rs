@@ -205,7 +205,7 @@ fn a_log_is_exported_in_a_preset_size_and_a_range() {
     let mut tab = opened(CLOCKS);
     tab.run(Command::ExportDialog(ExportCommand::Open));
     let (name, svg) = export_svg(&mut tab, |options| ExportOptions {
-        range: ExportRange::TimeRange,
+        range: ExportRange::Steps,
         steps: (1, 2),
         ..options
     });

@@ -33,6 +33,7 @@ mod network_faults;
 mod opening_scripts;
 mod ordering;
 mod overview;
+mod own_words;
 mod persistence;
 mod playback;
 mod playing_out;

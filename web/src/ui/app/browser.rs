@@ -359,10 +359,11 @@ impl Platform for Browser {
     }
 
     fn download_png(&self, image: PngImage<'_>, file: FigureFile, on_error: Callback<()>) {
+        let millimetres = image.scene.millimetres;
         let Some(canvas) = paint_offscreen(image) else {
             return on_error(());
         };
-        platform::download_png(canvas, file, on_error);
+        platform::download_png(canvas, millimetres, file, on_error);
     }
 
     fn download_pdf(
@@ -382,6 +383,10 @@ impl Platform for Browser {
 
     fn copy_to_clipboard(&self, text: &str, on_done: Callback<bool>) {
         platform::copy_to_clipboard(text, on_done);
+    }
+
+    fn copy_html(&self, html: &str, text: &str, on_done: Callback<bool>) {
+        platform::copy_html(html, text, on_done);
     }
 
     fn copy_png(&self, image: PngImage<'_>, on_done: Callback<bool>) {

@@ -405,6 +405,7 @@ impl App {
                 {file}
                 {initial_options}
                 screen_size={page.canvases.diagram_size()}
+                notice={page.notices.text().map(String::from)}
                 {on_command}
             />
         }

@@ -5,18 +5,21 @@ use super::{
     render_preview, select_field, text_area_field, text_input_field,
 };
 use crate::platform;
+use crate::ui::controls::{checkbox, is_checked};
 use gloo_timers::callback::Timeout;
 use lightcone_base::format::shorten;
 use lightcone_diagram::theme::Theme;
-use lightcone_diagram::{display_event_name, tooltips};
+use lightcone_diagram::tooltips;
+use lightcone_engine::Run;
 use lightcone_exercises::report::{
-    CausalQuestion, event_name, format_question, question_and_answer,
+    CausalQuestion, EventNames, ReportFigures, event_name, format_question, question_and_answer,
 };
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::platform::FigureFile;
 use lightcone_model::report::{ReportEdit, ReportEditor, Section};
 use lightcone_model::session::Session;
+use lightcone_trace::RecordId;
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -44,8 +47,8 @@ impl PartialEq for ReportProps {
 
 pub(crate) enum Msg {
     Edit(ReportEdit),
-    /// Selects event a (0) or b (1) of the next question.
-    PickEvent(usize, usize),
+    /// Selects the first (0) or the second (1) event of the next question.
+    PickEvent(usize, RecordId),
     Write(Output),
     Failed(String),
 }
@@ -57,9 +60,12 @@ pub(crate) enum Output {
 }
 
 pub(crate) struct ReportDialog {
-    /// The pair in the lists, as indices into the figures' events.
-    picked_indices: [usize; 2],
+    /// The events that the user has chosen in the lists.
+    picked: [Option<RecordId>; 2],
     preview: Html,
+    /// Whether the next preview scrolls to the selected section, and the last request to do so.
+    shows_selected_next: bool,
+    scroll_request: (u32, f32),
     preview_timer: Option<Timeout>,
     error: Option<String>,
 }
@@ -68,7 +74,16 @@ impl ReportDialog {
     fn write(&mut self, ctx: &Context<Self>, output: Output) -> Result<(), String> {
         let report = ctx.props().editor.borrow().document()?;
         match output {
-            Output::Preview => self.preview = render_preview(&report.pages(), Theme::Light),
+            Output::Preview => {
+                let (pages, starts) = report.lay_out();
+                self.preview = render_preview(&pages, Theme::Light);
+                if std::mem::take(&mut self.shows_selected_next)
+                    && let Some(start) = starts.get(ctx.props().editor.borrow().selected)
+                {
+                    let height: f32 = pages.iter().map(|page| page.scene.height).sum();
+                    self.scroll_request = (self.scroll_request.0 + 1, start / height);
+                }
+            }
             Output::Pdf => {
                 let name = file_name_from_title(&report.title, ".pdf");
                 let file = FigureFile { name, source: None };
@@ -93,8 +108,10 @@ impl Component for ReportDialog {
     fn create(ctx: &Context<Self>) -> Self {
         ctx.link().send_message(Msg::Write(Output::Preview));
         ReportDialog {
-            picked_indices: [0, 1],
+            picked: [None; 2],
             preview: Html::default(),
+            shows_selected_next: true,
+            scroll_request: (0, 0.0),
             preview_timer: None,
             error: None,
         }
@@ -103,13 +120,20 @@ impl Component for ReportDialog {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Edit(edit) => {
-                ctx.props().editor.borrow_mut().apply(edit);
+                let mut editor = ctx.props().editor.borrow_mut();
+                let selected = editor.selected;
+                let is_choice = matches!(edit, ReportEdit::Select(_));
+                editor.apply(edit);
+                if is_choice || editor.selected != selected {
+                    self.shows_selected_next = true;
+                    self.picked = [None; 2];
+                }
                 let link = ctx.link().clone();
                 self.preview_timer = Some(Timeout::new(PREVIEW_DEBOUNCE_MS, move || {
                     link.send_message(Msg::Write(Output::Preview))
                 }));
             }
-            Msg::PickEvent(side, event) => self.picked_indices[side] = event,
+            Msg::PickEvent(side, event) => self.picked[side] = Some(event),
             Msg::Write(output) => self.error = self.write(ctx, output).err(),
             Msg::Failed(error) => self.error = Some(error),
         }
@@ -136,6 +160,7 @@ impl Component for ReportDialog {
                 name="Report"
                 manual_page="reports.html"
                 preview={self.preview.clone()}
+                scroll_request={self.scroll_request}
                 error={self.error.clone().or(editor.warning.map(String::from))}
                 {buttons}
                 {on_close}
@@ -147,6 +172,11 @@ impl Component for ReportDialog {
                     &on_edit.reform(ReportEdit::Title),
                 ) }
                 { text_input_field("Your name", &draft.name, "", &on_edit.reform(ReportEdit::Name)) }
+                { checkbox(
+                    "End each section with its link",
+                    !draft.omits_links,
+                    on_edit.reform(|e: Event| ReportEdit::OmitLinks(!is_checked(&e))),
+                ) }
                 { render_sections(&editor, &on_edit) }
                 if let Some(section) = draft.sections.get(editor.selected) {
                     if draft.sections.len() > 1 {
@@ -171,7 +201,7 @@ impl Component for ReportDialog {
                             &on_edit.reform(|i| ReportEdit::VisibleOnly(i == 1)),
                         ) }
                     }
-                    { render_questions(&editor, &session, self.picked_indices, &on_message) }
+                    { render_questions(&editor, &session, self.picked, &on_message) }
                 }
             </DocumentEditor>
         }
@@ -225,11 +255,67 @@ fn render_sections(editor: &ReportEditor, on_edit: &Callback<ReportEdit>) -> Htm
     }
 }
 
+/// The lists of events, and the buttons that ask about those chosen in them. They start with the
+/// `preferred` events.
+fn render_event_choice(
+    run: &Run,
+    drawing: &ReportFigures,
+    preferred: [Option<RecordId>; 2],
+    on_message: &Callback<Msg>,
+) -> Html {
+    let mut events = drawing.events.clone();
+    let is_event = |&id: &RecordId| id < run.trace().len() && event_name(run, id).is_some();
+    let preferred = preferred.map(|id| id.filter(is_event));
+    events.extend(preferred.into_iter().flatten());
+    let events = Vec::from_iter(events);
+    let first = preferred[0].or(events.first().copied());
+    let second = preferred[1].or(events.iter().copied().find(|&id| Some(id) != first));
+    let (Some(first), Some(second)) = (first, second) else {
+        return html! { <p>{ "A question needs two events in the figure." }</p> };
+    };
+
+    let names = EventNames::as_drawn(run);
+    let options = Vec::from_iter(events.iter().map(|&id| {
+        let description = shorten(&tooltips::describe_event(run, id), 48);
+        format!("{} · {description}", names.name(id))
+    }));
+    let list = |label: &'static str, side: usize, chosen: RecordId| {
+        let position = events.partition_point(|id| *id < chosen);
+        let events = events.clone();
+        let on_pick = on_message.reform(move |i: usize| Msg::PickEvent(side, events[i]));
+        select_field(label, &options, position, &on_pick)
+    };
+    let add = |text: &str, entry: [String; 2]| {
+        let edit = ReportEdit::AddQuestion(entry);
+        button(
+            text,
+            false,
+            on_message.reform(move |_| Msg::Edit(edit.clone())),
+        )
+    };
+    let pair = [first, second].map(|id| event_name(run, id).unwrap_or_default());
+    let concurrent = |event| CausalQuestion::Concurrent(event).to_entry(run);
+    html! {
+        <>
+            <div class="document-row">
+                { list("First event", 0, first) }
+                { list("Second event", 1, second) }
+            </div>
+            { add(&format!("Add question: is {}?", format_question(run, &pair)), pair.clone()) }
+            { add(
+                &format!("List events concurrent with {}", names.name(first)),
+                concurrent(Some(first)),
+            ) }
+            { add("List all concurrent pairs", concurrent(None)) }
+        </>
+    }
+}
+
 /// The controls for adding a question, and the questions so far with their answers.
 fn render_questions(
     editor: &ReportEditor,
     s: &Session,
-    picked: [usize; 2],
+    picked: [Option<RecordId>; 2],
     on_message: &Callback<Msg>,
 ) -> Html {
     let Some((run, drawing)) = editor.selected_run() else {
@@ -238,29 +324,16 @@ fn render_questions(
     let draft = &editor.draft.sections[editor.selected].input;
     // The diagram's selection and cut mean nothing in other runs.
     let is_open = editor.current_index() == Some(editor.selected);
-    let [a, b] = s.selection.selected().map(|id| event_name(s.run(), id?));
-    let selected = a.zip(b).filter(|_| is_open).map(<[String; 2]>::from);
+    let selected = if is_open {
+        s.selection.selected()
+    } else {
+        [None; 2]
+    };
+    let preferred = [0, 1].map(|side| picked[side].or(selected[side]));
     let cut = s.cut.as_ref().filter(|_| is_open);
     let cut_question = cut.map(|cut| CausalQuestion::about_cut(s.run(), &cut.bounds()));
     let send = |edit: ReportEdit| on_message.reform(move |_: MouseEvent| Msg::Edit(edit.clone()));
-    let names: Vec<String> = drawing
-        .events
-        .iter()
-        .filter_map(|id| event_name(run, *id))
-        .collect();
-    let option = |&id: &u32| {
-        Some(format!(
-            "{} · {}",
-            display_event_name(run, id)?,
-            shorten(&tooltips::describe_event(run, id), 48)
-        ))
-    };
-    let options: Vec<String> = drawing.events.iter().filter_map(option).collect();
     let add = |text: &str, pair| button(text, false, send(ReportEdit::AddQuestion(pair)));
-    // They may have been picked in a longer figure.
-    let picked = picked.map(|i| i.min(names.len().saturating_sub(1)));
-    let event_a = drawing.events.iter().nth(picked[0]).copied();
-    let concurrent = |event: Option<u32>| CausalQuestion::Concurrent(event).to_entry(run);
     let item = |pair: &[String; 2]| {
         let (question, answer) = question_and_answer(run, pair);
         let answer = answer.unwrap_or_else(|reason| format!("Left out: {reason}."));
@@ -284,33 +357,7 @@ fn render_questions(
     html! {
         <fieldset>
             <legend>{ "Questions" }</legend>
-            if let Some(pair) = selected.as_ref().filter(|pair| !draft.questions.contains(pair)) {
-                { add(
-                    &format!("Add the selected pair: is {}?", format_question(run, pair)),
-                    pair.clone(),
-                ) }
-            }
-            if names.len() < 2 {
-                <p>{ "A question needs two events in the figure." }</p>
-            } else {
-                <div class="document-row">
-                    { select_field(
-                        "Event a",
-                        &options,
-                        picked[0],
-                        &on_message.reform(|event| Msg::PickEvent(0, event)),
-                    ) }
-                    { select_field(
-                        "Event b",
-                        &options,
-                        picked[1],
-                        &on_message.reform(|event| Msg::PickEvent(1, event)),
-                    ) }
-                </div>
-                { add("Add question: is a → b?", picked.map(|i| names[i].clone())) }
-                { add("List events concurrent with a", concurrent(event_a)) }
-                { add("List all concurrent pairs", concurrent(None)) }
-            }
+            { render_event_choice(run, &drawing, preferred, on_message) }
             if let Some(question) = cut_question {
                 { add("Check the diagram's cut", question.to_entry(s.run())) }
             }

@@ -1,8 +1,8 @@
 //! The parts of the export dialog for views, slides, logs and histories.
 
-use super::dialog::{
-    PreviewCanvas, SIZES, format_row, format_size, scale_row, size_row, theme_row,
-};
+use super::options::OptionsHandle;
+use super::preview::Sheet;
+use super::rows::{SIZES, format_row, format_size, scale_row, size_row, theme_row};
 use crate::ui::controls::{
     TextInput, checkbox, choice_row, is_checked, labelled_row, segmented_buttons, select_option,
     select_row, selected_index, send, set_state,
@@ -16,10 +16,11 @@ use lightcone_figures::slides::SlideFormat;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{
-    Destination, ExportCommand, ExportOptions, ViewChoice, ViewMoment, exportable_views,
-    lay_out_deck, lay_out_view,
+    Destination, ExportCommand, ExportOptions, ExportRange, ViewChoice, ViewMoment,
+    exportable_views, lay_out_deck, lay_out_view,
 };
 use lightcone_model::imported::ImportedFile;
+use std::rc::Rc;
 use yew::prelude::*;
 
 const MOMENTS: [(ViewMoment, &str); 3] = [
@@ -37,7 +38,7 @@ const SLIDE_FORMATS: [(SlideFormat, &str); 3] = [
 pub(super) struct Props {
     pub model: Model,
     pub options: ExportOptions,
-    pub on_change: Callback<ExportOptions>,
+    pub on_change: OptionsHandle,
     pub on_command: Callback<Command>,
 }
 
@@ -57,6 +58,14 @@ fn use_view_picker(model: &Model) -> (ViewName, Html) {
     )
 }
 
+/// The diagram's form may have left a format that lists records.
+fn as_picture(mut options: ExportOptions) -> ExportOptions {
+    if !options.is_picture() {
+        options.format = ExportFormat::Png;
+    }
+    options
+}
+
 #[component]
 pub(super) fn ViewExport(
     Props {
@@ -66,14 +75,7 @@ pub(super) fn ViewExport(
         on_command,
     }: &Props,
 ) -> Html {
-    let options = ExportOptions {
-        format: if options.is_picture() {
-            options.format
-        } else {
-            ExportFormat::Png
-        },
-        ..*options
-    };
+    let options = as_picture(*options);
     let (name, picker) = use_view_picker(model);
     let moment = use_state(|| ViewMoment::Now);
     let choice = ViewChoice {
@@ -89,7 +91,9 @@ pub(super) fn ViewExport(
             { size_row(&sizes, options, on_change) }
         </>
     };
+    let handle = on_change.clone();
     let on_export = on_command.reform(move |destination| {
+        let options = as_picture(handle.get());
         Command::ExportDialog(ExportCommand::View(options, choice.clone(), destination))
     });
     let status = scene
@@ -111,7 +115,7 @@ pub(super) fn ViewExport(
 pub(super) struct FileProps {
     pub file: ImportedFile,
     pub options: ExportOptions,
-    pub on_change: Callback<ExportOptions>,
+    pub on_change: OptionsHandle,
     pub on_command: Callback<Command>,
 }
 
@@ -126,15 +130,11 @@ pub(super) fn FileExport(
 ) -> Html {
     let options = *options;
     let edge = |name: &'static str, index: usize| {
-        let (steps, on_change) = (<[u32; 2]>::from(options.steps), on_change.clone());
-        let value = steps[index].to_string();
-        let on_commit = Callback::from(move |text: String| {
-            let mut steps = steps;
+        let value = <[u32; 2]>::from(options.steps)[index].to_string();
+        let on_commit = on_change.edit(move |next, text: String| {
+            let mut steps = <[u32; 2]>::from(next.steps);
             steps[index] = text.trim().parse().unwrap_or(steps[index]);
-            on_change.emit(ExportOptions {
-                steps: steps.into(),
-                ..options
-            });
+            next.steps = steps.into();
         });
         html! {
             <label class="row">
@@ -149,9 +149,9 @@ pub(super) fn FileExport(
             "Range",
             &file.export_ranges(),
             options.range,
-            on_change.reform(move |range| ExportOptions { range, ..options }),
+            on_change.edit(|next, range| next.range = range),
         ) }
-            if options.has_time_range() {
+            if options.range == ExportRange::Steps {
                 <div class="pair">{ edge("From step", 0) }{ edge("To step", 1) }</div>
             }
             if file.has_sizes(options.range) {
@@ -182,8 +182,9 @@ pub(super) fn FileExport(
             }
         }
     };
+    let handle = on_change.clone();
     let on_export = on_command.reform(move |destination| {
-        Command::ExportDialog(ExportCommand::File(options, destination))
+        Command::ExportDialog(ExportCommand::File(handle.get(), destination))
     });
     let scene = figure.map(|(scene, _)| scene);
     FigureForm {
@@ -208,7 +209,7 @@ struct FigureForm {
 }
 
 impl FigureForm {
-    fn render(self, options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+    fn render(self, options: ExportOptions, on_change: &OptionsHandle) -> Html {
         let disabled = self.scene.is_err();
         let button = |text: &'static str, destination| {
             html! {
@@ -222,32 +223,29 @@ impl FigureForm {
             }
         };
 
-        let toggle_title = on_change.reform(move |e: Event| ExportOptions {
-            caption: is_checked(&e),
-            ..options
-        });
+        let toggle_title = on_change.edit(|next, e: Event| next.omitted.title = !is_checked(&e));
         html! {
             <>
-                <div>
-                    { format_row(options, on_change, None) }
+                <div class="export-form">
                     { self.rows }
+                    { format_row(options, on_change, false) }
                     { theme_row(options, on_change) }
                     { scale_row(options, on_change) }
                     if self.has_caption {
                         { labelled_row(
                             "Caption",
-                            checkbox("Title", options.caption, toggle_title),
+                            checkbox("Title", !options.omitted.title, toggle_title),
                         ) }
                     }
+                    <div class="group wrap does">
+                        { button("Save file", Destination::File) }
+                        { button("Copy as image", Destination::ClipboardImage) }
+                        if options.is_text() {
+                            { button("Copy as text", Destination::ClipboardText) }
+                        }
+                    </div>
                 </div>
                 { render_preview(self.scene, options.theme, self.status) }
-                <div class="group wrap does">
-                    { button("Save file", Destination::File) }
-                    { button("Copy as image", Destination::ClipboardImage) }
-                    if options.is_text() {
-                        { button("Copy as text", Destination::ClipboardText) }
-                    }
-                </div>
             </>
         }
     }
@@ -282,7 +280,7 @@ pub(super) fn SlidesExport(
     };
     html! {
         <>
-            <div>
+            <div class="export-form">
                 { segmented_buttons(
                     "Slide formats",
                     &SLIDE_FORMATS,
@@ -294,13 +292,17 @@ pub(super) fn SlidesExport(
                 </p>
                 { picker }
                 { theme_row(options, on_change) }
+                <div class="group wrap does">
+                    <button
+                        class="primary"
+                        disabled={deck.is_err()}
+                        onclick={send(on_command, save)}
+                    >
+                        { "Save file" }
+                    </button>
+                </div>
             </div>
             { render_preview(scene, options.theme, pager) }
-            <div class="group wrap does">
-                <button class="primary" disabled={deck.is_err()} onclick={send(on_command, save)}>
-                    { "Save file" }
-                </button>
-            </div>
         </>
     }
 }
@@ -313,7 +315,7 @@ fn render_preview(scene: Result<Scene, String>, theme: Theme, caption: Html) -> 
         },
         Ok(scene) => html! {
             <figure class="preview">
-                <PreviewCanvas {scene} {theme} />
+                <Sheet scene={Rc::new(scene)} {theme} />
                 <figcaption>{ caption }</figcaption>
             </figure>
         },

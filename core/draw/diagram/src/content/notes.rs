@@ -30,6 +30,12 @@ impl Content<'_> {
         copy: u16,
         hint: &MessageHint,
     ) -> Vec<String> {
+        let mut wordings = self.original_wordings(message, copy, hint);
+        self.words.reword_wordings(&mut wordings);
+        wordings
+    }
+
+    fn original_wordings(&self, message: MessageId, copy: u16, hint: &MessageHint) -> Vec<String> {
         let mut wordings = match &hint.wordings {
             _ if message == NONE => Vec::new(),
             _ if copy > 1 => vec!["duplicate".into()],
@@ -51,13 +57,14 @@ impl Content<'_> {
         if arrow.link {
             return Vec::new();
         }
-        let wordings = self.message_wordings(arrow.message, arrow.copy, &drawn.hint);
-        match wordings.last() {
-            Some(shortest) if drawn.start != arrow.origin => {
-                vec![format!("{shortest} resent"), "resent".into()]
-            }
-            _ => wordings,
+        let mut wordings = self.original_wordings(arrow.message, arrow.copy, &drawn.hint);
+        if let Some(shortest) = wordings.last()
+            && drawn.start != arrow.origin
+        {
+            wordings = vec![format!("{shortest} resent"), "resent".into()];
         }
+        self.words.reword_wordings(&mut wordings);
+        wordings
     }
 
     /// The lit records, except those that only lead up to a violation. A violation cites the

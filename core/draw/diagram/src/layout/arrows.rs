@@ -117,6 +117,11 @@ pub(crate) struct Round {
 }
 
 impl Painter {
+    /// Highlights a piece of the causal path between two selected events.
+    pub(crate) fn underlay_path(&mut self, ends: [Point; 2]) {
+        self.line(ends, 5.0, None, ColourRole::Accent, 0.42);
+    }
+
     /// Draws arrows, with the faint ones below the others. Returns their rounds.
     pub(crate) fn draw_arrows(&mut self, lines: &[ArrowLine]) -> Vec<Round> {
         let mut rounds: Vec<Round> = Vec::new();

@@ -223,7 +223,8 @@ fn margin(content: &Content, lane: usize, margin_max: f32) -> f32 {
     let mut wanted = MARGIN_MIN;
     for start in content.index.hints.lane_bands(outer, &content.records) {
         if let Some(word) = start.band.as_ref().and_then(|band| band.wordings.first()) {
-            wanted = wanted.max((Font::SMALL.bold().width(word) + 16.0).min(72.0));
+            let width = Font::SMALL.bold().width(&content.words.apply(word));
+            wanted = wanted.max((width + 16.0).min(72.0));
         }
     }
     for mark in content.marks.iter().filter(|mark| mark.lane == lane) {

@@ -160,10 +160,30 @@ impl<'a> Artist<'a> {
                     .line(ends, 1.0, Some((1.2, 2.4)), ColourRole::Bad, 1.0);
             }
         }
-        for cut in 0..graph.cuts.len() {
-            for ends in self.layout.cut_lines(self.placement, cut) {
-                self.painter
-                    .line(ends, 1.8, Some((5.0, 3.0)), ColourRole::Text, 0.9);
+        for (position, cut) in graph.cuts.iter().enumerate() {
+            for ends in self.layout.cut_lines(self.placement, position) {
+                self.painter.line(ends, 1.8, Some((5.0, 3.0)), cut.ink, 0.9);
+            }
+        }
+        self.draw_causal_path();
+    }
+
+    /// Underlays the arrows and the lanes that lead from one selected event to the other.
+    fn draw_causal_path(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let path = content.view.causal_path(content.trace);
+        let drawn = path.into_iter().filter(|&id| content.mark_of(id).is_some());
+        let nodes = Vec::from_iter(drawn.filter_map(|id| graph.node_near(content, id)));
+        for &[from, to] in nodes.array_windows() {
+            let mut incoming = graph.nodes[to].incoming.iter();
+            let points = match incoming.find(|&&link| graph.links[link].tail == from) {
+                Some(&link) => self.placement.paths[link].clone(),
+                None => [from, to]
+                    .map(|node| (graph.nodes[node].x, self.placement.ys[node]))
+                    .to_vec(),
+            };
+            for &ends in points.array_windows() {
+                self.painter.underlay_path(ends);
             }
         }
     }
@@ -289,6 +309,7 @@ impl<'a> Artist<'a> {
             let at = (node.x, self.placement.ys[position]);
             let mut spot = MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue));
             spot.is_faint = mark.is_faint;
+            spot.alpha = content.alpha_of(mark.id);
             if mark.bar.is_none() {
                 spot.chip.clone_from(&mark.chip);
             }
@@ -520,6 +541,10 @@ impl<'a> Artist<'a> {
             std::slice::from_ref(&row.compact)
         };
 
+        // An author's row also has what precedes its event. That has not led to a fault.
+        let is_fault = |id: RecordId| layout.content.index.changes().contains(&id);
+        let first_may_move = row.is_authored && row.event.is_some_and(is_fault);
+
         let mut lines = Vec::new();
         let mut y = top + style.first_line;
         for (position, paragraph) in paragraphs.iter().enumerate() {
@@ -528,7 +553,7 @@ impl<'a> Artist<'a> {
             let node = layout.graph.node_near(&layout.content, paragraph.record);
             let wanted = node.map_or(y, |node| self.placement.ys[node]).min(lowest);
             // A smaller step would only look like uneven leading.
-            if position > 0 && wanted > y + 6.0 {
+            if (position > 0 || first_may_move) && wanted > y + 6.0 {
                 y = wanted;
             }
             for line in &paragraph.lines {

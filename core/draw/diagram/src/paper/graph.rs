@@ -4,6 +4,7 @@
 use super::columns::Columns;
 use super::rows::Row;
 use super::{Paper, Style};
+use crate::CutLine;
 use crate::content::{Content, Mark, Transmission};
 use crate::index::BandStart;
 use crate::layout::footprint::Footprint;
@@ -117,9 +118,10 @@ pub(super) struct Side {
     pub(super) count: usize,
 }
 
-/// A lab's cut, such as a snapshot.
+/// The user's cut, or one of the lab's, such as a snapshot.
 pub(super) struct Cut {
     pub(super) label: String,
+    pub(super) ink: ColourRole,
     /// For each lane, the node at which the line crosses it, if the lane has reached the cut.
     pub(super) crossings: Vec<Option<usize>>,
 }
@@ -157,9 +159,13 @@ impl Graph {
         builder.add_unreceived_messages();
         for lane in 0..content.lanes.all.len() {
             builder.add_bands(lane);
+            builder.add_cones(lane);
         }
         builder.add_partitions();
-        builder.add_cuts();
+        match &content.view.cut {
+            Some(cut) => builder.add_users_cut(cut),
+            None => builder.add_hinted_cuts(),
+        }
         builder.graph.sorted()
     }
 
@@ -369,8 +375,12 @@ impl GraphBuilder<'_> {
             && !arrow.link
             && drawn.lanes.iter().any(|&lane| self.has_boxes(lane))
         {
-            line.wordings = vec![self.content.run.display_message_label(arrow.message)];
+            let label = self.content.run.display_message_label(arrow.message);
+            line.wordings = vec![self.content.words.label(&label)];
         }
+        let [sent, ended] = [arrow.origin, arrow.end].map(|id| self.content.alpha_of(id));
+        let is_lost = self.content.trace.record(arrow.end).kind == RecordKind::Drop;
+        line.alpha = if is_lost { sent } else { sent.min(ended) };
         if arrow.link {
             line.dash = Some(LINK_DASH);
         }
@@ -427,7 +437,7 @@ impl GraphBuilder<'_> {
             stroke: Stroke::Faint,
             dash: Some(LINK_DASH),
             is_heavy: false,
-            wordings: vec!["buffered".into()],
+            wordings: vec![self.content.words.label("buffered")],
             ..line.clone()
         };
         wait.hitbox.link = true;
@@ -478,7 +488,9 @@ impl GraphBuilder<'_> {
 
     fn styled_line(&self, message: MessageId, copy: u16, hint: &MessageHint) -> ArrowLine {
         let is_delayed = self.content.index.delayed().contains(&(message, copy));
-        let stroke = if is_delayed {
+        let is_backwards = self.content.view.crosses_cut_backwards(message);
+        let is_heavy = is_delayed || is_backwards;
+        let stroke = if is_heavy {
             Stroke::Strong
         } else {
             hint.stroke
@@ -489,9 +501,13 @@ impl GraphBuilder<'_> {
                 copy,
                 ..ArrowHitbox::default()
             },
-            ink: ColourRole::ink(hint.hue),
+            ink: if is_backwards {
+                ColourRole::Bad
+            } else {
+                ColourRole::ink(hint.hue)
+            },
             dash: (copy > 1).then_some((7.0, 3.0)),
-            is_heavy: is_delayed,
+            is_heavy,
             wordings: self.content.message_wordings(message, copy, hint),
             ..ArrowLine::along(&[(0.0, 0.0); 2], ArrowEnd::Head(0.0), stroke)
         }
@@ -545,19 +561,38 @@ impl GraphBuilder<'_> {
                 self.graph.bands.push(Band {
                     lane,
                     span: [*from, to],
-                    hint: Arc::clone(hint),
+                    hint: content.words.band(hint),
                 });
             }
         }
     }
 
-    /// Whether a state ends at the time at which it began. A cache line's states count even then,
-    /// if marks of their own begin them, because all accesses may happen at one instant.
+    fn add_cones(&mut self, lane: usize) {
+        for cone in self.content.cones(lane) {
+            self.graph.bands.push(Band {
+                lane,
+                span: cone.span.map(|id| Some(self.by_key[&(id?, Slot::Mark)])),
+                hint: cone.hint,
+            });
+        }
+    }
+
+    /// Whether a state ends at the time at which it began. It counts even then if it lasts from one
+    /// handler to the next, and a cache line's state if it lasts from one mark to the next.
     fn is_instant(&self, start: &BandStart, next: &BandStart, lane: usize) -> bool {
         let [from_us, to_us] = [start, next].map(|at| self.content.time_of(at.record));
-        let [first, second] = [start, next].map(|at| self.mark_causing(at.record, lane));
-        let is_letter = start.band.as_deref().is_some_and(is_letter);
-        from_us == to_us && (!is_letter || first.is_none() || first == second)
+        if from_us != to_us {
+            return false;
+        }
+        let [Some(first), second] = [start, next].map(|at| self.mark_causing(at.record, lane))
+        else {
+            return true;
+        };
+        if start.band.as_deref().is_some_and(is_letter) {
+            Some(first) == second
+        } else {
+            self.content.marks[first].step.contains(&next.record)
+        }
     }
 
     /// The mark on a lane whose handler has written a record.
@@ -645,7 +680,35 @@ impl GraphBuilder<'_> {
         ranges
     }
 
-    fn add_cuts(&mut self) {
+    fn add_users_cut(&mut self, cut: &CutLine) {
+        let content = self.content;
+        let Some(last) = content.records.clone().next_back() else {
+            return;
+        };
+        let mut crossings = Vec::new();
+        for (position, lane) in content.lanes.all.iter().enumerate() {
+            let handle = cut.handles.get(usize::from(lane.node));
+            crossings.push(handle.map(|&(_, outside)| {
+                let key = if outside > last {
+                    (last, Slot::Lane(position))
+                } else {
+                    (outside.max(content.records.start), Slot::Cut(position))
+                };
+                self.add_point(key, position)
+            }));
+        }
+        self.graph.cuts.push(Cut {
+            label: content.words.label("Cut"),
+            ink: if cut.backwards.is_empty() {
+                ColourRole::Accent
+            } else {
+                ColourRole::Bad
+            },
+            crossings,
+        });
+    }
+
+    fn add_hinted_cuts(&mut self) {
         let content = self.content;
         for cut in content
             .index
@@ -665,8 +728,11 @@ impl GraphBuilder<'_> {
                     self.add_point((id, Slot::Cut(position)), position)
                 }));
             }
-            let label = cut.label.clone();
-            self.graph.cuts.push(Cut { label, crossings });
+            self.graph.cuts.push(Cut {
+                label: content.words.label(&cut.label),
+                ink: ColourRole::Text,
+                crossings,
+            });
         }
     }
 }

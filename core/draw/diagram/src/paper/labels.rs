@@ -702,7 +702,7 @@ impl Labeller<'_> {
             return;
         };
         let font = Font::SMALL.in_hue(hue).with_halo();
-        let forms = forms_of(&[name.into()], font);
+        let forms = forms_of(&[self.layout.content.words.label(name)], font);
         let mut places = Vec::new();
         for (number, form) in forms.iter().enumerate() {
             let beside = form.width / 2.0 + 3.0;
@@ -734,7 +734,7 @@ impl Labeller<'_> {
         self.count_needed(is_written);
     }
 
-    /// Names the lab's cuts, and the sides of a partition that has more than two.
+    /// Names the cuts, and the sides of a partition that has more than two.
     fn place_names_of_areas(&mut self) {
         let graph = &self.layout.graph;
         for side in graph.sides.iter().filter(|side| side.count > 1) {
@@ -743,6 +743,7 @@ impl Labeller<'_> {
             let ys = (0..20).map(|step| top + SMALL_FONT / 2.0 + 1.0 + 6.0 * step as f32);
             let anchors = Vec::from_iter(ys.take_while(|y| *y < bottom).map(|y| (x, y)));
             let name = format!("Side {}", crate::content::side_letter(side.number));
+            let name = self.layout.content.words.label(&name);
             let font = Font::SMALL.in_hue(Hue::Purple);
             self.place_near(&anchors, name, font, side.span[0]);
         }
@@ -753,7 +754,8 @@ impl Labeller<'_> {
                 anchors.extend([(x, y - 8.5), (x, y + 8.5)]);
             }
             let mover = cut.crossings.iter().flatten().next().copied();
-            self.place_near(&anchors, cut.label.clone(), Font::SMALL.bold(), mover);
+            let font = Font::SMALL.bold().in_ink(cut.ink);
+            self.place_near(&anchors, cut.label.clone(), font, mover);
         }
     }
 

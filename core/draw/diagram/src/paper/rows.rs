@@ -173,16 +173,20 @@ fn step_row(
     };
     let compact = paragraph(event.id, &event.step.says, indent);
 
-    // An author or a script may have replaced the story's sentences.
+    // An author, a script or the user may have put other sentences in the place of the story's.
     let step = story.step_at(event.id).map(|step| &story.steps[step]);
+    let sentences = step.map_or(&[][..], |step| &step.sentences);
+    let texts = Vec::from_iter(
+        sentences
+            .iter()
+            .map(|sentence| content.words.apply(&sentence.text)),
+    );
     let mut spread = Vec::new();
-    for sentence in step
-        .iter()
-        .filter(|step| step.text == event.step.says)
-        .flat_map(|step| &step.sentences)
-    {
-        let indent = if spread.is_empty() { indent } else { 0.0 };
-        spread.push(paragraph(sentence.record, &sentence.text, indent));
+    if texts.join(" ") == event.step.says {
+        for (sentence, text) in sentences.iter().zip(&texts) {
+            let indent = if spread.is_empty() { indent } else { 0.0 };
+            spread.push(paragraph(sentence.record, text, indent));
+        }
     }
     if spread.is_empty() {
         spread.push(compact.clone());

@@ -256,7 +256,7 @@ impl Collector<'_> {
                 !seen.contains(&word) || next.is_none() && seen.last() != Some(&word)
             });
             let mut need = band
-                .map(|band| band_need(band, word, is_new, self.view.shares_marks()))
+                .map(|band| band_need(self.content, band, word, is_new))
                 .unwrap_or_default();
             if next.is_some() && self.is_in_crowded_open_step(start.record) && !need.is_solid {
                 need.word_px[1] = 0.0;
@@ -529,17 +529,14 @@ impl Collector<'_> {
                 other.hint.wordings == drawn.hint.wordings
                     && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
             };
-            let width = match &drawn.hint.wordings {
-                _ if rounds.iter().any(|(other, _)| is_same(other)) => 0.0,
-                Some(wordings) => wordings
-                    .get(wordings.len() / 2)
-                    .map_or(0.0, |text| text_width(text, LABEL_FONT, true)),
-                None => text_width(
-                    &self.run.display_message_label(drawn.arrow.message),
-                    LABEL_FONT,
-                    true,
-                ),
+            let label = match &drawn.hint.wordings {
+                _ if rounds.iter().any(|(other, _)| is_same(other)) => None,
+                Some(wordings) => wordings.get(wordings.len() / 2).cloned(),
+                None => Some(self.run.display_message_label(drawn.arrow.message)),
             };
+            let width = label.map_or(0.0, |label| {
+                text_width(&self.content.words.apply(&label), LABEL_FONT, true)
+            });
             rounds.push((drawn, ended_us));
             let share = if drawn.hint.stroke == Stroke::Faint {
                 0.7
@@ -566,12 +563,13 @@ fn is_letter(start: &BandStart) -> bool {
         .is_some_and(|word| word.chars().count() == 1)
 }
 
-fn band_need(band: &BandHint, short: Option<&String>, is_new: bool, draws_boxes: bool) -> BandNeed {
+fn band_need(content: &Content, band: &BandHint, short: Option<&String>, is_new: bool) -> BandNeed {
     let width = |word: &String| {
-        text_width(word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING
+        let word = content.words.apply(word);
+        text_width(&word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING
     };
     let [long, short] = [band.wordings.first(), short].map(|word| word.map_or(0.0, width));
-    if band.shape == BandShape::Solid && draws_boxes {
+    if band.shape == BandShape::Solid && content.view.shares_marks() {
         // A box reaches beyond its first and last record.
         return BandNeed {
             word_px: [short, short, long, long].map(|px| px - WORD_PADDING),

@@ -206,6 +206,19 @@ impl DetailChooser<'_> {
             .collect()
     }
 
+    /// The same for a figure. A close-up of a few steps has room for the members that are the lab's
+    /// subject.
+    pub(super) fn groups_to_expand_in(&self, view: &DiagramView, is_close_up: bool) -> Vec<NodeId> {
+        let hints = &self.index.hints;
+        if !is_close_up || !hints.groups_need_overview {
+            return self.groups_to_expand(view);
+        }
+        let groups = hints.run.groups.iter();
+        groups
+            .filter_map(|group| group.members.first().copied())
+            .collect()
+    }
+
     /// Whether messages are held, one of them fails, a partition divides them, an author names one,
     /// or the lab has something to tell of them.
     fn is_about(&self, members: &[NodeId], view: &DiagramView) -> bool {

@@ -6,8 +6,8 @@ use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use super::framing::idle_lanes;
 use super::highlights::RangeFinder;
 use super::paper::PaperPlanner;
-use super::{Highlights, RecordFilter};
-use crate::caption::Caption;
+use super::{Highlights, RecordFilter, ResolvedSteps};
+use crate::caption::{Caption, PartText};
 use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::layout::SMALL_FONT;
@@ -44,6 +44,8 @@ const SUMMARY_PX_MAX: [f32; 2] = [1_300.0, 750.0];
 const CLEAR_CURVES_MAX: usize = 6;
 /// An overview has no arrows, which counts as much as this many defects.
 const OVERVIEW_CONFUSION: usize = 2;
+/// Up to this many chosen steps are drawn with all their arrows.
+const CLOSE_UP_STEPS_MAX: u32 = 3;
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
 /// The widest figure that widening makes, so that it still fits in a PNG.
@@ -119,6 +121,9 @@ pub struct FigureRequest {
     pub size: FigureSize,
     /// In axis units. Without one, the figure shows the scenario's story, or else the whole run.
     pub range: Option<(f64, f64)>,
+    /// The numbers of the first and the last step to show, in the place of a range. The figure
+    /// counts them from 1 again. See [`ResolvedSteps::records_of`] for those that a run has.
+    pub steps: Option<(u32, u32)>,
     /// Whether the figure may become an overview if it has no room.
     pub may_skip: bool,
     pub shows_steps: bool,
@@ -197,11 +202,44 @@ impl FigureRequest {
         FigureRequest {
             size,
             range,
+            steps: None,
             may_skip: true,
             shows_steps: true,
             has_caption: false,
             orientation: None,
             height_max_mm: FigureRequest::PAGE_HEIGHT_MM,
+        }
+    }
+
+    /// The records that the steps or the range ask for.
+    fn records(
+        &self,
+        run: &Run,
+        index: &DiagramIndex,
+        story: &Story,
+        axis: Axis,
+    ) -> Option<Range<RecordId>> {
+        if let Some(numbers) = self.steps {
+            let steps = ResolvedSteps::with_story(run, story);
+            return steps.records_of(run, story, numbers).ok();
+        }
+        let bound = |units: f64| index.first_record_after(axis, run.trace(), units);
+        let (from, to) = self.range?;
+        Some(bound(from - 0.5)..bound(to).max(bound(from - 0.5)))
+    }
+
+    fn is_close_up(&self) -> bool {
+        self.steps
+            .is_some_and(|(first, last)| last.saturating_sub(first) < CLOSE_UP_STEPS_MAX)
+    }
+
+    /// `None` unless the figure is for a page or a column.
+    fn paper_preset(&self) -> Option<FigurePreset> {
+        match self.size {
+            FigureSize::Preset(preset @ (FigurePreset::Page | FigurePreset::Column)) => {
+                Some(preset)
+            }
+            _ => None,
         }
     }
 }
@@ -242,23 +280,17 @@ pub fn fit_story_figure(
     } else {
         Story::default()
     });
-    let trace = run.trace();
-    let chooser = DetailChooser {
-        run,
-        index,
-        story,
-        request: detail,
-    };
-    let bound = |units: f64| index.first_record_after(base.axis, trace, units);
+    let chosen = request.records(run, index, story, base.axis);
     let filtered = index
         .filter()
         .and_then(RecordFilter::ends)
         .map(|(first, last)| first..last + 1);
-    let requested = request
-        .range
-        .map(|(from, to)| bound(from - 0.5)..bound(to).max(bound(from - 0.5)))
-        .or(filtered);
-    let records = requested.clone().unwrap_or(trace.ids());
+    let requested = chosen.clone().or(filtered);
+    let records = requested.clone().unwrap_or(run.trace().ids());
+    let mut part = None;
+    if request.has_caption && index.filter().is_none() {
+        part = chosen.and_then(|records| PartText::of(run, story, &records));
+    }
     let view = DiagramView {
         excerpt: if request.shows_steps {
             Highlights::among(run, index, story, &records)
@@ -274,7 +306,22 @@ pub fn fit_story_figure(
         scale: None,
         overview: None,
         paper: None,
+        part,
         ..base
+    };
+
+    // On paper, a step keeps its arrows anyway for as long as they fit.
+    let mut detail = detail.clone();
+    if request.is_close_up() && request.paper_preset().is_none() {
+        detail
+            .open
+            .extend(view.excerpt.events.iter().map(|event| event.id));
+    }
+    let chooser = DetailChooser {
+        run,
+        index,
+        story,
+        request: &detail,
     };
     let mut planner = Planner {
         run,
@@ -290,12 +337,10 @@ pub fn fit_story_figure(
         (view.width, view.millimetres, view.orientation) =
             (preset.width(), Some(preset.width_mm()), Orientation::Right);
     }
-    planner.view.expanded = planner
-        .view
-        .expanded_after_toggling(&chooser.groups_to_expand(&planner.view));
+    let expanded = chooser.groups_to_expand_in(&planner.view, request.is_close_up());
+    planner.view.expanded = planner.view.expanded_after_toggling(&expanded);
     planner.level = chooser.level(&planner.view);
-    let FigureSize::Preset(preset @ (FigurePreset::Page | FigurePreset::Column)) = request.size
-    else {
+    let Some(preset) = request.paper_preset() else {
         return planner.fit(&chooser);
     };
 
@@ -343,9 +388,14 @@ pub(super) struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    /// Whether the figure may leave out what lies before and after an author's steps.
+    /// Whether the figure may leave out what lies before and after an author's steps. That could
+    /// be what the user has marked.
     pub(super) fn may_trim(&self) -> bool {
-        !self.has_own_range && self.request.may_skip && self.view.excerpt.is_authored(self.run)
+        let has_marks = !self.view.named.is_empty() || self.view.cut.is_some();
+        !self.has_own_range
+            && !has_marks
+            && self.request.may_skip
+            && self.view.excerpt.is_authored(self.run)
     }
 
     /// The paper of a figure along an axis.
@@ -481,8 +531,10 @@ impl Planner<'_> {
 
     /// The height of a slide that is left for the lanes.
     fn slide_room(&self, width: f32) -> f32 {
-        let caption =
-            CAPTION_PX[0] + CAPTION_PX[1] * self.view.excerpt.events.len().div_ceil(2) as f32;
+        let mut caption = CAPTION_PX[0];
+        if !self.view.omitted.sentences {
+            caption += CAPTION_PX[1] * self.view.excerpt.events.len().div_ceil(2) as f32;
+        }
         width * 9.0 / 16.0
             - FOOTER_PX
             - if self.request.has_caption {

@@ -1,5 +1,6 @@
 //! Which part of a run a figure shows: its steps with their causes and effects.
 
+use super::steps::reword_steps;
 use super::{KeyEvent, ResolvedSteps};
 use crate::DiagramIndex;
 use crate::content::Content;
@@ -35,15 +36,27 @@ pub struct Highlights {
 }
 
 impl Highlights {
-    /// The key events among some records. Where events have names, an author's sentence starts with
-    /// that of its event, as an automatic one does.
+    /// The key events among some records, in the user's words.
     pub(super) fn among(
         run: &Run,
         index: &DiagramIndex,
         story: &Story,
         records: &Range<RecordId>,
     ) -> Highlights {
-        let mut events = ResolvedSteps::with_story(run, story).events;
+        let mut highlights = Highlights::before_replacements(run, index, story, records);
+        reword_steps(run, &mut highlights.events);
+        highlights
+    }
+
+    /// Where events have names, an author's sentence starts with that of its event, as an automatic
+    /// one does.
+    pub(crate) fn before_replacements(
+        run: &Run,
+        index: &DiagramIndex,
+        story: &Story,
+        records: &Range<RecordId>,
+    ) -> Highlights {
+        let mut events = ResolvedSteps::before_replacements(run, story).events;
         events.retain(|KeyEvent { id, step }| {
             step.figure && !index.excludes(*id) && records.contains(id)
         });

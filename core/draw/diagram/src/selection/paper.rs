@@ -38,6 +38,8 @@ const STYLES: [(Style, f32); 9] = [
     (Style::new(0.5, 0.06).dense(), 1.0),
     (Style::new(0.3, 0.1).dense(), 1.0),
 ];
+/// A summary that lacks more labels is too crowded, although it fits.
+const MISSING_WORDS_MAX: usize = 2;
 /// If defects remain, a figure is tried in at most this many of them.
 const STYLES_TRIED_MAX: usize = 3;
 /// The share of the page that is left for repairs when the detail is chosen.
@@ -90,7 +92,8 @@ impl PaperPlanner<'_> {
             return None;
         }
         let mut omissions = vec![false];
-        if request.has_caption && request.height_max_mm < FigureRequest::PAGE_HEIGHT_MM {
+        let has_sentences = request.has_caption && !view.omitted.sentences;
+        if has_sentences && request.height_max_mm < FigureRequest::PAGE_HEIGHT_MM {
             omissions.push(true);
         }
         // If nothing fits, the pages may as well have the sentences.
@@ -194,7 +197,9 @@ impl PaperPlanner<'_> {
         if level == DetailLevel::Summary || level == DetailLevel::Automatic && is_authored {
             let summary = self.finish(self.with_range(base.clone()));
             // An author's steps speak of the arrows, so these matter more than a word.
-            let is_good = summary.as_ref().is_some_and(Candidate::is_readable);
+            let is_good = summary.as_ref().is_some_and(|summary| {
+                summary.is_readable() && summary.defects <= MISSING_WORDS_MAX
+            });
             if is_good || level == DetailLevel::Summary {
                 return summary;
             }
@@ -356,10 +361,13 @@ impl PaperPlanner<'_> {
     /// tighter one may leave more room for the repair. A figure rather grows than drops a clock.
     fn finish(&self, view: DiagramView) -> Option<Candidate> {
         let room = self.room(&view)?;
+        let share_of_page = self.planner.request.height_max_mm / FigureRequest::PAGE_HEIGHT_MM;
         let mut best: Option<Candidate> = None;
         let styles = STYLES.into_iter().filter(|&(style, fill_max)| {
             let height = self.with_layout(&with_style(&view, style), |layout| layout.height());
-            height.is_some_and(|height| height <= fill_max * room)
+            // Half a page gets the spacing of a whole one, as far as it has room.
+            let share = (fill_max / share_of_page).min(fill_max.max(1.0 - REPAIR_SHARE));
+            height.is_some_and(|height| height <= share * room)
         });
         for (style, _) in styles.take(STYLES_TRIED_MAX) {
             let next = self.repaired(with_style(&view, style), room);

@@ -1,12 +1,13 @@
 //! Finds a scenario's steps in its run.
 
 use crate::DiagramIndex;
-use lightcone_base::format::shorten;
+use lightcone_base::format::{pluralize, shorten};
 use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, find_step_event};
 use lightcone_engine::story::Story;
 use lightcone_scenario::Step;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
+use std::ops::Range;
 
 /// A step and the record that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,6 +80,13 @@ impl KeyEvent {
     }
 }
 
+pub(super) fn reword_steps(run: &Run, events: &mut [KeyEvent]) {
+    let replacements = run.scenario().replacements();
+    for event in events {
+        event.step.says = replacements.apply(&event.step.says);
+    }
+}
+
 /// The steps of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ResolvedSteps {
@@ -112,8 +120,16 @@ impl ResolvedSteps {
         resolved
     }
 
-    /// The steps that every part of Lightcone shows: an author's, or else those of the story.
+    /// The steps that every part of Lightcone shows: an author's, or else those of the story, in
+    /// the user's words.
     pub fn with_story(run: &Run, story: &Story) -> ResolvedSteps {
+        let mut resolved = ResolvedSteps::before_replacements(run, story);
+        reword_steps(run, &mut resolved.events);
+        resolved
+    }
+
+    /// The same without the scenario's [replacements](lightcone_scenario::Replacements).
+    pub fn before_replacements(run: &Run, story: &Story) -> ResolvedSteps {
         let mut resolved = ResolvedSteps::of(run);
         let from_us = if resolved.events.is_empty() {
             Some(0)
@@ -228,6 +244,49 @@ impl ResolvedSteps {
                 .map_or(end, |next| end.min(next.id - 1))
         };
         self.events.iter().enumerate().map(stop).collect()
+    }
+
+    /// The records of the steps that a figure numbers from `first` to `last`.
+    ///
+    /// # Errors
+    /// If it has no such steps.
+    pub fn records_of(
+        &self,
+        run: &Run,
+        story: &Story,
+        (first, last): (u32, u32),
+    ) -> Result<Range<RecordId>, String> {
+        let mut numbered = Vec::from_iter(0..self.events.len());
+        numbered.retain(|&position| self.events[position].step.figure);
+        let position_of = |number: u32| {
+            let position = numbered.get((number as usize).wrapping_sub(1));
+            position.copied().ok_or_else(|| {
+                let count = pluralize(numbered.len() as u64, "step", "steps");
+                format!("there is no step {number}; the figure has {count}")
+            })
+        };
+        let start = position_of(first)?;
+        let end = position_of(last)? + 1;
+        if start >= end {
+            return Err(format!("step {first} comes after step {last}"));
+        }
+        let stops = self.stops(story);
+        Ok(self.start_of(run, &stops, start)..self.start_of(run, &stops, end))
+    }
+
+    /// Where the step at a position begins. An author's names its outcome, so it begins when the
+    /// previous one has had its effects.
+    fn start_of(&self, run: &Run, stops: &[RecordId], position: usize) -> RecordId {
+        let trace = run.trace();
+        match self.events.get(position) {
+            _ if position == 0 => 0,
+            None => trace.len(),
+            Some(event) if event.is_automatic() => event.id,
+            Some(event) => {
+                let previous = trace.record(stops[position - 1]);
+                trace.count_until(previous.at_us).min(event.id)
+            }
+        }
     }
 
     /// The number of steps before a record.

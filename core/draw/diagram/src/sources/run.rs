@@ -19,16 +19,14 @@ pub use upcoming::ring_upcoming_event;
 use crate::content::Content;
 use crate::lanes::{Lane, Lanes};
 use crate::layout::{
-    BandSpan, CONCURRENT_ALPHA, LANE_MARGIN, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Strip,
-    fit_lanes, sheet,
+    BandSpan, LANE_MARGIN, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Strip, fit_lanes, sheet,
 };
-use crate::legend::add_footer;
+use crate::legend::add_footer_of_view;
 use crate::scene::{Point, Rect, Scene};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation, RunFigure};
 use lightcone_engine::Run;
-use lightcone_trace::causality::happened_before;
 use lightcone_trace::frame::Frame;
-use lightcone_trace::{NONE, NodeId, RecordId, Trace};
+use lightcone_trace::{NodeId, RecordId, Trace};
 use projection::Projection;
 
 /// The width of the times beside the lanes when time runs downwards.
@@ -104,9 +102,9 @@ pub(crate) fn lay_out_along_axis(
     let mut scene = draw_rows(view.height);
     if view.footer {
         // Only now is it known what the footer says, and so how much of the height it takes.
-        add_footer(&mut scene);
+        add_footer_of_view(&mut scene, run, view);
         scene = draw_rows(2.0 * view.height - scene.height);
-        add_footer(&mut scene);
+        add_footer_of_view(&mut scene, run, view);
         scene.height = scene.height.max(view.height);
     }
     scene
@@ -159,8 +157,6 @@ struct RunRow<'a> {
     offending: Vec<RecordId>,
     /// The number of the scene's items that lie behind all arrows, marks and text.
     backdrop_len: usize,
-    /// The event whose past and future are shown.
-    focus: Option<RecordId>,
 }
 
 impl<'a> RunRow<'a> {
@@ -230,9 +226,6 @@ impl<'a> RunRow<'a> {
         };
         painter.track_spacing = track_spacing;
         painter.piles_marks = !view.folded || projection.scale.is_none();
-        let focus = view
-            .focus
-            .filter(|&id| id < trace.len() && trace.record(id).stamp != NONE);
         let is_last_row = !is_wrapped || row + 1 == view.rows;
         RunRow {
             run,
@@ -250,7 +243,6 @@ impl<'a> RunRow<'a> {
             bands: Vec::new(),
             side_spans: Vec::new(),
             backdrop_len: 0,
-            focus,
         }
     }
 
@@ -285,6 +277,9 @@ impl<'a> RunRow<'a> {
             self.label_partitions();
             self.reserve_step_lines();
             self.draw_hinted_cuts();
+            if self.view.footer {
+                self.draw_cut();
+            }
             // Those that can move least choose their places first.
             if self.projection.scale.is_some() {
                 self.label_bands();
@@ -303,7 +298,10 @@ impl<'a> RunRow<'a> {
             self.describe_symbols(&lines);
         }
         self.write_note();
-        self.draw_cut();
+        // On screen, the cut's handles lie on top.
+        if !self.view.footer || self.content.is_dense {
+            self.draw_cut();
+        }
         self.draw_lane_names();
         self.painter.finish()
     }
@@ -335,24 +333,6 @@ impl<'a> RunRow<'a> {
     fn x_of_now(&self) -> Option<f32> {
         let now_us = self.view.now_us.or(self.view.seen_us)?;
         Some(self.projection.x_of_cursor(self.frame.event, now_us))
-    }
-
-    /// Whether the past and the future of the event in focus are bands. They are not if states need
-    /// the lanes.
-    fn shows_cones_as_bands(&self) -> bool {
-        self.trace.bands.is_empty()
-    }
-
-    /// The opacity of a record, which is lower if it is concurrent with the one in focus.
-    fn alpha_of(&self, id: RecordId) -> f32 {
-        let is_related = |focus: RecordId| {
-            focus == id || happened_before(self.trace, id.min(focus), id.max(focus))
-        };
-        if self.shows_cones_as_bands() || self.focus.is_none_or(is_related) {
-            1.0
-        } else {
-            CONCURRENT_ALPHA
-        }
     }
 }
 

@@ -1,10 +1,10 @@
 //! Keeps the text that a figure was made from, a scenario or a script, inside its file.
 
+use super::png::{SIGNATURE as PNG_START, chunk, crc};
 use lightcone_base::decode::{DecodedText, decode};
 use lightcone_diagram::svg::{SCENARIO_ID, escape};
 use lightcone_scenario::Scenario;
 
-const PNG_START: &[u8] = b"\x89PNG";
 const PNG_END: &[u8] = b"\0\0\0\0IEND";
 /// The chunk's type and keyword, then empty fields for compression, language and translation.
 const PNG_LABEL: &[u8] = b"iTXtlightcone-source\0\0\0\0\0";
@@ -78,9 +78,7 @@ pub fn decode_source(file: &[u8]) -> Result<DecodedText, String> {
 }
 
 fn png_chunk(source: &str) -> Vec<u8> {
-    let body = [PNG_LABEL, source.as_bytes()].concat();
-    let length = (body.len() - b"iTXt".len()) as u32;
-    [&length.to_be_bytes(), &body[..], &crc(&body).to_be_bytes()].concat()
+    chunk(&[PNG_LABEL, source.as_bytes()].concat())
 }
 
 fn read_png_chunk(file: &[u8], label_at: usize) -> Option<String> {
@@ -106,10 +104,4 @@ fn read_pdf_comment(file: &[u8], label_at: usize) -> Option<String> {
 
 fn find_last(file: &[u8], wanted: &[u8]) -> Option<usize> {
     file.windows(wanted.len()).rposition(|part| part == wanted)
-}
-
-fn crc(bytes: &[u8]) -> u32 {
-    let mut crc = flate2::Crc::new();
-    crc.update(bytes);
-    crc.sum()
 }

@@ -20,10 +20,10 @@ pub(super) enum Source {
 }
 
 impl Source {
-    pub(super) fn noun(&self) -> &'static str {
+    pub(super) fn link_text(&self) -> &'static str {
         match self {
-            Source::Scenario(_) => "run",
-            Source::Experiment(_) => "experiment",
+            Source::Scenario(_) => "Open the run in Lightcone",
+            Source::Experiment(_) => "Open the experiment in Lightcone",
         }
     }
 
@@ -112,9 +112,13 @@ impl ReportSection {
             document.heading(SCRIPT_HEADING, height);
             document.paragraph(script, SMALL_SIZE, false);
         }
-        let link = self.link.as_deref();
-        let heading = format!("Link to the {}", self.source.noun());
-        document.link(&heading, link.unwrap_or(self.source.no_link_text()), link);
+    }
+
+    fn lay_out_link(&self, document: &mut Document) {
+        match &self.link {
+            Some(link) => document.link(self.source.link_text(), link),
+            None => document.paragraph(self.source.no_link_text(), SMALL_SIZE, false),
+        }
     }
 }
 
@@ -123,6 +127,8 @@ impl ReportSection {
 #[non_exhaustive]
 pub struct CombinedReport {
     pub title: String,
+    /// Whether each section ends with its link.
+    pub has_links: bool,
     pub(super) name: String,
     pub(super) sections: Vec<ReportSection>,
 }
@@ -137,6 +143,7 @@ impl CombinedReport {
         };
         CombinedReport {
             title: title.into(),
+            has_links: true,
             name: name.into(),
             sections,
         }
@@ -144,7 +151,13 @@ impl CombinedReport {
 
     /// The report on A4 pages.
     pub fn pages(&self) -> Vec<Page> {
+        self.lay_out().0
+    }
+
+    /// The pages, and where each section starts if they lie end to end, in pixels.
+    pub fn lay_out(&self) -> (Vec<Page>, Vec<f32>) {
         let mut document = Document::default();
+        let mut starts = Vec::new();
         document.title(&self.title);
         document.paragraph(&self.name, TEXT_SIZE, true);
         for (number, section) in (1..).zip(&self.sections) {
@@ -153,12 +166,16 @@ impl CombinedReport {
                 document
                     .start_section(FIRST_LINES_HEIGHT + figure.map_or(0.0, |figure| figure.height));
             }
+            starts.push(if number > 1 { document.position() } else { 0.0 });
             if self.sections.len() > 1 {
                 let heading = format!("{number}. {}", section.heading);
                 document.paragraph(&heading, SECTION_HEADING_SIZE, true);
             }
             section.lay_out(&mut document);
+            if self.has_links {
+                section.lay_out_link(&mut document);
+            }
         }
-        document.finish(&self.name)
+        (document.finish(&self.name), starts)
     }
 }

@@ -162,11 +162,16 @@ impl<'a> FigureBuilder<'a> {
         };
         base.named = events_in_questions(run, questions);
         base.numbers_events = lists_events && !has_lab_names;
+        let level = match detail {
+            // A bar has no clocks, so its events would be missing from the table.
+            Some(DetailLevel::Automatic) if lists_events => DetailLevel::Summary,
+            _ => detail.unwrap_or(DetailLevel::Summary),
+        };
         FigureBuilder {
             run,
             index,
             base,
-            level: detail.unwrap_or(DetailLevel::Summary),
+            level,
         }
     }
 

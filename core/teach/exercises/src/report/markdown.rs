@@ -42,6 +42,9 @@ impl CombinedReport {
             let heading = escape_markdown(&section.heading);
             blocks.extend(is_numbered.then(|| format!("## {number}. {heading}")));
             blocks.extend(section.markdown_blocks(level, &self.file_prefix(number)));
+            if self.has_links {
+                blocks.push(section.markdown_link());
+            }
         }
         blocks.retain(|block| !block.is_empty());
         blocks.join("\n\n") + "\n"
@@ -84,12 +87,13 @@ impl ReportSection {
             // Unlike a fence, indentation cannot be ended by the script's own text.
             blocks.push(format!("    {}", script.trim().replace('\n', "\n    ")));
         }
-        let noun = self.source.noun();
-        blocks.push(format!("{level} Link to the {noun}"));
-        blocks.push(match &self.link {
-            Some(link) => format!("[Open the {noun} in Lightcone](<{link}>)"),
-            None => self.source.no_link_text().into(),
-        });
         blocks
+    }
+
+    fn markdown_link(&self) -> String {
+        match &self.link {
+            Some(link) => format!("[{}](<{link}>)", self.source.link_text()),
+            None => self.source.no_link_text().into(),
+        }
     }
 }

@@ -243,7 +243,7 @@ fn several_sections_are_numbered_and_have_their_own_files() {
     let report = CombinedReport::new("", "Ada", vec![experiment, report.section()]);
     let expected = "# Report\n\nAda\n\n## 1. Hits\n\n![Chart 1](section-1-figure-1.svg)\n\n\
                     ### Script\n\n    lab mesi\n    vary lines 1 2\n\n\
-                    ### Link to the experiment\n\n[Open the experiment in Lightcone](<#x>)\n\n\
+                    [Open the experiment in Lightcone](<#x>)\n\n\
                     ## 2. The textbook example\n\n![Space-time diagram 1](section-2-figure-1.svg)";
     let text = report.markdown();
     assert!(text.starts_with(expected), "{text}");

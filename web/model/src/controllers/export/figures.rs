@@ -1,20 +1,23 @@
 //! Saves or copies the diagram, a view, a log or a history, and saves slides.
 
-use super::download::{copy_png, copy_source, save_pdf, save_png, save_source, warn_about_text};
+use super::download::{
+    clipboard_notice, copy_png, copy_source, save_pdf, save_png, save_source, warn_about_text,
+};
 use super::file_stem;
 use crate::export::{
-    Destination, ExportOptions, ViewChoice, caption_link, lay_out_deck, lay_out_picture,
-    lay_out_view,
+    Destination, ExportOptions, SentenceFormat, ViewChoice, caption_link, lay_out_deck,
+    lay_out_picture, lay_out_view,
 };
 use crate::page::{Message, Page};
 use crate::platform::{DeckFile, FigureFile};
-use lightcone_diagram::FigurePreset;
+use crate::session::Session;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::svg::write_plain;
 use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{FigurePreset, OmittedTexts};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::source::{attach_to_svg, public_source};
-use lightcone_export::picture::{tex, typst};
+use lightcone_export::picture::{sentences, tex, typst};
 use lightcone_figures::ViewName;
 use lightcone_figures::experiment::lay_out_figure;
 use lightcone_figures::slides::SlideFormat;
@@ -24,17 +27,50 @@ pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: 
     let s = page.store.read();
     let link = caption_link(&s, &page.platform.base_url());
     let picture = lay_out_picture(&s, options, page.canvases.diagram_size(), link.as_deref());
-    let size = options.size_name().map(|name| format!("-{name}"));
     let figure = Figure {
         scene: picture.figure.scene.clone(),
         paginate: Some(&|| picture.figure.pages()),
         title: &s.title(),
-        stem: format!("{}{}", file_stem(&s), size.unwrap_or_default()),
+        stem: diagram_file_stem(&s, options),
         // The diagram's SVG has its scenario already, with speaker notes on request.
         source: public_source(&s.scenario()).filter(|_| options.format != ExportFormat::Svg),
         write_svg: &|_| picture.to_text(&s, options).unwrap_or_default(),
     };
     deliver(page, figure, options, destination);
+}
+
+fn diagram_file_stem(s: &Session, options: &ExportOptions) -> String {
+    let mut stem = file_stem(s).to_string();
+    if let Some(size) = options.size_name() {
+        stem += &format!("-{size}");
+    }
+    match options.chosen_steps(s) {
+        Some((first, last)) if first == last => format!("{stem}-step-{first}"),
+        Some((first, last)) => format!("{stem}-steps-{first}-{last}"),
+        None => stem,
+    }
+}
+
+pub(super) fn copy_sentences(page: &Page, options: &ExportOptions, format: SentenceFormat) {
+    let s = page.store.read();
+    let captioned = ExportOptions {
+        omitted: OmittedTexts::default(),
+        ..*options
+    };
+    let picture = lay_out_picture(&s, &captioned, page.canvases.diagram_size(), None);
+    let text = &picture.figure.text;
+    let on_done = page.callback(|succeeded| clipboard_notice("sentences", succeeded));
+    let source = match format {
+        SentenceFormat::List => {
+            let html = sentences::html(text);
+            return page
+                .platform
+                .copy_html(&html, &sentences::plain(text), on_done);
+        }
+        SentenceFormat::Markdown => sentences::markdown(text),
+        SentenceFormat::Latex => sentences::latex(text, &diagram_file_stem(&s, options)),
+    };
+    page.platform.copy_to_clipboard(&source, on_done);
 }
 
 pub(super) fn export_view(
@@ -93,11 +129,7 @@ pub(super) fn export_file(page: &mut Page, options: &ExportOptions, destination:
         &limited,
         destination,
     );
-    // A file's range means nothing for a run.
-    page.export.last_options = Some(ExportOptions {
-        range: ExportOptions::figure().range,
-        ..*options
-    });
+    page.export.last_options = Some(*options);
 }
 
 pub(crate) fn save_chart(page: &Page, results: &Results, format: ExportFormat) {

@@ -7,7 +7,6 @@ use crate::layout::{BandSpan, Font, MarkSpot, SMALL_FONT};
 use crate::overview::bands::drawn_bands;
 use crate::scene::{Rect, Shape};
 use crate::theme::ColourRole;
-use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use lightcone_trace::{RecordId, RecordKind};
 use std::sync::Arc;
@@ -33,11 +32,8 @@ impl RunRow<'_> {
                 self.collect_bands(lane);
             }
         }
-        if let Some(focus) = self
-            .focus
-            .filter(|_| self.shows_cones_as_bands() && !self.content.is_dense)
-        {
-            self.collect_cones(focus);
+        for lane in 0..self.content.lanes.all.len() {
+            self.collect_cones(lane);
         }
         for band in self
             .bands
@@ -76,7 +72,7 @@ impl RunRow<'_> {
                 y: self.lane_y(lane),
                 from: left,
                 to,
-                hint: Arc::clone(hint),
+                hint: self.content.words.band(hint),
                 is_darker: false,
             };
             let is_folded = self
@@ -128,43 +124,17 @@ impl RunRow<'_> {
         Some(known.max(from + Font::SMALL.bold().width(name) + SMALL_FONT))
     }
 
-    /// Adds bands for the causal past and future of an event.
-    fn collect_cones(&mut self, focus: RecordId) {
-        let name = self.index.drawn_name(focus);
-        let band = |hue: Hue, word: &str| {
-            let long = name
-                .filter(|_| self.view.folded)
-                .map(|name| format!("{word} of {name}"));
-            Arc::new(BandHint {
-                wordings: long.into_iter().chain([word.into()]).collect(),
-                hue,
-                ..BandHint::default()
-            })
-        };
-        let (past, future) = (band(Hue::Blue, "Past"), band(Hue::Green, "Future"));
-        for lane in 0..self.content.lanes.all.len() {
-            let lane_marks = || {
-                self.content
-                    .marks
-                    .iter()
-                    .filter(move |mark| mark.lane == lane)
-                    .map(|mark| mark.id)
-            };
-            let last_past =
-                lane_marks().rfind(|&id| id == focus || happened_before(self.trace, id, focus));
-            let first_future =
-                lane_marks().find(|&id| id == focus || happened_before(self.trace, focus, id));
-            let span = |from: f32, to: f32, hint: &Arc<BandHint>| BandSpan {
+    /// Adds bands for the causal past and future of the event in focus.
+    fn collect_cones(&mut self, lane: usize) {
+        for cone in self.content.cones(lane) {
+            let [from, to] = cone.span.map(|id| Some(self.projection.x_of(id?)));
+            self.bands.push(BandSpan {
                 y: self.lane_y(lane),
-                from: from.max(self.plot.x),
-                to: to.min(self.plot.right()),
-                hint: Arc::clone(hint),
+                from: from.unwrap_or(f32::MIN).max(self.plot.x),
+                to: to.unwrap_or(f32::MAX).min(self.plot.right()),
+                hint: cone.hint,
                 is_darker: false,
-            };
-            let before = last_past.map(|id| span(self.plot.x, self.projection.x_of(id), &past));
-            let after =
-                first_future.map(|id| span(self.projection.x_of(id), self.plot.right(), &future));
-            self.bands.extend(before.into_iter().chain(after));
+            });
         }
     }
 

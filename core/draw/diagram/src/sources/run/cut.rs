@@ -80,7 +80,8 @@ impl RunRow<'_> {
             self.painter.placer.add_line(from, to, 1.0, usize::MAX);
         }
         let style = Font::PLAIN.bold().with_halo();
-        let Size { w, h } = self.painter.text_size(&cut.label, style);
+        let label = self.content.words.label(&cut.label);
+        let Size { w, h } = self.painter.text_size(&label, style);
         let mut in_row = Vec::from_iter(crossings.into_iter().flatten());
         in_row.retain(|at| self.is_in_row(at.0));
         let rows = in_row
@@ -92,7 +93,7 @@ impl RunRow<'_> {
                 .map(|(x, cost)| (Rect { x, y, w, h }, cost))
         });
         self.painter
-            .write_cheapest(places, LABEL_COST_MAX, &cut.label, style);
+            .write_cheapest(places, LABEL_COST_MAX, &label, style);
     }
 
     /// A position between a record and the earlier marks of its lane.
@@ -130,6 +131,18 @@ impl RunRow<'_> {
             .iter()
             .filter_map(|lane| handles.get(usize::from(lane.node)).copied())
             .collect();
+        if self.view.footer {
+            // On paper, handles would look like events. Words keep off the line.
+            self.painter
+                .draw_cut(&in_order, &[], cut.backwards.is_empty(), None);
+            let top = in_order.first().map(|at| (at.0, self.plot.y));
+            let bottom = in_order.last().map(|at| (at.0, self.plot.bottom()));
+            let points = Vec::from_iter(top.into_iter().chain(in_order).chain(bottom));
+            for &[from, to] in points.array_windows() {
+                self.painter.placer.add_line(from, to, 1.0, usize::MAX);
+            }
+            return;
+        }
         let chosen = cut.chosen.map(usize::from);
         self.painter
             .draw_cut(&in_order, &handles, cut.backwards.is_empty(), chosen);
@@ -141,6 +154,12 @@ impl RunRow<'_> {
         let sides = marks
             .filter(|(mark, _)| self.trace.record(mark.id).node == node)
             .map(|(mark, spot)| (spot.at.0, mark.id < bound));
-        cut_position(self.projection.x(units), sides, self.painter.mark_radius())
+        // On screen, the line has to stay under the pointer.
+        let clearance = if self.view.footer {
+            CUT_GAP
+        } else {
+            self.painter.mark_radius()
+        };
+        cut_position(self.projection.x(units), sides, clearance)
     }
 }

@@ -25,7 +25,7 @@ impl RunRow<'_> {
             let at = (self.projection.x_of(mark.id), self.lane_y(mark.lane));
             let extent = |clock: &Clock| self.painter.upright(clock.width(), clock.size + 4.0).w;
             MarkSpot {
-                alpha: self.alpha_of(mark.id),
+                alpha: self.content.alpha_of(mark.id),
                 is_faint: mark.is_faint,
                 chip: mark.chip.clone(),
                 pin: (mark.chip.is_some() && self.view.axis == Axis::Time).then_some(at),
@@ -156,8 +156,8 @@ impl RunRow<'_> {
 
     /// Writes "a" and "b" at the two events that are being compared.
     pub(super) fn draw_selection_letters(&mut self) {
-        // They would be mistaken for the user's names.
-        if self.run.has_event_names() {
+        // They would be mistaken for the names that the user or a caption has given.
+        if self.run.has_event_names() || !self.view.named.is_empty() {
             return;
         }
         for (id, letter) in self.view.chosen.into_iter().zip(["a", "b"]) {

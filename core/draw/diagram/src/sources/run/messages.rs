@@ -9,7 +9,6 @@ use crate::layout::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer};
 use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use crate::{Axis, LINK_LAYER, Orientation};
-use lightcone_trace::causality::path;
 use lightcone_trace::frame::InFlightFrame;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{DropReason, NONE, RecordId, RecordKind, drop_reason};
@@ -263,7 +262,7 @@ impl RunRow<'_> {
             .any(|&lane| self.content.lanes.all[lane].is_thin);
         let is_passing = from.0 < self.plot.x && to.0 > self.plot.right() && self.view.rows <= 1;
         if end != ArrowEnd::Lost {
-            line.alpha = line.alpha.min(self.alpha_of(arrow.end));
+            line.alpha = line.alpha.min(self.content.alpha_of(arrow.end));
         }
         if (is_thin || is_passing) && !self.is_evidence(&hitbox) {
             (line.alpha, line.wordings) = (line.alpha.min(MINOR_ALPHA), Vec::new());
@@ -272,19 +271,15 @@ impl RunRow<'_> {
     }
 
     fn styled_line(&self, hitbox: ArrowHitbox, hint: &MessageHint, end: ArrowEnd) -> ArrowLine {
-        let is_beside_the_point =
-            !self.view.evidence.is_empty() && self.focus.is_none() && !self.is_evidence(&hitbox);
+        let is_beside_the_point = !self.view.evidence.is_empty()
+            && self.content.focus.is_none()
+            && !self.is_evidence(&hitbox);
         let alpha = if is_beside_the_point {
             MINOR_ALPHA
         } else {
-            self.alpha_of(hitbox.origin)
+            self.content.alpha_of(hitbox.origin)
         };
-        let is_backwards = !hitbox.link
-            && self
-                .view
-                .cut
-                .as_ref()
-                .is_some_and(|cut| cut.backwards.contains(&hitbox.message));
+        let is_backwards = !hitbox.link && self.view.crosses_cut_backwards(hitbox.message);
         let is_labelled = !hitbox.link
             && alpha >= 1.0
             && self.content.arrows.len() <= self.painter.per_screen(LABELLED_ARROWS_MAX);
@@ -470,18 +465,10 @@ impl RunRow<'_> {
                 );
             }
         }
-        let [Some(a), Some(b)] = self.view.chosen else {
-            return;
-        };
-        if a.max(b) < self.trace.len() {
-            let points: Vec<Point> = path(self.trace, a.min(b), a.max(b))
-                .into_iter()
-                .filter_map(|id| self.point_of(id))
-                .collect();
-            for pair in points.windows(2) {
-                self.painter
-                    .line([pair[0], pair[1]], 5.0, None, ColourRole::Accent, 0.42);
-            }
+        let path = self.view.causal_path(self.trace);
+        let points = Vec::from_iter(path.into_iter().filter_map(|id| self.point_of(id)));
+        for pair in points.windows(2) {
+            self.painter.underlay_path([pair[0], pair[1]]);
         }
     }
 }

@@ -150,10 +150,8 @@ impl RunRow<'_> {
             self.painter.draw_fold(column);
             let length = format_duration(silence.to_us - silence.from_us);
             let middle = f32::midpoint(left, right);
-            if !self
-                .painter
-                .write_in_ruler(middle, format!("{length} pass"))
-            {
+            let words = self.content.words.label(&format!("{length} pass"));
+            if !self.painter.write_in_ruler(middle, words) {
                 self.painter.write_in_ruler(middle, format!("+{length}"));
             }
             let gaps = self.index.gaps(

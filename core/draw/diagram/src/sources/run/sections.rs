@@ -87,6 +87,7 @@ impl RunRow<'_> {
             if let Some((lanes, _)) = mark.bar.as_ref().filter(|_| self.is_in_row(spot.x))
                 && let Some(caption) = plan.bars[&mark.id].caption
             {
+                let caption = &self.content.words.label(caption);
                 let size = self.painter.text_size(caption, Font::MUTED);
                 let y = self.lane_y(lanes[lanes.len() - 1])
                     + self.painter.band_half()
@@ -150,8 +151,9 @@ impl RunRow<'_> {
         let left = x - OVERHANG + heading_indent(step.is_some());
         let heading = [&section.heading, &section.short_heading]
             .into_iter()
+            .map(|text| self.content.words.label(text))
             .find(|text| left + Font::SMALL.bold().width(text) + HEADING_GAP < end + 0.5);
-        let Some(heading) = heading else { return };
+        let Some(heading) = &heading else { return };
         let mut write = |x: f32, y: f32, text: &str, style: Font| {
             if x + style.width(text) < end {
                 let shape = style.shape((x, y + SMALL_FONT * 0.35), text.into());

@@ -131,13 +131,15 @@ impl RunRow<'_> {
             self.plot.x + self.painter.text_size(text, Font::ERROR).w
                 <= self.painter.placer.bounds.right()
         };
+        let words = &self.content.words;
         [
             format!("rule “{name}” {verdict}"),
             format!("“{name}” {verdict}"),
         ]
         .into_iter()
+        .map(|text| words.label(&text))
         .find(fits)
-        .unwrap_or_else(|| format!("rule {verdict}"))
+        .unwrap_or_else(|| words.label(&format!("rule {verdict}")))
     }
 
     fn draw_violations(&mut self) {

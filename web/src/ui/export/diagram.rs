@@ -1,0 +1,186 @@
+//! The form for a run's diagram: which steps, which size, and where it goes.
+
+use super::more::MoreOptions;
+use super::options::OptionsHandle;
+use super::preview::{Preview, render_records};
+use super::rows::{SIZES, format_row, list_row};
+use super::words::EditablePreview;
+use crate::platform;
+use crate::ui::controls::choice_row;
+use lightcone_base::format::shorten;
+use lightcone_diagram::FigurePreset;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::export::{
+    ExportCommand, ExportOptions, ExportRange, caption_link, current_step, figure_steps,
+    is_summarised, lay_out_picture, select_records,
+};
+use lightcone_model::session::Session;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Longer texts can be saved, but not previewed or copied.
+pub(super) const TEXT_RECORDS_MAX: u32 = 20_000;
+/// Enough of a step's text to recognise it in a list.
+const STEP_CHARS_MAX: usize = 72;
+
+const STEP_CHOICES: [(ExportRange, &str); 3] = [
+    (ExportRange::Highlights, "All"),
+    (ExportRange::CurrentStep, "This step"),
+    (ExportRange::Steps, "From … to"),
+];
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub model: Model,
+    pub options: ExportOptions,
+    pub screen_size: (f32, f32),
+    pub notice: Option<String>,
+    pub on_change: OptionsHandle,
+    pub on_command: Callback<Command>,
+}
+
+#[component]
+pub(super) fn DiagramExport(props: &Props) -> Html {
+    let Props {
+        model,
+        on_change,
+        on_command,
+        ..
+    } = props;
+    let options = props.options;
+    let inputs = (model.clone(), options, props.screen_size);
+    let preview = use_memo(inputs, |(model, options, screen_size)| {
+        lay_out_preview(&model.get(), options, *screen_size)
+    });
+    let s = model.get();
+    html! {
+        <>
+            <div class="export-form">
+                { step_rows(&s, options, on_change) }
+                if options.is_picture() {
+                    { size_row(options, on_change) }
+                }
+                { format_row(options, on_change, true) }
+                { action_buttons(&s, on_change, on_command) }
+                <MoreOptions
+                    model={model.clone()}
+                    {options}
+                    preview={(*preview).clone()}
+                    notice={props.notice.clone()}
+                    {on_change}
+                    {on_command}
+                />
+            </div>
+            if let Some(preview) = (*preview).clone() {
+                <EditablePreview model={model.clone()} {preview} {options} {on_command} />
+            } else if !options.is_range_reversed() {
+                { render_records(&s, &options) }
+            }
+        </>
+    }
+}
+
+/// `None` if the options give no picture.
+fn lay_out_preview(
+    s: &Session,
+    options: &ExportOptions,
+    screen_size: (f32, f32),
+) -> Option<Rc<Preview>> {
+    if !options.is_picture() || options.is_range_reversed() {
+        return None;
+    }
+    let link = caption_link(s, &platform::base_url());
+    let picture = lay_out_picture(s, options, screen_size, link.as_deref());
+    Some(Rc::new(Preview {
+        warning: picture.overflow_notice(options.format),
+        scene: Rc::new(picture.figure.scene),
+        phrases: picture.phrases,
+    }))
+}
+
+fn step_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) -> Html {
+    let Some(current) = current_step(s) else {
+        return Html::default();
+    };
+    let steps = Vec::from_iter((1_u32..).zip(figure_steps(s)).map(|(number, step)| {
+        let text = shorten(&step.event.step.says, STEP_CHARS_MAX);
+        (number, format!("{number}. {text}"))
+    }));
+    // Moving one end past the other takes that along.
+    let (first, last) = options.known_steps(s);
+    let on_first = on_change.edit(|next, first| next.steps = (first, next.steps.1.max(first)));
+    let on_last = on_change.edit(|next, last| next.steps = (next.steps.0.min(last), last));
+    let on_range = on_change.edit(|next, range| next.range = range);
+    html! {
+        <>
+            { choice_row("Steps", &STEP_CHOICES, options.range, on_range) }
+            if options.range == ExportRange::Steps {
+                { list_row("From step", &steps, first, on_first) }
+                { list_row("To step", &steps, last, on_last) }
+            } else if options.range == ExportRange::CurrentStep {
+                <p class="says">{ &steps[current as usize - 1].1 }</p>
+            }
+        </>
+    }
+}
+
+/// Only a run's diagram can give up detail to fit half a page.
+fn size_row(options: ExportOptions, on_change: &OptionsHandle) -> Html {
+    let [page, column, slide, screen] = SIZES.map(|(size, text)| ((size, false), text));
+    let half = ((Some(FigurePreset::Page), true), "Half page");
+    let on_select = on_change.edit(|next, (size, is_half_page)| {
+        next.size = size;
+        next.is_half_page = is_half_page;
+    });
+    let selected = (options.size, options.is_half_page);
+    list_row(
+        "Size",
+        &[page, half, column, slide, screen],
+        selected,
+        on_select,
+    )
+}
+
+fn action_buttons(s: &Session, handle: &OptionsHandle, on_command: &Callback<Command>) -> Html {
+    let options = handle.get();
+    let button = |class: &'static str,
+                  text: &'static str,
+                  command: fn(ExportOptions) -> ExportCommand,
+                  disabled_reason: Option<&'static str>| {
+        let handle = handle.clone();
+        let onclick = on_command.reform(move |_| command(handle.get()).into());
+        html! {
+            <button {class} {onclick} disabled={disabled_reason.is_some()} title={disabled_reason}>
+                { text }
+            </button>
+        }
+    };
+    let backwards = options.is_range_reversed();
+    let disabled_reason = backwards.then_some("The range must end after it starts.");
+    let is_too_long = !options.is_picture()
+        && !is_summarised(s, &options)
+        && select_records(s, &options).max_len() > TEXT_RECORDS_MAX;
+    let copy_text_disabled = disabled_reason.or_else(|| {
+        is_too_long.then_some("This text is too long for the clipboard. Save it as a file.")
+    });
+    html! {
+        <div class="group wrap does">
+            { button("primary", "Save file", ExportCommand::Save, disabled_reason) }
+            if options.is_picture() {
+                { button(
+                    "",
+                    "Copy as image",
+                    ExportCommand::CopyPicture,
+                    disabled_reason,
+                ) }
+            }
+            if options.is_text() {
+                { button("", "Copy as text", ExportCommand::CopyText, copy_text_disabled) }
+            }
+            if backwards {
+                <span class="wrong" role="alert">{ disabled_reason }</span>
+            }
+        </div>
+    }
+}
