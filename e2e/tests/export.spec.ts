@@ -112,7 +112,8 @@ test('words are changed by a click in the preview, and the sentences are copied 
   expect(html).toMatch(/<ol.*<li.*periode 1/s);
   await chooseExport(dialog, 'SVG');
   const [download] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
-  expect(await text(download)).toMatch(/>Pemilihan &lt;pertama&gt;<.*>Pemimpin, periode 1<|>Pemimpin, periode 1<.*>Pemilihan &lt;pertama&gt;</s);
+  const svg = await text(download);
+  for (const words of ['>Pemimpin,', 'periode 1', '>Pemilihan &lt;pertama&gt;<']) expect(svg).toContain(words);
 });
 
 test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@phone' }, async ({ page }) => {
