@@ -81,7 +81,8 @@ pub fn format_question(run: &Run, pair: &[String; 2]) -> String {
 pub fn answer_happened_before(run: &Run, [a, b]: &[String; 2]) -> Option<String> {
     let (first, second) = (find_event(run, a)?, find_event(run, b)?);
     let names = EventNames::as_drawn(run);
-    let (a, b) = (&names.name(first), &names.name(second));
+    let a = &names.name(first);
+    let b = &names.name(second);
     let (clock_a, clock_b) = (run.observer_clock(first)?, run.observer_clock(second)?);
     let (va, vb, trace) = (
         format_vector(&clock_a),

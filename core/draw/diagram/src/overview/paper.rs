@@ -82,7 +82,8 @@ impl OverviewPlan {
         index: &DiagramIndex,
         step: &StoryStep,
     ) -> Vec<MessageId> {
-        let (trace, log) = (run.trace(), &self.story.log);
+        let trace = run.trace();
+        let log = &self.story.log;
         let mut requests = Vec::new();
         for clause in &step.clauses {
             let Some(episode) = log.owner(clause.record).map(|owner| log.episode(owner)) else {
@@ -158,7 +159,8 @@ impl OverviewPlan {
         index: &DiagramIndex,
         clients: &BTreeSet<NodeId>,
     ) -> Vec<MessageId> {
-        let (trace, log) = (run.trace(), &self.story.log);
+        let trace = run.trace();
+        let log = &self.story.log;
         let receive_before = |send: RecordId| {
             step_input(trace, send).filter(|&id| trace.record(id).kind == RecordKind::Receive)
         };

@@ -365,7 +365,8 @@ impl Animation<'_> {
                 .map(|&bend| progress_at(self.scene, bend));
             let mut stops = Vec::from_iter(bends.map(|at| at.clamp(ends[1], ends[2])).chain(ends));
             stops.sort_by(f32::total_cmp);
-            let (mut x, mut y) = (Vec::new(), Vec::new());
+            let mut x = Vec::new();
+            let mut y = Vec::new();
             for progress in stops {
                 let place = dot_at_progress(self.scene, &path, progress);
                 x.push((progress, format_number(place.0)));
