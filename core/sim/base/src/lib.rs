@@ -9,6 +9,7 @@
 //! - [`table`]: text tables and CSV
 //! - [`decode`]: decoding files to text
 //! - [`ids`]: numeric ids
+//! - [`sort`]: sorting with little code
 #![cfg_attr(
     not(test),
     deny(
@@ -26,4 +27,5 @@ pub mod inline_string;
 pub mod json;
 pub mod random;
 pub mod shared_vec;
+pub mod sort;
 pub mod table;
