@@ -96,7 +96,7 @@ impl Story {
     /// The story up to the end of some records. Its title names only what happens in them, and its
     /// closing sentence says how things stand after them.
     pub fn of_part(run: &Run, records: Range<RecordId>) -> Story {
-        StoryBuilder::new(run).build_part(run, records)
+        StoryBuilder::new(run).build_part(run, records, Vec::new(), 0)
     }
 
     /// The variant and the conditions as sentences.
@@ -142,6 +142,9 @@ impl fmt::Debug for StoryBuilder {
 }
 
 impl StoryBuilder {
+    /// How many of the last steps new records may still join, split or fold.
+    pub const OPEN_STEPS: usize = 3;
+
     pub fn new(run: &Run) -> StoryBuilder {
         let narrator = run.store.machine.start_narrator().map(AnyNarrator::Lab);
         StoryBuilder {
@@ -153,19 +156,39 @@ impl StoryBuilder {
 
     /// Reads the new records, and tells the story so far. The run must have discarded none.
     pub fn build(&mut self, run: &Run) -> Story {
-        self.build_part(run, 0..RecordId::MAX)
+        self.build_part(run, 0..RecordId::MAX, Vec::new(), 0)
     }
 
-    fn build_part(&mut self, run: &Run, part: Range<RecordId>) -> Story {
+    /// Continues a story up to the record `end`, and writes only the last few of its `steps` again.
+    /// The others keep their words, even where [`StoryBuilder::build`] would use hindsight.
+    pub fn extend(&mut self, run: &Run, mut steps: Vec<StoryStep>, end: RecordId) -> Story {
+        let kept_count = steps.len().saturating_sub(StoryBuilder::OPEN_STEPS);
+        let told_from = match kept_count {
+            0 => 0,
+            count => steps[count].first,
+        };
+        steps.truncate(kept_count);
+        self.build_part(run, 0..end, steps, told_from)
+    }
+
+    /// `earlier_steps` tell what happens before `told_from`.
+    fn build_part(
+        &mut self,
+        run: &Run,
+        part: Range<RecordId>,
+        earlier_steps: Vec<StoryStep>,
+        told_from: RecordId,
+    ) -> Story {
         self.read_new_records(run, part.end);
         let writer = StepWriter {
             run,
             part,
+            told_from,
             log: &self.log,
             narrator: &self.narrator,
         };
         let passages = writer.passages(grouping::group_episodes(run, &self.log));
-        let steps = division::divide(&writer, &passages);
+        let steps = division::divide(&writer, &passages, earlier_steps);
         let (variant, conditions) = conditions::describe(run);
         Story {
             variant,
@@ -191,12 +214,15 @@ impl StoryBuilder {
             .count_until(run.scenario().until_us)
             .min(Story::RECORDS_MAX)
             .min(end_max);
-        if self.trace_revision != run.trace().revision()
+        if !run
+            .trace()
+            .has_kept(self.log.record_count(), self.trace_revision)
             || end < self.log.record_count()
             || self.has_half_a_handler(run, end)
         {
             *self = StoryBuilder::new(run);
         }
+        self.trace_revision = run.trace().revision();
         let (log, records) = (Arc::make_mut(&mut self.log), run.store.records());
         match &mut self.narrator {
             AnyNarrator::Lab(narrator) => {
@@ -214,6 +240,8 @@ struct StepWriter<'a> {
     run: &'a Run,
     /// The records that the title and the closing sentence are about.
     part: Range<RecordId>,
+    /// Earlier records have their steps already.
+    told_from: RecordId,
     log: &'a EpisodeLog,
     narrator: &'a AnyNarrator,
 }

@@ -184,7 +184,12 @@ pub struct Trace {
     stamp_row_count: u32,
     process_count: usize,
     revision: u32,
+    /// The lengths after the latest truncations, newest first.
+    truncated_lengths: [u32; REMEMBERED_TRUNCATIONS],
 }
+
+/// Enough for the actions of one click, each of which truncates the trace.
+const REMEMBERED_TRUNCATIONS: usize = 16;
 
 impl Trace {
     pub fn new(processes: usize) -> Trace {
@@ -308,7 +313,18 @@ impl Trace {
         self.revision
     }
 
+    /// Whether the first `count` records are known to be the same as at an earlier revision.
+    pub fn has_kept(&self, count: u32, revision: u32) -> bool {
+        let truncations = self.revision.wrapping_sub(revision) as usize;
+        let Some(lengths) = self.truncated_lengths.get(..truncations) else {
+            return false;
+        };
+        count <= self.len() && lengths.iter().all(|&length| count <= length)
+    }
+
     pub fn truncate(&mut self, records: u32, messages: u32, stamps: u32) {
+        self.truncated_lengths.rotate_right(1);
+        self.truncated_lengths[0] = records;
         self.revision += 1;
         self.records.truncate(records as usize);
         self.messages.truncate(messages as usize);

@@ -34,6 +34,9 @@ impl Run {
         if self.head.record_count == end || !self.is_program() {
             return ask(&self.head);
         }
+        if self.position() == end {
+            return ask(self.cursor());
+        }
         let mut fork = self.fork();
         fork.seek(end);
         ask(fork.cursor())

@@ -4,6 +4,7 @@ use super::passages::Passage;
 use super::{StepWriter, StoryStep};
 use crate::Run;
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::{
     Clause, Episode, EpisodeKind, EpisodeLog, Sentence, count_in_words, write_sentences,
 };
@@ -45,11 +46,17 @@ impl Entry<'_> {
     }
 }
 
-pub(super) fn divide(writer: &StepWriter<'_>, passages: &[Passage]) -> Vec<StoryStep> {
+/// Adds to the `steps` that were written earlier.
+pub(super) fn divide(
+    writer: &StepWriter<'_>,
+    passages: &[Passage],
+    mut steps: Vec<StoryStep>,
+) -> Vec<StoryStep> {
     let StepWriter { run, log, .. } = *writer;
     let divider = Divider { run, log, writer };
-    let mut steps: Vec<StoryStep> = Vec::new();
-    for entries in divider.split(&sorted_entries(passages)) {
+    let mut untold = sorted_entries(passages);
+    untold.retain(|entry| entry.clause.record >= writer.told_from);
+    for entries in divider.split(&untold) {
         let first = divider.start_of(&entries, steps.last());
         if let Some(previous) = steps.last_mut() {
             previous.end = first - 1;
@@ -59,7 +66,9 @@ pub(super) fn divide(writer: &StepWriter<'_>, passages: &[Passage]) -> Vec<Story
     }
     // A fault may come between the first request and the record that its clause cites.
     let requests = log.episodes().iter().filter_map(|episode| episode.request);
-    if let Some(step) = steps.first_mut() {
+    if writer.told_from == 0
+        && let Some(step) = steps.first_mut()
+    {
         step.first = requests.fold(step.first, RecordId::min);
     }
     steps
@@ -74,7 +83,7 @@ fn sorted_entries(passages: &[Passage]) -> Vec<Entry<'_>> {
             opens_group: false,
         }));
     }
-    entries.sort_by_key(|entry| entry.clause.record);
+    sort_by_key(&mut entries, |entry| entry.clause.record);
     let mut opened = BTreeSet::new();
     for entry in &mut entries {
         entry.opens_group = opened.insert(entry.passage.group);

@@ -4,6 +4,7 @@ use super::StepWriter;
 use super::division::handler_of;
 use super::grouping::{EpisodeGroup, by_kind};
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, NarratorQuery, Wording, count_in_words,
 };
@@ -27,7 +28,8 @@ impl StepWriter<'_> {
     /// Among the clauses of one record, those of earlier passages are told first.
     pub(super) fn passages(&self, groups: Vec<EpisodeGroup>) -> Vec<Passage> {
         let mut passages = Vec::new();
-        let groups = self.regroup_repetitions(groups);
+        let mut groups = self.regroup_repetitions(groups);
+        self.remove_told_groups(&mut groups);
         for (
             group,
             EpisodeGroup {
@@ -57,6 +59,18 @@ impl StepWriter<'_> {
         passages
     }
 
+    /// Wording takes most of the time, so it is skipped for episodes that earlier steps have told.
+    fn remove_told_groups(&self, groups: &mut Vec<EpisodeGroup>) {
+        if self.told_from == 0 {
+            return;
+        }
+        let untold_records = self.told_from..self.log.record_count();
+        let active = BTreeSet::from_iter(untold_records.filter_map(|id| self.log.owner(id)));
+        let is_untold =
+            |id: &EpisodeId| active.contains(id) || self.log.episode(*id).end >= self.told_from;
+        groups.retain(|group| group.episodes.iter().any(is_untold));
+    }
+
     /// A repetition counts what has ended. So a repeated episode that is still going on when
     /// another one begins or ends is counted afterwards.
     fn regroup_repetitions(&self, groups: Vec<EpisodeGroup>) -> Vec<EpisodeGroup> {
@@ -81,7 +95,7 @@ impl StepWriter<'_> {
             is_folded: episodes.len() > 1,
             episodes,
         }));
-        groups.sort_by_key(start);
+        sort_by_key(&mut groups, start);
         groups
     }
 
@@ -158,7 +172,7 @@ impl StepWriter<'_> {
             let is_wanted = record.kind == RecordKind::Receive
                 && (changed.contains(&record.message) || self.run.is_chosen_by_hand(record));
             let is_repeated = is_wanted && !arrived.insert(record.message);
-            if !is_wanted || cited.contains(&id) {
+            if !is_wanted || id < self.told_from || cited.contains(&id) {
                 continue;
             }
             let sender = self.name(self.run.trace().message(record.message).from);
