@@ -223,7 +223,7 @@ impl Process {
         }
         drawing.text(
             node.centre,
-            &self.name,
+            &layout::name_in_box(&self.name, node, sizes),
             Font::NAME
                 .sized(sizes.name_font_px)
                 .centred()

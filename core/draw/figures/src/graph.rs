@@ -4,6 +4,7 @@ use crate::drawing::{Drawing, Font, join_parts, largest, state_hue};
 use crate::geometry::{
     LabelPlacer, NodeBox, beside_line, direction, lerp, message_path, points_on_ellipse,
 };
+use lightcone_base::sort::sort_by_key;
 use lightcone_diagram::layout::geometry::distance;
 use lightcone_diagram::scene::Point;
 use lightcone_diagram::theme::ColourRole;
@@ -51,7 +52,7 @@ pub(crate) fn draw_graph(nodes: &[GraphNode], edges: &[GraphEdge], room: Point) 
         .enumerate()
         .for_each(|(index, node)| graph.draw_node(index, node));
     // Highlighted edges choose first, and then the short ones, which have few places for a label.
-    merged.sort_by_cached_key(|edge| {
+    sort_by_key(&mut merged, |edge| {
         let (from, to) = graph.ends(edge);
         (edge.mark == Highlight::Plain, distance(from, to) as u32)
     });

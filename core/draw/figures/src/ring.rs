@@ -4,6 +4,7 @@ use crate::drawing::{Drawing, Font, join_parts, largest};
 use crate::geometry::{
     LabelPlacer, NodeBox, beside_line, distance, distance_to_segment, lerp, message_path,
 };
+use lightcone_base::sort::sort_by_key;
 use lightcone_diagram::scene::{Point, Rect, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{Highlight, RingDetails, RingKey, RingMember, RingMove, RingPosition};
@@ -530,7 +531,10 @@ impl RingLayout<'_> {
                 .zip(labels)
                 .filter(|(key, _)| (true_angle(key.at) < PI) == is_right),
         );
-        keys.sort_by_key(|(key, _)| if is_right { key.at } else { !key.at });
+        sort_by_key(
+            &mut keys,
+            |(key, _)| if is_right { key.at } else { !key.at },
+        );
         let heights = Vec::from_iter(
             keys.iter()
                 .map(|(_, lines)| lines.len() as f32 * (LABEL_LINE_PX + 1.0)),

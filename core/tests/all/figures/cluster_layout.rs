@@ -134,3 +134,28 @@ fn opposite_message_paths_do_not_overlap() {
     assert!(there.0.1 > 50.0 && back.0.1 < 50.0);
     assert!(end.0 < 335.0 && there.0.0 > 65.0);
 }
+
+#[test]
+fn long_names_neither_overlap_nor_leave_the_pane() {
+    let (_, roles) = names_and_roles(5, 2);
+    for stem in ["Yogyakarta", "Data centre in Frankfurt "] {
+        let names = Vec::from_iter((1..=7).map(|i| format!("{stem}{i}")));
+        for size in [(270.0, 240.0), (355.0, 150.0), (640.0, 150.0)] {
+            let rects = Vec::from_iter(
+                lay_out_nodes(&names, &roles, size, &[])
+                    .iter()
+                    .map(NodeBox::rect),
+            );
+            for (i, rect) in rects.iter().enumerate() {
+                assert!(
+                    rect.x >= 0.0 && rect.x + rect.w <= size.0,
+                    "{stem} {size:?}"
+                );
+                assert!(
+                    !rects[..i].iter().any(|other| other.overlaps(rect)),
+                    "{stem} {size:?}"
+                );
+            }
+        }
+    }
+}

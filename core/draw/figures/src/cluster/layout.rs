@@ -18,6 +18,10 @@ const NARROW_WIDTH_PX: f32 = 380.0;
 pub(super) const TIMER_RIM_PX: f32 = 5.0;
 /// Minimum gap around a dragged process.
 const NODE_GAP_PX: f32 = 2.0 * TIMER_RIM_PX + 2.0;
+/// Half the widest process, in the order in which these are tried.
+const HALF_WIDTH_LIMITS_PX: [f32; 6] = [110.0, 70.0, 52.0, 42.0, 34.0, 26.0];
+/// Keeps the neighbours at the bottom of a ring apart, in half widths of its widest process.
+const RING_RADIUS_PER_NAME: f32 = 2.5;
 /// Step size when searching for a free position.
 const SEARCH_STEP_PX: f32 = 4.0;
 
@@ -91,10 +95,54 @@ pub fn lay_out_nodes(
     size: Point,
     user_positions: &[Option<Point>],
 ) -> Vec<NodeBox> {
+    // A name is shortened only if it would cover another process.
+    let is_clear = |&limit: &f32| !has_overlap(&place_nodes(names, roles, size, &[], limit));
+    let limit = HALF_WIDTH_LIMITS_PX
+        .into_iter()
+        .find(is_clear)
+        .unwrap_or(HALF_WIDTH_LIMITS_PX[0]);
+    place_nodes(names, roles, size, user_positions, limit)
+}
+
+fn has_overlap(boxes: &[NodeBox]) -> bool {
+    let overlaps_earlier = |(i, node): (usize, &NodeBox)| {
+        boxes[..i]
+            .iter()
+            .any(|other| node.rect().overlaps(&other.rect()))
+    };
+    boxes.iter().enumerate().any(overlaps_earlier)
+}
+
+/// A name, without as much of its middle as its box has no room for. Names often differ at the end.
+pub(super) fn name_in_box(name: &str, node: &NodeBox, sizes: NodeSizes) -> String {
+    let room = 2.0 * (node.half_size.0 - sizes.padding) + 0.5;
+    let letters = Vec::from_iter(name.chars());
+    let mut text = name.to_string();
+    for kept in (1..letters.len().saturating_sub(2)).rev() {
+        if text_width(&text, sizes.name_font_px, true) <= room {
+            break;
+        }
+        text = letters[..kept]
+            .iter()
+            .chain(&['…'])
+            .chain(letters.last())
+            .collect();
+    }
+    text
+}
+
+fn place_nodes(
+    names: &[String],
+    roles: &[String],
+    size: Point,
+    user_positions: &[Option<Point>],
+    half_width_max: f32,
+) -> Vec<NodeBox> {
     let sizes = NodeSizes::for_process_count(names.len());
     let half = |name: &String| {
         (
-            (text_width(name, sizes.name_font_px, true) / 2.0 + sizes.padding).max(sizes.radius),
+            (text_width(name, sizes.name_font_px, true) / 2.0 + sizes.padding)
+                .clamp(sizes.radius, half_width_max),
             sizes.radius,
         )
     };
@@ -131,7 +179,7 @@ pub fn lay_out_nodes(
     let radius_x = if is_small {
         (room - SIDE_LABEL_PX)
             .min(1.4 * radius_y)
-            .max(room.min(76.0))
+            .max(room.min(76.0_f32.max(RING_RADIUS_PER_NAME * widest(&ring))))
     } else {
         room
     };
