@@ -156,6 +156,8 @@ impl DiagramView {
             part: None,
             remarks: Vec::new(),
             phrase_log: None,
+            is_timeline: false,
+            headings: Vec::new(),
             width: view.width,
             height: view.height,
             from: view.from,

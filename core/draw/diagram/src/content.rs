@@ -81,6 +81,8 @@ pub(crate) struct Content<'a> {
     pub(crate) index: &'a DiagramIndex,
     pub(crate) view: &'a DiagramView,
     plan: Option<&'a OverviewPlan>,
+    /// The only records that may be drawn besides the `additions`, sorted. `None` stands for all.
+    candidates: Option<&'a [RecordId]>,
     pub(crate) words: Words,
     /// The event whose past and future are shown.
     pub(crate) focus: Option<RecordId>,
@@ -96,7 +98,7 @@ pub(crate) struct Content<'a> {
     pub(crate) is_dense: bool,
     pinned: Vec<RecordId>,
     pinned_messages: Vec<MessageId>,
-    /// What an overview draws besides its plan: the pinned records, and both ends of the pinned
+    /// What is drawn besides the candidates: the pinned records, and both ends of the pinned
     /// messages. Sorted.
     additions: Vec<RecordId>,
 }
@@ -129,8 +131,13 @@ impl<'a> Content<'a> {
         }
         pinned_messages.sort_unstable();
         let plan = view.overview.as_deref();
+        let candidates = match plan {
+            Some(plan) => Some(&plan.records[..]),
+            None if view.skips_background() => Some(&index.foreground.records[..]),
+            None => None,
+        };
         let mut additions = pinned.clone();
-        for &id in pinned_messages.iter().filter(|_| plan.is_some()) {
+        for &id in pinned_messages.iter().filter(|_| candidates.is_some()) {
             additions.extend(index.ends_of(trace, id).chain([trace.message(id).send]));
         }
         additions.sort_unstable();
@@ -141,6 +148,7 @@ impl<'a> Content<'a> {
             index,
             view,
             plan,
+            candidates,
             words: Words::of(run, view),
             focus: view
                 .focus
@@ -155,6 +163,7 @@ impl<'a> Content<'a> {
             pinned_messages,
             additions,
         };
+
         content.select_marks(marks_max);
         if !content.is_dense {
             content.select_arrows();
@@ -240,6 +249,16 @@ impl<'a> Content<'a> {
         pairs.filter(cross).nth(limit).is_some()
     }
 
+    fn tail_start_us(&self) -> Option<u64> {
+        self.view.scale.as_ref()?.background_from_us
+    }
+
+    /// Whether a message is one of the latest heartbeats of a timeline.
+    pub(crate) fn is_in_tail(&self, id: MessageId) -> bool {
+        self.tail_start_us()
+            .is_some_and(|us| self.trace.message(id).sent_us > us)
+    }
+
     /// Why a message is hidden, as a plural; `None` if it is drawn. The reason is empty if no note
     /// needs to name it.
     pub(crate) fn hides(&self, id: MessageId) -> Option<&'static str> {
@@ -248,7 +267,7 @@ impl<'a> Content<'a> {
         let hint = self.index.hints.message(id);
         let bookkeeping = hint
             .and_then(|hint| hint.bookkeeping)
-            .filter(|_| view.folded);
+            .filter(|_| view.folded && !self.is_in_tail(id));
         let (Some(from), Some(to)) = (
             self.lanes.of_node(message.from),
             self.lanes.of_node(message.to),
@@ -317,11 +336,11 @@ impl Content<'_> {
 
     /// The start of the first step of a process from `from` on that may have a mark.
     fn next_step(&self, from: RecordId) -> Option<RecordId> {
-        let Some(plan) = self.plan else {
+        let Some(candidates) = self.candidates else {
             return Some(from);
         };
-        let next_in = |ids: &Vec<RecordId>| ids.get(ids.partition_point(|id| *id < from)).copied();
-        let next = [&plan.records, &self.additions]
+        let next_in = |ids: &[RecordId]| ids.get(ids.partition_point(|id| *id < from)).copied();
+        let next = [candidates, &self.additions]
             .into_iter()
             .filter_map(next_in)
             .min()
@@ -710,23 +729,25 @@ impl Content<'_> {
             .map_or(u64::MAX, |us| us.saturating_sub(1));
         let from_us = from_us.min(self.time_of(self.records.start).unwrap_or(u64::MAX));
 
-        match self.plan {
-            Some(plan) => {
-                let later =
-                    &plan.records[plan.records.partition_point(|id| *id < self.records.start)..];
-                let known = later
-                    .iter()
-                    .take_while(|id| **id < self.trace.len())
-                    .chain(self.additions.iter().filter(|id| !plan.shows(**id)));
-                let arrows =
-                    known.filter_map(|&id| arrow_ending_at(self.trace, id, self.trace.record(id)));
-                arrows
-                    .filter(|(sent_us, _)| *sent_us <= to_us)
-                    .map(|(_, arrow)| arrow)
-                    .collect()
-            }
-            None => self.index.arrows_between(from_us, to_us).copied().collect(),
+        let Some(candidates) = self.candidates else {
+            return self.index.arrows_between(from_us, to_us).copied().collect();
+        };
+        let is_other = |id: &RecordId| candidates.binary_search(id).is_err();
+        let later = &candidates[candidates.partition_point(|id| *id < self.records.start)..];
+        let known = later
+            .iter()
+            .copied()
+            .take_while(|id| *id < self.trace.len());
+        let mut others = BTreeSet::from_iter(self.additions.iter().copied());
+        if let Some(tail_us) = self.tail_start_us() {
+            others.extend(self.trace.first_at(tail_us)..self.trace.len());
         }
+        known
+            .chain(others.into_iter().filter(is_other))
+            .filter_map(|id| arrow_ending_at(self.trace, id, self.trace.record(id)))
+            .filter(|(sent_us, _)| *sent_us <= to_us)
+            .map(|(_, arrow)| arrow)
+            .collect()
     }
 
     fn select_arrows(&mut self) {

@@ -3,6 +3,7 @@
 mod compat;
 mod compressed_axis;
 mod delays;
+mod foreground;
 mod hints;
 mod phases;
 mod retransmissions;
@@ -17,7 +18,7 @@ pub(crate) use hints::{BandStart, RecordHints, sent_messages};
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hue};
-use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind, Trace};
 pub use phases::Phase;
 use std::rc::Rc;
 pub(crate) use tracks::{SubjectId, TrackRow};
@@ -97,7 +98,7 @@ impl<T> IntervalIndex<T> {
     }
 }
 
-/// Lookup tables that grow with a run and are rebuilt when its trace is truncated.
+/// Lookup tables that grow with a run and are rebuilt when it loses records that they cover.
 #[derive(Clone, Debug, Default)]
 pub struct DiagramIndex {
     revision: u32,
@@ -110,6 +111,8 @@ pub struct DiagramIndex {
     steps: Vec<u32>,
     /// Records that change a status: crash, restart, pause, resume, partition, heal.
     status_changes: Vec<RecordId>,
+    /// The records that change the network's delay, each with the new mean in µs.
+    pub(crate) delay_changes: Vec<(RecordId, u64)>,
     violations: Vec<RecordId>,
     landmarks: Vec<RecordId>,
     /// Band changes per process.
@@ -121,6 +124,7 @@ pub struct DiagramIndex {
     filter: Option<Rc<RecordFilter>>,
     pub(super) compressed_axis: CompressedAxis,
     pub(crate) hints: HintTable,
+    pub(crate) foreground: foreground::Foreground,
 }
 
 /// Whether a record is drawn as a mark on a lane, unless it is hidden.
@@ -224,15 +228,15 @@ impl DiagramIndex {
     /// Indexes the records added since the last call.
     pub fn update(&mut self, run: &Run) {
         let trace = run.trace();
-        if self.revision != trace.revision() || self.indexed_records > trace.len() {
+        if !trace.has_kept(self.indexed_records, self.revision) {
             let (compressed_axis, filter) = (self.compressed_axis.cleared(), self.filter.take());
             *self = DiagramIndex {
-                revision: trace.revision(),
                 compressed_axis,
                 filter,
                 ..DiagramIndex::default()
             };
         }
+        self.revision = trace.revision();
         let mut band_changes = trace.bands.iter_from(self.indexed_band_changes).peekable();
         for id in self.indexed_records..trace.len() {
             let record = trace.record(id);
@@ -251,6 +255,7 @@ impl DiagramIndex {
                 self.arrows.push(from_us, record.at_us, arrow);
             }
             self.holds.add_record(run, id, record);
+            self.update_foreground(trace, id, band_change.is_some());
             match record.kind {
                 kind if changes_status(kind)
                     || matches!(kind, RecordKind::Partition | RecordKind::Heal) =>
@@ -258,8 +263,14 @@ impl DiagramIndex {
                     self.status_changes.push(id);
                     self.landmarks.push(id);
                 }
-                RecordKind::Request | RecordKind::Act | RecordKind::Network => {
-                    self.landmarks.push(id)
+                RecordKind::Request | RecordKind::Act => self.landmarks.push(id),
+                RecordKind::Network => {
+                    self.landmarks.push(id);
+                    if let Some(Action::Network(change)) = run.action_of(id)
+                        && let Some(delay) = change.delay
+                    {
+                        self.delay_changes.push((id, delay.mean_us()));
+                    }
                 }
                 RecordKind::Send => self.register_message_kind(run.message_kind(record.message)),
                 RecordKind::Link => self.register_message_kind(LINK_LAYER),

@@ -36,6 +36,7 @@ use crate::Orientation;
 use crate::marks::{outline_points, rounded_rect};
 use crate::scene::{EventHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner};
 use crate::theme::ColourRole;
+use lightcone_base::sort::sort_by_key;
 use lightcone_trace::hints::Hue;
 
 /// Font sizes. No text is smaller than the first.
@@ -306,7 +307,7 @@ impl Painter {
     /// Moves the existing unclipped shapes behind the clipped ones, since each switch between the
     /// two kinds costs a layer in a PNG.
     pub(crate) fn finish_background(&mut self) {
-        self.scene.items.sort_by_key(|item| item.clipped);
+        sort_by_key(&mut self.scene.items, |item| item.clipped);
     }
 
     /// The finished scene.

@@ -50,10 +50,10 @@ pub use layout::sheet::ImportedFigure;
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
 pub use overview::OverviewPlan;
 pub use paper::Paper;
-pub use scale::AxisScale;
+pub use scale::{AxisScale, StepHeading, Timeline};
 pub use selection::{
     DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigurePreset, FigureRequest,
-    FigureSize, Framing, Highlights, KeyEvent, RecordFilter, ResolvedSteps, axis_range,
+    FigureSize, Framing, Highlights, KeyEvent, LaneChoice, RecordFilter, ResolvedSteps, axis_range,
     default_view, figure_view, fit_figure, fit_story_figure, landing_time_us, range_with_margins,
 };
 pub use sources::history::{
@@ -63,7 +63,7 @@ pub use sources::log::{
     LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry,
     LogViewport, lay_out_log,
 };
-pub use sources::run::{is_dense, lay_out, ring_upcoming_event, visible_records};
+pub use sources::run::{is_dense, lay_out, readable_height, ring_upcoming_event, visible_records};
 pub use transcript::{Transcript, TranscriptArrow, TranscriptNote, record_note};
 pub use words::{Phrase, PhraseLog};
 
@@ -149,6 +149,10 @@ pub struct DiagramView {
     pub scale: Option<Rc<AxisScale>>,
     /// What is drawn of each step, if this is an overview.
     pub overview: Option<Arc<OverviewPlan>>,
+    /// Whether the scale is that of a [`Timeline`], which has the steps above its lanes.
+    pub is_timeline: bool,
+    /// The headings of a timeline, in order. In an overview, they replace those of the story.
+    pub headings: Vec<StepHeading>,
     /// How the view is fitted to a page, if it is a figure for a report.
     pub paper: Option<Paper>,
     /// The number of rows that the axis wraps onto. They share the height.
@@ -244,6 +248,8 @@ impl DiagramView {
             fade_idle: false,
             scale: None,
             overview: None,
+            is_timeline: false,
+            headings: Vec::new(),
             paper: None,
             rows: 1,
             expanded: Vec::new(),

@@ -529,6 +529,11 @@ fn format_times(from_us: u64, to_us: u64) -> String {
 }
 
 impl DiagramView {
+    /// Whether a lab may head its requests with columns. Otherwise the steps take that room.
+    pub(crate) fn has_columns(&self) -> bool {
+        self.folded && !self.is_overview() && !self.is_timeline
+    }
+
     pub fn is_overview(&self) -> bool {
         self.overview.is_some()
     }

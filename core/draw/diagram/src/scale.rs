@@ -4,8 +4,10 @@
 mod items;
 mod repair;
 mod spacing;
+mod timeline;
 
 pub(crate) use spacing::{LabelRoom, STAGGER_PX, Spacing};
+pub use timeline::{StepHeading, Timeline};
 
 use crate::index::TrackRow;
 use lightcone_trace::{RecordId, Trace};
@@ -41,6 +43,8 @@ pub struct AxisScale {
     pub(crate) records: Range<RecordId>,
     /// Whether equal distances outside the grey columns are equal times.
     pub(crate) is_to_scale: bool,
+    /// Heartbeats and the like have room if they are sent after this time.
+    pub(crate) background_from_us: Option<u64>,
     /// The tracks that the scale has made room for.
     pub(crate) tracks: Arc<[TrackRow]>,
 }

@@ -19,7 +19,7 @@ pub use figure::{
     FigurePreset, FigureRequest, FigureSize, figure_view, fit_figure, fit_story_figure,
 };
 pub use filter::RecordFilter;
-pub use framing::Framing;
+pub use framing::{Framing, LaneChoice};
 pub use highlights::Highlights;
 pub use steps::{KeyEvent, ResolvedSteps};
 pub use time_range::axis_range;

@@ -5,6 +5,7 @@
 use crate::index::changes_status;
 use crate::tooltips::{band_label, describe_event};
 use crate::{DiagramIndex, Phase};
+use lightcone_base::sort::sort_by_key;
 use lightcone_engine::Run;
 use lightcone_spec::Phases;
 use lightcone_trace::frame::Band;
@@ -241,7 +242,7 @@ impl DiagramIndex {
                     .take(MOMENTS_MAX),
             );
         }
-        all.sort_by_key(|(id, _)| at_us(*id));
+        sort_by_key(&mut all, |(id, _)| at_us(*id));
         let instants = all.chunk_by(|a, b| at_us(a.0) == at_us(b.0));
         instants
             .filter_map(|instant| merge_instant(run, instant, max_chars))

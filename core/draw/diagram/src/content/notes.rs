@@ -156,6 +156,14 @@ impl Content<'_> {
             hidden.push("minor messages".into());
             return hidden;
         }
+        if self.view.skips_background() {
+            // A list that changes as the picture scrolls would wrap, and move the lanes.
+            let has_background = self.index.foreground.records.len() < self.trace.len() as usize;
+            if has_background || !self.hidden.is_empty() {
+                hidden.push("bookkeeping".into());
+            }
+            return hidden;
+        }
         for &plural in &self.hidden {
             hidden.push(match self.index.hints.run.groups.first() {
                 Some(group) if plural == WITHIN_GROUP => {

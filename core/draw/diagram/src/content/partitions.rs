@@ -1,6 +1,7 @@
 //! The sides of partitions, and how long they last.
 
 use super::Content;
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::FaultState;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 
@@ -22,7 +23,7 @@ impl Content<'_> {
         };
         let mut sides = FaultState::sides_of(groups, self.run.names().len());
         sides.pop();
-        sides.sort_by_key(|side| side.iter().min().copied());
+        sort_by_key(&mut sides, |side| side.iter().min().copied());
         sides
     }
 

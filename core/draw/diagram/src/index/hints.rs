@@ -74,6 +74,8 @@ pub(crate) struct HintTable {
     pub(crate) tracks: TrackTable,
     /// The events that the user has named.
     pub(crate) named: Vec<RecordId>,
+    /// The messages that the latest record has shown to be more than bookkeeping.
+    pub(super) revealed: Vec<MessageId>,
     processes: Vec<ProcessHints>,
     messages: Vec<Rc<MessageHint>>,
     /// Each distinct hint once, since a long run has a million messages but few kinds.
@@ -268,7 +270,11 @@ impl HintTable {
     fn change_message(&mut self, message: MessageId, change: &dyn Fn(&mut MessageHint)) {
         if let Some(hint) = self.message(message) {
             let mut hint = MessageHint::clone(hint);
+            let was_hidden = hint.bookkeeping.is_some();
             change(&mut hint);
+            if was_hidden && hint.bookkeeping.is_none() {
+                self.revealed.push(message);
+            }
             self.messages[message as usize] = self.intern(hint);
         }
     }

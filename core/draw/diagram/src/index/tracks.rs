@@ -1,6 +1,7 @@
 //! Tracks: the rows of a lane that each follow one subject, such as an address, a lock or a queue.
 
 use super::hints::{BandStart, band_with_status, push_band};
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::{TrackHint, TrackOwner};
 use lightcone_trace::RecordId;
 use lightcone_trace::frame::Status;
@@ -155,12 +156,12 @@ impl TrackTable {
                 .filter(|&id| usize::from(id) < SUBJECTS_MAX)
                 .collect();
             if tracks.len() > rows_max {
-                chosen.sort_unstable_by_key(|id| {
+                sort_by_key(&mut chosen, |id| {
                     (Reverse(tracks[id].starts.len().min(BUSY_CHANGES)), *id)
                 });
                 chosen.truncate(rows_max - 1);
             }
-            chosen.sort_unstable_by_key(|&id| &self.subjects[usize::from(id)]);
+            sort_by_key(&mut chosen, |&id| &self.subjects[usize::from(id)]);
             rows.extend(chosen.iter().map(|id| TrackRow {
                 owner,
                 subject: Some(*id),

@@ -5,6 +5,7 @@ use crate::FigurePreset;
 use crate::legend::{LegendSymbol, add_footer, extend_with_new, wrap_text};
 use crate::scene::{Scene, ShapeOwner, WrappedRow};
 use crate::selection::SLIDE_ZOOMS;
+use lightcone_base::sort::sort_by_key;
 
 const WIDTH_DEFAULT: f32 = 1_200.0;
 /// Without a given width, a figure grows to this rather than wrap.
@@ -162,9 +163,9 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
         scene.ballots.push((chip, id));
     }
     extend_with_new(&mut scene.legend, row.legend);
-    scene
-        .legend
-        .sort_by_key(|(symbol, _)| !matches!(symbol, LegendSymbol::Band(_)));
+    sort_by_key(&mut scene.legend, |(symbol, _)| {
+        !matches!(symbol, LegendSymbol::Band(_))
+    });
     scene.note.merge(row.note);
     scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
     scene.clockless += row.clockless;

@@ -78,6 +78,8 @@ pub(super) struct Item {
     pub(super) overhang: f32,
     /// How far a repair has moved its instant on.
     pub(super) push: f32,
+    /// Its position, if a timeline has drawn it already.
+    pub(super) fixed_px: Option<f32>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -103,7 +105,43 @@ pub(super) struct Collector<'a> {
     pub(super) items: Vec<Item>,
 }
 
-impl Collector<'_> {
+impl<'a> Collector<'a> {
+    /// Collects all items in their order. Also returns the bands that the lanes start with.
+    pub(super) fn collect(content: &'a Content<'a>) -> (Collector<'a>, Vec<BandNeed>) {
+        let Content {
+            run, index, view, ..
+        } = content;
+        let mut collector = Collector {
+            run,
+            index,
+            view,
+            content,
+            items: Vec::new(),
+        };
+        if let Some(plan) = &view.overview {
+            collector.add_sections(plan);
+        }
+        if view.is_timeline {
+            collector.add_headings();
+        }
+        collector.add_marks();
+        let mut first_bands: Vec<BandNeed> = (0..content.lanes.all.len())
+            .map(|lane| collector.add_bands(lane))
+            .collect();
+        if view.is_overview() {
+            // An overview starts with its first step.
+            first_bands.iter_mut().for_each(|band| {
+                band.word_px = band
+                    .word_px
+                    .map(|px| if px > 2.0 * WORD_PADDING { 0.0 } else { px })
+            });
+        }
+        collector.add_network_events();
+        // A mark comes before the change of band that it causes.
+        collector.items.sort_by_cached_key(|item| item.id);
+        (collector, first_bands)
+    }
+
     /// The extent of a text along the axis.
     fn extent(&self, width: f32, size: f32) -> f32 {
         if self.view.orientation == Orientation::Down {
@@ -123,7 +161,7 @@ impl Collector<'_> {
         }
     }
 
-    pub(super) fn add_marks(&mut self) {
+    fn add_marks(&mut self) {
         let mut host = 0;
         for mark in &self.content.marks {
             let width = mark.chip.as_deref().map_or(MARK_SPACING, |text| {
@@ -139,10 +177,7 @@ impl Collector<'_> {
             } else {
                 host = self.items.len();
             }
-            let heading = mark
-                .column
-                .as_deref()
-                .filter(|_| self.view.folded && !self.view.is_overview());
+            let heading = mark.column.as_deref().filter(|_| self.view.has_columns());
             self.items.push(Item {
                 lane: Some(mark.lane),
                 half_width: width / 2.0,
@@ -163,8 +198,23 @@ impl Collector<'_> {
         }
     }
 
+    /// Adds the start of each step of a timeline.
+    fn add_headings(&mut self) {
+        for heading in &self.view.headings {
+            if self.content.records.contains(&heading.id) {
+                let text = self.content.words.apply(&heading.text);
+                let text_px = self.extent(text_width(&text, SMALL_FONT, true), 0.0);
+                self.items.push(Item {
+                    heading_px: heading_indent(true) + text_px + HEADING_GAP,
+                    is_sequential: true,
+                    ..self.item(heading.id)
+                });
+            }
+        }
+    }
+
     /// Adds the start of each step of an overview, and the end of each folded column.
-    pub(super) fn add_sections(&mut self, plan: &OverviewPlan) {
+    fn add_sections(&mut self, plan: &OverviewPlan) {
         for (i, section) in plan.sections.iter().enumerate() {
             if !self.content.records.contains(&section.first) {
                 continue;
@@ -200,7 +250,7 @@ impl Collector<'_> {
     }
 
     /// Adds the changes of a lane's band, and returns the band that the lane starts with.
-    pub(super) fn add_bands(&mut self, lane: usize) -> BandNeed {
+    fn add_bands(&mut self, lane: usize) -> BandNeed {
         let (records, trace, row) = (
             &self.content.records,
             self.run.trace(),
@@ -465,7 +515,7 @@ impl Collector<'_> {
     }
 
     /// Adds what has a position but no mark: losses, retransmissions, partitions and violations.
-    pub(super) fn add_network_events(&mut self) {
+    fn add_network_events(&mut self) {
         let trace = self.run.trace();
         let ends = self.content.arrows.iter().map(|drawn| drawn.arrow.end);
         let losses = ends.filter(|&id| trace.record(id).kind == RecordKind::Drop);

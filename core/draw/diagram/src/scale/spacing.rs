@@ -23,7 +23,7 @@ const SLANT_PX: f32 = 7.0;
 /// The least distance between headings in different rows, which shows their order.
 pub(crate) const STAGGER_PX: f32 = 18.0;
 /// Room before the first mark and after the last.
-const MARGIN_PX: f32 = 14.0;
+pub(super) const MARGIN_PX: f32 = 14.0;
 /// A picture starts at time 0 if that adds less than this share of its time, and so no grey column.
 const LEAD_SHARE_MAX: f64 = SILENCE_SHARE_MIN;
 /// If marks would be pushed by more than this share of the length, long intervals shrink to make
@@ -135,36 +135,9 @@ impl Spacing {
             run, index, view, ..
         } = content;
         let (trace, records) = (run.trace(), content.records.clone());
-        let mut collector = Collector {
-            run,
-            index,
-            view,
-            content,
-            items: Vec::new(),
-        };
-        if let Some(plan) = &view.overview {
-            collector.add_sections(plan);
-        }
-        collector.add_marks();
-        let mut first_bands: Vec<BandNeed> = (0..content.lanes.all.len())
-            .map(|lane| collector.add_bands(lane))
-            .collect();
-        if view.is_overview() {
-            // An overview starts with its first step.
-            first_bands.iter_mut().for_each(|band| {
-                band.word_px = band
-                    .word_px
-                    .map(|px| if px > 2.0 * WORD_PADDING { 0.0 } else { px })
-            });
-        }
-        collector.add_network_events();
-        let bounds_us = (
-            content.time_before().unwrap_or(0),
-            content.time_of(records.end).unwrap_or(u64::MAX),
-        );
-        // A mark comes before the change of band that it causes.
+        let (mut collector, first_bands) = Collector::collect(content);
         let items = &mut collector.items;
-        items.sort_by_cached_key(|item| item.id);
+
         let instant = |id: RecordId, at_us: u64| Item {
             id,
             at_us,
@@ -180,7 +153,7 @@ impl Spacing {
         let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
         if items.is_empty() || records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us
         {
-            items.insert(0, instant(0, bounds_us.0));
+            items.insert(0, instant(0, content.time_before().unwrap_or(0)));
         }
         // Held messages need room for their arrows.
         let ends_with_held = run.scenario().setup.ends_holding()
@@ -194,10 +167,25 @@ impl Spacing {
         );
         collector.link_arrows();
         collector.classify_intervals();
-        let has_only_order = run.scenario().setup.is_always_holding();
-        if has_only_order && !view.is_overview() {
+        if run.scenario().setup.is_always_holding() && !view.is_overview() {
             space_by_order(&mut collector.items);
         }
+        Spacing::of_items(collector, first_bands)
+    }
+
+    pub(super) fn of_items(collector: Collector<'_>, first_bands: Vec<BandNeed>) -> Spacing {
+        let Collector {
+            run,
+            index,
+            view,
+            content,
+            ..
+        } = collector;
+        let records = content.records.clone();
+        let bounds_us = (
+            content.time_before().unwrap_or(0),
+            content.time_of(records.end).unwrap_or(u64::MAX),
+        );
         let has_columns =
             view.is_overview() || collector.items.iter().any(|item| item.heading_px > 0.0);
         Spacing {
@@ -209,7 +197,7 @@ impl Spacing {
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,
-            has_only_order,
+            has_only_order: run.scenario().setup.is_always_holding(),
             heading_saving: match view
                 .excerpt
                 .events
@@ -254,6 +242,19 @@ impl Spacing {
             label_room,
         })
         .length
+    }
+
+    /// The items with their positions if all words get their room, and the length that this takes.
+    pub(super) fn place_readably(self) -> (Vec<(Item, f32)>, f32) {
+        let placement = self.place(Pass {
+            px_per_us: 0.0,
+            to_scale_us: f64::MAX,
+            label_room: LabelRoom::Readable,
+        });
+        (
+            self.items.into_iter().zip(placement.px).collect(),
+            placement.length,
+        )
     }
 
     fn interval_px(&self, before: &Item, item: &Item, pass: Pass) -> f32 {
@@ -327,10 +328,13 @@ impl Spacing {
             px: Vec::with_capacity(self.items.len()),
         };
         let (mut end, mut pushed) = (MARGIN_PX, 0.0);
-        for instant in self
-            .items
-            .chunk_by(|a, b| a.at_us == b.at_us && !b.is_sequential)
-        {
+        for instant in self.items.chunk_by(|a, b| {
+            a.at_us == b.at_us && !b.is_sequential && a.fixed_px.is_some() == b.fixed_px.is_some()
+        }) {
+            if instant[0].fixed_px.is_some() {
+                end = end.max(state.commit_fixed(instant));
+                continue;
+            }
             let first = state.px.len();
             let due = end
                 + first.checked_sub(1).map_or(0.0, |before| {
@@ -377,23 +381,7 @@ impl Spacing {
             pushed += if first == 0 { last - start } else { last - due };
             end = last;
         }
-        let needs = state.lanes.iter().flat_map(|lane| {
-            // The last clock may have to move to the right of an arrow.
-            let slack = if pass.label_room >= LabelRoom::Readable {
-                0.6 * (lane.clock_edges[1] - lane.edge).clamp(0.0, 50.0)
-            } else {
-                0.0
-            };
-            [
-                lane.edge + 4.0,
-                lane.clock_edges[0],
-                lane.clock_edges[1] + slack,
-                lane.band_end_min(pass.label_room),
-            ]
-        });
-        let labels = state.gap_edges.iter().copied();
-        let edges = needs.chain(labels).chain(state.heading_edges);
-        let length = edges.fold(end + MARGIN_PX, f32::max);
+        let length = state.needed_length().max(end + MARGIN_PX);
         Placement {
             px: state.px,
             length,
@@ -499,6 +487,7 @@ impl Spacing {
             silences: self.silences(&placement.px),
             records: self.records.clone(),
             tracks: Arc::clone(&self.tracks),
+            background_from_us: None,
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
         }
     }
@@ -589,6 +578,29 @@ impl PassState<'_> {
         item.label_px * [0.0, 0.5, 1.0, 1.0][self.label_room as usize]
     }
 
+    /// How far the marks, clocks and words so far reach.
+    fn needed_length(&self) -> f32 {
+        let needs = self.lanes.iter().flat_map(|lane| {
+            // The last clock may have to move to the right of an arrow.
+            let slack = if self.label_room >= LabelRoom::Readable {
+                0.6 * (lane.clock_edges[1] - lane.edge).clamp(0.0, 50.0)
+            } else {
+                0.0
+            };
+            [
+                lane.edge + 4.0,
+                lane.clock_edges[0],
+                lane.clock_edges[1] + slack,
+                lane.band_end_min(self.label_room),
+            ]
+        });
+        let labels = self.gap_edges.iter().copied();
+        needs
+            .chain(labels)
+            .chain(self.heading_edges)
+            .fold(0.0, f32::max)
+    }
+
     /// The gap that has most room for the label of an arrow.
     fn least_crowded_gap(&self, gaps: [usize; 2]) -> usize {
         (gaps[0]..gaps[1])
@@ -638,6 +650,19 @@ impl PassState<'_> {
                 .max(lane.clock_edges[0] + item.clock_px / 2.0);
         }
         least
+    }
+
+    /// Takes over items that have their positions already, and returns the last of those.
+    fn commit_fixed(&mut self, items: &[Item]) -> f32 {
+        let mut end = 0.0;
+        for item in items {
+            let px = item
+                .fixed_px
+                .expect("new items start an instant of their own");
+            self.commit(item, px);
+            end = px.max(end);
+        }
+        end
     }
 
     fn commit(&mut self, item: &Item, px: f32) {

@@ -88,7 +88,7 @@ impl DetailChooser<'_> {
 
     /// Whether a summary's columns would not match the steps: a request is served only later, or a
     /// fault has no column.
-    fn has_misleading_columns(&self) -> bool {
+    pub(super) fn has_misleading_columns(&self) -> bool {
         let has_column = |request| {
             self.index
                 .hints

@@ -3,7 +3,7 @@
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
-use crate::lanes::Lanes;
+
 use crate::overview::{Compression, OverviewPlan};
 use crate::scale::{LabelRoom, STAGGER_PX, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out};
@@ -12,7 +12,7 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{NodeId, RecordId};
-use std::cell::LazyCell;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -74,53 +74,88 @@ impl Framing {
             story,
             request,
         };
-        view.lit = run.cited_records();
-        view.scale = None;
-        view.overview = None;
-        let expanded = chooser.groups_to_expand(&view);
-        view.expanded = view.expanded_after_toggling(&expanded);
-        let content = LazyCell::new(|| {
-            Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX)
-        });
-        let level = chooser.level(&view);
-        let may_be_summary =
-            level == DetailLevel::Automatic && content.marks.len() <= SUMMARY_MARKS_MAX;
-        let is_crowded = Lanes::of(run, index, &view).count() > UNCROWDED_LANES_MAX;
-        let hides_idle = is_crowded && view.folded && !run.scenario().lab.capabilities().drawing;
-        let idle = hides_idle.then(|| idle_lanes(&content));
-        drop(content);
-        view.left_out = idle.unwrap_or(view.left_out);
-        let has_own_order = !view.order.is_empty();
-        let summary = match level {
+        let lanes = LaneChoice::apply(&chooser, &mut view);
+        let summary = match chooser.level(&view) {
             DetailLevel::Summary => Some(Candidate::new(&chooser, view.clone())),
-            _ if may_be_summary => {
+            DetailLevel::Automatic if lanes.has_few_marks => {
                 Some(Candidate::new(&chooser, view.clone())).filter(Candidate::is_clear_summary)
             }
             _ => None,
         };
-        let mut chosen = summary.unwrap_or_else(|| choose_overview(&chooser, &view));
-        let (scale, overview) = match view.axis {
-            Axis::Story => (
-                Some(Rc::new(chosen.scale(run, index))),
-                chosen.view.overview.clone(),
-            ),
-            Axis::Time | Axis::Logical => (None, None),
+        let chosen = summary.unwrap_or_else(|| choose_overview(&chooser, &view));
+        chosen.into_framing(&chooser, lanes)
+    }
+
+    /// Frames a run with all its arrows, if they are readable at the view's size.
+    ///
+    /// # Errors
+    /// Otherwise the run needs a [`Timeline`](crate::Timeline), with the lanes that are returned.
+    pub fn fit(
+        run: &Run,
+        index: &DiagramIndex,
+        mut view: DiagramView,
+        story: &Arc<Story>,
+    ) -> Result<Framing, LaneChoice> {
+        let chooser = DetailChooser {
+            run,
+            index,
+            story,
+            request: &DetailRequest::default(),
         };
-        let order = index.lane_order(
-            run.names().len(),
-            if has_own_order {
-                &[]
-            } else {
-                &chosen.view.order
-            },
-        );
-        Framing {
-            scale,
-            overview,
-            axis_px: chosen.axis_px.into(),
-            order,
-            idle_lanes: view.left_out,
+        let lanes = LaneChoice::apply(&chooser, &mut view);
+        if !lanes.has_few_marks || chooser.has_misleading_columns() {
+            return Err(lanes);
+        }
+        let summary = Candidate::new(&chooser, view);
+        if !summary.is_clear_in(summary.axis_px) {
+            return Err(lanes);
+        }
+        Ok(summary.into_framing(&chooser, lanes))
+    }
+}
+
+/// Which lanes a run needs on screen.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LaneChoice {
+    pub idle: Vec<NodeId>,
+    /// See [`Framing::expanded`].
+    pub expanded: Vec<NodeId>,
+    has_own_order: bool,
+    /// Whether a summary could fit on a screen.
+    has_few_marks: bool,
+}
+
+impl LaneChoice {
+    /// A lane for every process, since the user may act on any of them next.
+    pub fn all(index: &DiagramIndex) -> LaneChoice {
+        let groups = index.hints.run.groups.iter();
+        LaneChoice {
+            expanded: groups
+                .filter_map(|group| group.members.first().copied())
+                .collect(),
+            ..LaneChoice::default()
+        }
+    }
+
+    /// Chooses the lanes for a whole run, and gives them to a view.
+    fn apply(chooser: &DetailChooser<'_>, view: &mut DiagramView) -> LaneChoice {
+        let DetailChooser { run, index, .. } = *chooser;
+        view.lit = run.cited_records();
+        view.scale = None;
+        view.overview = None;
+        let expanded = chooser.groups_to_expand(view);
+        view.expanded = view.expanded_after_toggling(&expanded);
+        let content = Content::select(run, index, view, 0..run.trace().len(), EXPORT_MARKS_MAX);
+        let has_few_marks = content.marks.len() <= SUMMARY_MARKS_MAX;
+        let is_crowded = content.lanes.count() > UNCROWDED_LANES_MAX;
+        if is_crowded && view.folded && !run.scenario().lab.capabilities().drawing {
+            view.left_out = idle_lanes(&content);
+        }
+        LaneChoice {
+            idle: view.left_out.clone(),
             expanded,
+            has_own_order: !view.order.is_empty(),
+            has_few_marks,
         }
     }
 }
@@ -153,10 +188,37 @@ impl Candidate {
     }
 
     fn is_clear_summary(&self) -> bool {
-        let length = self.axis_px.max(LAPTOP_AXIS_PX);
+        self.is_clear_in(self.axis_px.max(LAPTOP_AXIS_PX))
+    }
+
+    fn is_clear_in(&self, length: f32) -> bool {
         !self.is_tangled
             && self.spacing.length_min(LabelRoom::Tight) <= length
             && self.spacing.length_min(LabelRoom::Readable) <= SUMMARY_CROWDING_MAX * length
+    }
+
+    fn into_framing(mut self, chooser: &DetailChooser<'_>, lanes: LaneChoice) -> Framing {
+        let DetailChooser { run, index, .. } = *chooser;
+        let (scale, overview) = match self.view.axis {
+            Axis::Story => (
+                Some(Rc::new(self.scale(run, index))),
+                self.view.overview.clone(),
+            ),
+            Axis::Time | Axis::Logical => (None, None),
+        };
+        let first_lanes: &[NodeId] = if lanes.has_own_order {
+            &[]
+        } else {
+            &self.view.order
+        };
+        Framing {
+            scale,
+            overview,
+            axis_px: self.axis_px.into(),
+            order: index.lane_order(run.names().len(), first_lanes),
+            idle_lanes: lanes.idle,
+            expanded: lanes.expanded,
+        }
     }
 
     fn scale(&mut self, run: &Run, index: &DiagramIndex) -> AxisScale {

@@ -2,6 +2,7 @@
 
 use crate::DiagramIndex;
 use lightcone_base::format::{pluralize, shorten};
+use lightcone_base::sort::sort_by_key;
 use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, find_step_event};
 use lightcone_engine::story::Story;
@@ -116,7 +117,7 @@ impl ResolvedSteps {
                 .problems
                 .push(format!("Step {} is skipped: {problem}.", i + 1));
         }
-        resolved.events.sort_by_key(|event| event.id);
+        sort_by_key(&mut resolved.events, |event| event.id);
         resolved
     }
 

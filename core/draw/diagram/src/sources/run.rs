@@ -5,6 +5,7 @@ mod background;
 mod cut;
 mod events;
 mod footer;
+mod headings;
 mod lane_names;
 mod messages;
 mod partitions;
@@ -25,6 +26,7 @@ use crate::legend::add_footer_of_view;
 use crate::scene::{Point, Rect, Scene};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation, RunFigure};
 use lightcone_engine::Run;
+use lightcone_split::split_point;
 use lightcone_trace::frame::Frame;
 use lightcone_trace::{NodeId, RecordId, Trace};
 use projection::Projection;
@@ -37,6 +39,8 @@ const HEADINGS_HEIGHT: f32 = 16.0;
 const TRACK_SPACING: f32 = 23.0;
 /// The distance between lanes in an export when time runs downwards.
 pub(crate) const VERTICAL_LANE_SPACING: f32 = 170.0;
+/// Room for a band and a label.
+const READABLE_LANE_SPACING: f32 = 38.0;
 /// The position of omitted lanes.
 const OFF_SCREEN: f32 = -1_000.0;
 /// With more marks than this, lanes show density instead. Exports have a higher limit, since
@@ -55,6 +59,11 @@ pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
 pub(crate) fn row_height(lanes: &Lanes, view: &DiagramView, spacing: f32) -> f32 {
     let tracks = (lanes.all.len() - lanes.count()) as f32 * TRACK_SPACING.min(spacing * 0.38);
     height_for(lanes.count(), spacing) + tracks + headings_height(view)
+}
+
+/// The least height at which labels fit between the lanes of a view.
+pub fn readable_height(run: &Run, index: &DiagramIndex, view: &DiagramView) -> f32 {
+    row_height(&Lanes::of(run, index, view), view, READABLE_LANE_SPACING)
 }
 
 fn headings_height(view: &DiagramView) -> f32 {
@@ -78,9 +87,20 @@ pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
 /// Lays out a view of a run.
 pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
     match view.step_rows() {
-        Some(_) => RunFigure::new(run, index, view, frame, None).scene,
+        Some(_) => lay_out_down_the_page(run, index, view, frame),
         None => lay_out_along_axis(run, index, view, frame),
     }
+}
+
+/// The screen never has such a view, so this stays out of the page's first download.
+#[split_point("teaching")]
+fn lay_out_down_the_page(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    frame: &Frame,
+) -> Scene {
+    RunFigure::new(run, index, view, frame, None).scene
 }
 
 pub(crate) fn lay_out_along_axis(

@@ -8,6 +8,7 @@ use crate::layout::{
 use crate::scene::{NameHitbox, Rect, Shape};
 use crate::theme::ColourRole;
 use crate::{DiagramView, Orientation};
+use lightcone_base::sort::sort_by_key;
 
 /// The widest column of names, in pixels and as a share of the picture.
 const COLUMN_MAX: (f32, f32) = (190.0, 0.34);
@@ -66,10 +67,7 @@ impl RunRow<'_> {
             }
         }
         // Users of the scene find a name by its process.
-        self.painter
-            .scene
-            .names
-            .sort_unstable_by_key(|name| name.node);
+        sort_by_key(&mut self.painter.scene.names, |name| name.node);
     }
 
     /// Names a track, unless the name would touch that of the next one.

@@ -306,6 +306,8 @@ impl RunRow<'_> {
             },
             stroke: if is_heavy {
                 Stroke::Strong
+            } else if !hitbox.link && self.content.is_in_tail(hitbox.message) {
+                Stroke::Faint
             } else {
                 hint.stroke
             },

@@ -17,12 +17,17 @@ use lightcone_trace::hints::Hue;
 const TICK_SPACING_PX: [f32; 2] = [84.0, 46.0];
 /// The room for a step's number before the heading of a column.
 const NUMBER_PX: f32 = 23.0;
+/// A timeline scrolls up to this far behind the cursor, which then stays at its edge.
+const SCROLL_LAG_PX: f32 = 60.0;
 
 impl RunRow<'_> {
     /// Labels get their room in order of importance: the cursor's time, the silences, the ticks.
     pub(super) fn draw_ruler(&mut self) {
         if let Some(plan) = &self.view.overview {
             return self.draw_sections(plan);
+        }
+        if self.view.is_timeline {
+            return self.draw_headings();
         }
         if self.has_columns() {
             // The headings take the whole ruler.
@@ -52,8 +57,7 @@ impl RunRow<'_> {
     }
 
     pub(super) fn has_columns(&self) -> bool {
-        let is_spaced =
-            self.view.folded && !self.view.is_overview() && self.projection.scale.is_some();
+        let is_spaced = self.view.has_columns() && self.projection.scale.is_some();
         is_spaced
             && !self.painter.is_vertical()
             && self.content.marks.iter().any(|mark| mark.column.is_some())
@@ -263,8 +267,12 @@ impl RunRow<'_> {
     }
 
     /// The place and the time of the cursor, if it is visible.
-    fn cursor(&self) -> Option<(f32, u64)> {
+    pub(super) fn cursor(&self) -> Option<(f32, u64)> {
+        let edge = self.plot.right();
+        let is_catching_up =
+            |x: f32| self.view.is_timeline && (edge..edge + SCROLL_LAG_PX).contains(&x);
         self.x_of_now()
+            .map(|x| if is_catching_up(x) { edge } else { x })
             .filter(|x| self.is_in_row(*x) && !self.view.hides_cursor)
             .zip(self.view.now_us)
     }

@@ -3,12 +3,13 @@
 use super::{RIGHT_MARGIN, RunRow};
 use crate::layout::{Font, SMALL_FONT};
 use crate::overview::{HEADING_GAP, OverviewPlan, Section, StepDetail, heading_indent};
+use crate::scale::STAGGER_PX;
 use crate::scene::{GapHitbox, Rect};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
 /// How far a step's heading and frame start before its first record.
-const OVERHANG: f32 = 11.0;
+pub(super) const OVERHANG: f32 = 11.0;
 /// The middle of the heading, and of the time under it.
 const LINE_YS: [f32; 2] = [13.0, 28.0];
 /// The middles of two rows of headings.
@@ -17,6 +18,7 @@ const CLOSE: &str = "Close";
 
 impl RunRow<'_> {
     pub(super) fn draw_sections(&mut self, plan: &OverviewPlan) {
+        let mut number_end = f32::MIN;
         let known = plan
             .sections
             .iter()
@@ -58,7 +60,11 @@ impl RunRow<'_> {
             }
             if self.is_in_row(x) {
                 let staggered_y = (rows > 1).then_some(STAGGERED_YS[i % rows]);
-                self.draw_heading(section, x, heading_end, staggered_y);
+                // Zoomed out, a long run has room for only some of its numbers.
+                if x >= number_end || rows > 1 {
+                    self.draw_heading(section, x, heading_end, staggered_y);
+                    number_end = x + STAGGER_PX;
+                }
                 self.locate_section(section, x);
             }
             if target.w > 0.0 {
@@ -149,7 +155,12 @@ impl RunRow<'_> {
             return;
         }
         let left = x - OVERHANG + heading_indent(step.is_some());
-        let heading = [&section.heading, &section.short_heading]
+        let mut replaced = self.view.headings.iter();
+        let wordings = match replaced.find(|heading| heading.id == section.first) {
+            Some(heading) => [&heading.text, &heading.short_text],
+            None => [&section.heading, &section.short_heading],
+        };
+        let heading = wordings
             .into_iter()
             .map(|text| self.content.words.label(text))
             .find(|text| left + Font::SMALL.bold().width(text) + HEADING_GAP < end + 0.5);

@@ -10,7 +10,7 @@ use crate::theme::ColourRole;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, RecordId, RecordKind};
 
-const NUMBER_RADIUS: f32 = 9.5;
+pub(super) const NUMBER_RADIUS: f32 = 9.5;
 /// How far a number may move along its lane. From `LEADER_PX` on, a line joins it to its mark.
 const SHIFTS: [f32; 11] = [
     0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0,
@@ -29,11 +29,14 @@ struct PlacedNumber {
 }
 
 impl RunRow<'_> {
+    /// Whether a step has its number above the lanes.
     fn starts_section(&self, id: RecordId) -> bool {
-        self.view
-            .overview
-            .as_ref()
-            .is_some_and(|plan| plan.starts_section(id))
+        self.view.is_timeline
+            || self
+                .view
+                .overview
+                .as_ref()
+                .is_some_and(|plan| plan.starts_section(id))
     }
 
     /// Keeps words off the lines that steps without a mark will get.

@@ -1,0 +1,57 @@
+//! Lists the records that are more than background traffic, so that idle time costs nothing to draw.
+
+use super::{DiagramIndex, sent_messages};
+use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Foreground {
+    /// Sorted.
+    pub(crate) records: Vec<RecordId>,
+}
+
+impl Foreground {
+    fn insert(&mut self, id: RecordId) {
+        if let Err(position) = self.records.binary_search(&id) {
+            self.records.insert(position, id);
+        }
+    }
+}
+
+impl DiagramIndex {
+    /// The last record before `end` that is more than a heartbeat or the like.
+    pub fn last_in_foreground(&self, end: RecordId) -> Option<RecordId> {
+        let records = &self.foreground.records;
+        records[..records.partition_point(|&id| id < end)]
+            .last()
+            .copied()
+    }
+
+    /// Call this once a record has its hints and its arrow.
+    pub(super) fn update_foreground(&mut self, trace: &Trace, id: RecordId, changes_band: bool) {
+        let record = trace.record(id);
+        let is_drawn = match record.kind {
+            RecordKind::Send => sent_messages(record).any(|message| self.is_drawn_message(message)),
+            RecordKind::Receive | RecordKind::Drop => {
+                trace.record(record.cause.min(id)).kind != RecordKind::Link
+                    && self.is_drawn_message(record.message)
+            }
+            RecordKind::Link => false,
+            _ => !self.is_bookkeeping(trace, id),
+        };
+        if is_drawn || changes_band || self.hints.record(id).is_some() {
+            self.foreground.records.push(id);
+        }
+        for message in std::mem::take(&mut self.hints.revealed) {
+            self.foreground.insert(trace.message(message).send);
+            for end in Vec::from_iter(self.ends_of(trace, message)) {
+                self.foreground.insert(end);
+            }
+        }
+    }
+
+    fn is_drawn_message(&self, message: MessageId) -> bool {
+        self.hints
+            .message(message)
+            .is_none_or(|hint| hint.bookkeeping.is_none())
+    }
+}
