@@ -10,6 +10,9 @@ use std::{fs, io};
 /// `test --full` fails above it, and `dist` warns.
 pub(crate) const BYTES_MAX: u64 = 1_540_000;
 
+/// The parts that no link to a built-in lab waits for.
+const OTHER_PARTS: [&str; 5] = ["details", "program", "script", "teaching", split::LAST_PART];
+
 pub(crate) fn check(site: &Path, bytes_max: u64) -> Result<(), String> {
     let index = site.join("index.html");
     let page = files::read_text(&index)?;
@@ -44,7 +47,9 @@ fn is_lab_part(name: &str) -> bool {
     let file = name
         .strip_prefix(split::FOLDER)
         .and_then(|rest| rest.strip_prefix('/'));
-    file.is_some_and(|file| file.ends_with(".wasm") && !file.starts_with(split::LAST_PART))
+    file.is_some_and(|file| {
+        file.ends_with(".wasm") && !OTHER_PARTS.iter().any(|part| file.starts_with(part))
+    })
 }
 
 fn gzip_bytes(file: &Path) -> Result<u64, String> {
@@ -78,6 +83,7 @@ mod tests {
             ("parts/a.wasm", "lab"),
             ("parts/a.wasm.br", page),
             ("parts/tools-1.wasm", page),
+            ("parts/teaching-1.wasm", page),
             ("worker.js", page),
         ];
         for (name, text) in counted.iter().chain(&others) {
