@@ -117,7 +117,8 @@ function documentLines(): Line[] {
         if (element.closest(TAUGHT)) break;
         mayHide = 'anything';
       } else if (scrolls && area.querySelector('table, li') && !element.closest(`svg, ${CURRENT}`) && mayHide === 'nothing') {
-        mayHide = 'all or nothing';
+        // The list of steps fills its room, so only its current step has to be whole.
+        mayHide = area.matches('.steps ol') ? 'anything' : 'all or nothing';
       }
       const box = area.getBoundingClientRect();
       // Rows scroll under a table's heading.

@@ -383,3 +383,6 @@ export async function provokePanic(page: Page): Promise<void> {
   await page.locator('body').dispatchEvent('keydown', { key: '?' });
   await page.locator('#failed-save').waitFor();
 }
+
+/** The id of the scenario that a lab's card opens. */
+export const introduction = (lab: string): string => (lab === 'raft-lock' ? 'intro-clients' : 'intro');

@@ -23,7 +23,7 @@
 
   class LightconeRun extends HTMLElement {
     static get observedAttributes() {
-      return ['lab', 'scenario', 'href', 'at-ms', 'theme', 'panels', 'height', 'title'];
+      return ['lab', 'scenario', 'href', 'at-ms', 'live', 'theme', 'panels', 'height', 'title'];
     }
 
     connectedCallback() {
@@ -78,6 +78,8 @@
         if (script) named.push('script=' + encodeURIComponent(script), 'edition=2');
         page.hash = named.join('&');
       }
+      var live = this.getAttribute('live');
+      if (live !== null) page.hash += '&live=' + encodeURIComponent(live || '1');
       var asked = ['embed=' + encodeURIComponent(this.getAttribute('panels') || 'diagram,transport')];
       var at = this.getAttribute('at-ms');
       var theme = this.getAttribute('theme');

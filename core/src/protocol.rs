@@ -10,10 +10,10 @@ pub use lightcone_protocol::{
 pub use lightcone_protocol::{
     Answers, BrokenAssumption, Capabilities, CrashDetector, CrashNotice, Debugger, DiagramHints,
     DynamicRole, Effect, EffectKind, Extensions, FromLog, FromMemoryTrace, HintContext, Interrupt,
-    Interruption, InterruptionKind, Language, LoadProgram, LoadProgramWithTests, MessageFilter,
-    Meter, Narration, Of, PastSearch, Reading, RowSend, RuleViolations, ScriptProfile, Situation,
-    SituationSetup, StateCheck, TimingAdvice, TracePrefix, TrackHint, TrackOwner, TypedTrace,
-    UncheckedRule, context, former_hooks,
+    Interruption, InterruptionKind, LaneRequest, Language, LoadProgram, LoadProgramWithTests,
+    MessageFilter, Meter, Narration, Of, PastSearch, Reading, RowSend, RuleViolations,
+    ScriptProfile, Situation, SituationSetup, StateCheck, TimingAdvice, TracePrefix, TrackHint,
+    TrackOwner, TypedTrace, UncheckedRule, context, former_hooks,
 };
 
 // Former names.

@@ -2,7 +2,8 @@
 
 #[doc(inline)]
 pub use lightcone_spec::{
-    BuiltinScenario, LabSpec, Operation, Param, Rule, Switch, TimerSpec, Values, builtin_scenarios,
+    BuiltinScenario, LabSpec, LabSummary, Operation, Param, Rule, Switch, TimerSpec, Values,
+    builtin_scenarios,
 };
 
 #[doc(hidden)]

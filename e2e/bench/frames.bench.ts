@@ -2,8 +2,8 @@
 // github.com/ongardie/raftscope (with its submodules), each figure is also given as a ratio to that page's.
 import type { Page } from '@playwright/test';
 import { test } from '../fixtures.ts';
-import { start } from '../helpers.ts';
-import { showView } from '../screen.ts';
+import { shownMs, start } from '../helpers.ts';
+import { button, choose, showView } from '../screen.ts';
 import { serve } from '../site.ts';
 
 const SECONDS = 5;
@@ -28,17 +28,73 @@ async function measure(page: Page): Promise<number[]> {
   return after.map((ms, i) => (ms - before[i]!) / frames);
 }
 
+/** Clicks a lane's button, and returns the milliseconds until the next frame has been drawn. */
+async function act(page: Page, turn: number): Promise<number> {
+  return page.evaluate(async (turn) => {
+    const all = [...document.querySelectorAll<HTMLElement>('.lane-buttons button')];
+    const named = (name: RegExp) => all.filter((other) => name.test(other.ariaLabel ?? ''));
+    const choices = [named(/^Restart/), turn % 5 === 0 ? [] : named(/ at /), named(/^Crash S/)].find((found) => found.length > 0)!;
+    const frameEnd = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+    await frameEnd();
+    const before = performance.now();
+    choices[Math.floor(turn / 5) % choices.length]!.click();
+    await frameEnd();
+    return performance.now() - before;
+  }, turn);
+}
+
+/** Plays fast, with `gapMs` of simulated time after each action. */
+async function play(page: Page, actions: number, gapMs: number): Promise<void> {
+  await choose(page, /^Speed/, '10×');
+  for (let turn = 1; turn <= actions; turn++) {
+    await act(page, turn);
+    const untilMs = (await shownMs(page)) + gapMs;
+    while ((await shownMs(page)) < untilMs) await page.waitForTimeout(50);
+  }
+  await choose(page, /^Speed/, '1×');
+}
+
+/** Prints the cost of a frame and of an action, and returns the former. */
+async function measureLive(page: Page, when: string, reference?: number): Promise<number> {
+  const [frames, actions]: [number[], number[]] = [[], []];
+  for (let turn = 1; turn <= 9; turn++) {
+    actions.push(await act(page, turn));
+    frames.push((await measure(page))[0]!);
+  }
+  const frame = frames.reduce((sum, ms) => sum + ms) / frames.length;
+  const ratio = reference ? `, ${(frame / reference).toFixed(2)} times RaftScope` : '';
+  const times = actions.sort((a, b) => a - b).map((ms) => ms.toFixed(0));
+  console.log(`live, ${when}: ${frame.toFixed(1)} ms per frame${ratio}; actions show after ${times.join(', ')} ms (aim: 33)`);
+  return frame;
+}
+
+async function benchmarkLive(page: Page, reference?: number): Promise<void> {
+  await page.goto('about:blank');
+  await start(page, '#lab=raft-lock&scenario=intro-clients');
+  await button(page, 'Keep running').click();
+  // Both measurements need a full picture.
+  await play(page, 4, 100);
+  const [fromMs, since] = [await shownMs(page), Date.now()];
+  const early = await measureLive(page, 'at first', reference);
+  const halfHourMs = (((await shownMs(page)) - fromMs) / (Date.now() - since)) * 30 * 60_000;
+  await play(page, 200, halfHourMs / 200);
+  const late = await measureLive(page, 'after 30 minutes and 200 actions', reference);
+  console.log(`A late frame costs ${(late / early).toFixed(2)} times an early one (aim: 1.2)`);
+}
+
 test('time per frame', async ({ page, browser }) => {
+  test.setTimeout(900_000);
   let reference: number | undefined;
   const folder = process.env['LIGHTCONE_RAFTSCOPE'];
   if (folder) {
     const [site, other] = [await serve(folder), await browser.newPage()];
     await other.goto(site.url);
     reference = (await measure(other))[0]!;
-    console.log(`RaftScope: ${reference.toFixed(1)} ms per frame (aim for raft-lock: 0.3 times that)`);
+    console.log(`RaftScope: ${reference.toFixed(1)} ms per frame (aim for a live run: 0.5 times that)`);
     await other.close();
     await site.close();
   }
+  await benchmarkLive(page, reference);
   for (const link of ['raft-lock', 'raft-lock&scenario=load', 'zk-lock']) {
     await page.goto('about:blank');
     await start(page, `#lab=${link}`);

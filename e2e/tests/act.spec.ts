@@ -125,7 +125,7 @@ test('a crashed process is marked and refuses requests, and a paused one counts 
   await card.getByLabel('Process').selectOption({ label: 'P2 (crashed)' });
   await expect(button(card, 'Send')).toBeDisabled();
   await expect(card.getByText(/^P2: /)).toHaveText('P2: This process is down. Restart it first.');
-  await andPause(page, async () => button(await network(page), 'Restart P2').click());
+  await andPause(page, async () => choose(await network(page), 'Crash', 'Restart P2'));
   await expect(await inCluster(page, 'P2')).toHaveAccessibleName('P2, up');
   await showSection(page, 'Requests');
   await expect(button(card, 'Send')).toBeEnabled();

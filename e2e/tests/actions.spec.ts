@@ -237,7 +237,7 @@ const ACTIONS: Action[] = [
     from: atHalf, seen: both(faults, picture),
     steps: [
       afterOpening(NETWORK, inTurn([press(inSection(NETWORK, 'More…')), inMenu('Pause a process', 'Pause P3')], /^up \| up \| paused/)),
-      press(named('Resume P3'), /^up \| up \| up/),
+      inTurn([inMenu('Pause a process', 'Resume P3')], /^up \| up \| up/),
     ],
     after: all(click(inSection(NETWORK, 'Less')), showPanes),
   },

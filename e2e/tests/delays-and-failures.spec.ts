@@ -38,6 +38,8 @@ test('the Delay slider scales a range, and each slider names the branch that it 
     const slider = section.getByRole('slider', { name });
     await andPause(page, () => slider.fill(value));
     await expect(slider).toHaveAttribute('aria-valuetext', shown);
+    // Only the unchanged example replays by itself.
+    if (name === 'Loss') await button(page, 'Replay from the start').click();
     await expect(page.getByRole('status').filter({ hasText: `the run plays again with ${branch}` })).toBeVisible();
     await slider.blur();
     await toEnd(page);
@@ -57,18 +59,13 @@ test('the request picker sends a request, and Restart and Heal appear only when 
   const remedies = button(section, /^(Restart|Resume|Heal)/);
   await expect(remedies).toHaveCount(0);
   await choose(section, 'Crash', 'Crash P1');
-  await expect(remedies).toHaveText(['Restart P1']);
   await choose(section, 'Partition', 'Isolate P3');
-  await expect(remedies).toHaveText(['Restart P1', 'Heal']);
-  await choose(section, 'Crash', 'Crash P2');
-  await expect(remedies).toHaveText(['Restart', 'Heal']);
-  await expect((await openMenu(section, 'Restart')).getByRole('button')).toHaveText(['Restart P1', 'Restart P2']);
-  await choose(section, 'Restart', 'Restart P1');
-  await expect(remedies).toHaveText(['Restart P2', 'Heal']);
+  await expect(remedies).toHaveText(['Heal']);
   await button(section, 'Heal').click();
-  await expect(remedies).toHaveText(['Restart P2']);
-  await button(section, 'Restart P2').click();
   await expect(remedies).toHaveCount(0);
+  await expect((await openMenu(section, 'Crash')).getByRole('button')).toHaveText(['Restart P1', 'Crash P2', 'Crash P3']);
+  await choose(section, 'Crash', 'Restart P1');
+  await expect((await openMenu(section, 'Crash')).getByRole('button')).toHaveText(['Crash P1', 'Crash P2', 'Crash P3']);
 });
 
 test('Add server adds a server that did not exist', async ({ page }) => {

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { allLabs, protocolLabs, run } from '../cli.ts';
 import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { hash, start } from '../helpers.ts';
+import { hash, introduction, start } from '../helpers.ts';
 import { button, chooseLab } from '../screen.ts';
 
 interface Summary {
@@ -29,7 +29,7 @@ test.describe(IS_FULL ? 'every built-in scenario' : "each lab's introduction", (
       test.setTimeout(300_000);
       const labs = protocolLabs(cli) as Titled[];
       const all = labs.flatMap((lab) =>
-        lab.scenarios.filter((s) => IS_FULL || s.id === 'intro').map((s) => ({ lab, id: s.id, title: s.scenario.title })),
+        lab.scenarios.filter((s) => IS_FULL || s.id === introduction(lab.id)).map((s) => ({ lab, id: s.id, title: s.scenario.title })),
       );
       const each = Math.ceil(all.length / SHARDS);
       const mine = all.slice(shard * each, (shard + 1) * each);
@@ -73,7 +73,7 @@ test.describe(IS_FULL ? 'every built-in scenario' : "each lab's introduction", (
 /** Opens a lab, and expects the command line's scenarios in its menu, with the introduction first. */
 async function openLab(page: Page, lab: Titled): Promise<void> {
   await chooseLab(page, lab.title);
-  const intro = lab.scenarios.find((s) => s.id === 'intro')!.scenario.title;
+  const intro = lab.scenarios.find((s) => s.id === introduction(lab.id))!.scenario.title;
   await expect(button(page, `Scenario: ${intro}`)).toBeVisible();
   // The page groups them by topic.
   const titles = await page.locator('.picker .scenario > :first-child').allTextContents();

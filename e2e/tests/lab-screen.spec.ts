@@ -3,12 +3,12 @@ import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, frames, isSmall, openFile, ready, start, toEnd } from '../helpers.ts';
+import { atEnd, frames, isSmall, openFile, ready, introduction, start, toEnd } from '../helpers.ts';
 import { LAPTOP } from '../on-screen.ts';
 import { VIEW_MENU, button, chooseLab, expandSection, openMenu, openTool, region, showSection, showView } from '../screen.ts';
 
 const LABS = ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'raft-lock', 'mesi', 'zk-lock', 'queue'];
-const CONTROLS_MAX = 40;
+const CONTROLS_MAX = 43;
 
 /** Opens a lab's introduction at its end. The lab of Python programs has no link of its own. */
 async function openIntroduction(page: Page, lab: string): Promise<void> {
@@ -17,7 +17,7 @@ async function openIntroduction(page: Page, lab: string): Promise<void> {
     await chooseLab(page, 'Your own protocol');
     await expect(button(page, 'Lab: Your own protocol')).toBeVisible({ timeout: 120_000 });
   } else {
-    await start(page, `#lab=${lab}&scenario=intro`);
+    await start(page, `#lab=${lab}&scenario=${introduction(lab)}`);
   }
   await toEnd(page);
 }
@@ -37,12 +37,12 @@ function faultControls(page: Page): Locator[] {
 for (const lab of [...LABS, 'program']) {
   test(`${lab} shows few controls, with faults and basic scenarios within reach on a laptop`, { tag: lab === 'raft-lock' ? [] : '@full' }, async ({ page }) => {
     await openIntroduction(page, lab);
-    // The numbers on the time slider repeat the list of steps, and are not matched.
+    // The numbers on the time slider repeat the list of steps, and are not matched. The lanes' buttons repeat the menus.
     const controls = await page
       .locator('button, a[href], select, input, textarea, summary, [role="button"]')
       .evaluateAll((all) =>
         all
-          .filter((e) => e.checkVisibility({ visibilityProperty: true }) && !e.closest('.sr'))
+          .filter((e) => e.checkVisibility({ visibilityProperty: true }) && !e.closest('.sr, .lane-buttons'))
           .map((e) => e.getAttribute('aria-label') ?? e.textContent),
       );
     expect.soft(controls.length, controls.join(' | ')).toBeLessThanOrEqual(CONTROLS_MAX);

@@ -21,6 +21,7 @@ test('a click on a bar opens its step, a key closes it, and the title can be edi
   await toEnd(page);
   await expect(button(page, 'Scenario: A partition and a split vote')).toBeVisible();
 
+  await button(page.locator('.transport'), 'Whole run').click();
   const arrivals = (await records(page, 'receive')).slice(0, 2);
   const places = () => page.evaluate((all) => all.map(({ id }) => window.lightcone.locate(id)), arrivals);
   await frames(page);

@@ -32,7 +32,7 @@ test('a card opens its lab without the other parts, and a failed download can be
   await page.locator('.section.steps li button').last().click();
   await page.getByRole('alert').getByRole('button', { name: 'Dismiss' }).click();
   await button(page, 'Crash').click();
-  await page.getByRole('button', { name: /^Crash S3/ }).click();
+  await page.locator('.fault-buttons').getByRole('button', { name: /^Crash S3/ }).click();
   await expect(page.getByRole('alert')).toHaveCount(0);
   await button(page, 'Export…').click();
   await expect(page.getByRole('alert')).toContainText('A part of Lightcone could not be downloaded.');

@@ -1,8 +1,8 @@
-//! Lets the page list every lab, but download only the code of the one that it runs.
+//! Lets the page list every lab, but download only the one that it runs.
 
 use lightcone_protocol::erased::DynProtocol;
-use lightcone_protocol::{Capabilities, InvalidValue, Lab, LabFor, Presentation, ScriptProfile};
-use lightcone_spec::{LabSpec, Setup};
+use lightcone_protocol::{Capabilities, InvalidValue, Lab, ScriptProfile};
+use lightcone_spec::{LabSpec, LabSummary, Setup};
 
 /// A crate's `LAB`, with its code in a part of its own. The page expects that part to be named by
 /// the lab's id.
@@ -12,33 +12,30 @@ macro_rules! split_lab {
         fn load() -> &'static dyn Lab {
             &$module::LAB
         }
-        &$crate::split_lab::SplitLab::new(&$module::LAB, load)
+        &$crate::split_lab::SplitLab::new($module::SUMMARY, load)
     }};
 }
 
 pub(crate) use split_lab;
 
 pub(crate) struct SplitLab {
-    spec: fn() -> &'static LabSpec,
+    summary: LabSummary,
     load: fn() -> &'static dyn Lab,
 }
 
 impl SplitLab {
-    /// Only the lab's type is used. Keeping the reference would pull in all its code.
-    pub(crate) const fn new<P: Presentation>(
-        _lab: &LabFor<P>,
-        load: fn() -> &'static dyn Lab,
-    ) -> SplitLab {
-        SplitLab {
-            spec: P::spec,
-            load,
-        }
+    pub(crate) const fn new(summary: LabSummary, load: fn() -> &'static dyn Lab) -> SplitLab {
+        SplitLab { summary, load }
     }
 }
 
 impl Lab for SplitLab {
     fn spec(&self) -> &'static LabSpec {
-        (self.spec)()
+        (self.load)().spec()
+    }
+
+    fn summary(&self) -> LabSummary {
+        self.summary
     }
 
     fn machine(&self, setup: &Setup) -> Result<Box<dyn DynProtocol>, InvalidValue> {

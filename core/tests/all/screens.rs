@@ -171,7 +171,7 @@ fn every_scenario_has_exactly_one_topic_unless_it_retells_an_introduction() {
         let screen = spec.screen;
         assert_eq!(
             (screen.topics[0].title, screen.topics[0].scenarios[0]),
-            ("Basics", "intro"),
+            ("Basics", spec.introduction().unwrap().id),
             "{}",
             spec.id
         );
@@ -195,7 +195,7 @@ fn every_scenario_has_exactly_one_topic_unless_it_retells_an_introduction() {
             "causal-kv" => &["session"],
             "mesi" => &["all-states"],
             "queue" => &["consumer-crash"],
-            "raft-lock" => &["first-election", "leader-crash"],
+            "raft-lock" => &["first-election", "intro", "leader-crash"],
             "zk-lock" => &["holder-crash"],
             _ => &[],
         });

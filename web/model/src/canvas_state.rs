@@ -62,6 +62,10 @@ impl SceneRef {
             .is_none()
     }
 
+    pub(crate) fn is_dragging(&self) -> bool {
+        self.pointer.on_drag_cancel.borrow().is_some()
+    }
+
     /// Ends the drag normally.
     pub fn end_drag(&self) {
         self.pointer.on_drag_cancel.take();

@@ -13,7 +13,8 @@ use crate::{
 };
 use lightcone_diagram::{Axis, Orientation};
 use lightcone_engine::Run;
-use lightcone_spec::{ClockLabels, LabSpec, LinkChange};
+use lightcone_protocol::LaneRequest;
+use lightcone_spec::{ClockLabels, LabSpec, LabSummary, LinkChange};
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, MessageId, NodeId, RecordId};
@@ -33,9 +34,12 @@ pub enum Command {
     /// Places a cut at the pointer, or removes the cut.
     ToggleCut,
     Action(Action),
-    /// Changes all links from now on, or from the start if the run is over. The text names the new
-    /// value.
+    /// Changes all links from now on. The text names the new value.
     SetNetwork(LinkChange, String),
+    /// Plays the run again, with such a change from the start.
+    ReplayWithNetwork(LinkChange, String),
+    /// A request from the end of a process's lane.
+    LaneRequest(NodeId, LaneRequest),
     /// Goes back to a message's send event and changes its delivery.
     ChangeSentMessage(MessageId, MessageChange),
     /// Makes the request that an arrow stands for, optionally at an earlier time in µs. If several
@@ -56,12 +60,14 @@ pub enum Command {
     Guide(guide::GuideCommand),
     /// Toggles a switch of `setup.broken`.
     ToggleSwitch(&'static str),
-    /// Starts the lab's workload preset with this index, or a generic load if it has none.
+    /// Starts the lab's workload preset with this index.
     GenerateLoad(usize),
     Branch(branches::BranchCommand),
     /// A set-up field and its value as JSON.
     SetSetupField(&'static str, String),
     OpenBuiltin(&'static LabSpec, &'static str),
+    /// Opens a built-in lab's introduction.
+    OpenLab(LabSummary),
     /// Restarts the scenario without the user's actions.
     Reset,
     /// Opens one file of any kind, or several as one log or memory trace.
@@ -217,8 +223,10 @@ pub enum SessionCommand {
     ToggleMessageKind(&'static str),
     /// Clears all faults and runs until idle.
     Settle,
-    /// Plays on beyond the end.
+    /// Plays on until the user pauses.
     KeepRunning,
+    /// Turns the generated requests of a live run on or off.
+    SendRequests(bool),
     Speed {
         faster: bool,
     },

@@ -4,6 +4,7 @@
 use crate::session::Session;
 use lightcone_base::clock::Relation;
 use lightcone_base::format::{format_ms, with_thousands};
+use lightcone_base::sort::sort_by_key;
 use lightcone_diagram::{DiagramIndex, display_event_name};
 use lightcone_engine::Run;
 use lightcone_figures::clocks::format_clock;
@@ -91,7 +92,7 @@ pub(crate) fn list_events(
         .saturating_sub(LISTED_MAX / 2)
         .min(omitted);
     let mut listed = events[first..][..events.len() - omitted].to_vec();
-    listed.sort_by_key(|&id| run.trace().record(id).node);
+    sort_by_key(&mut listed, |&id| run.trace().record(id).node);
     let name = |id| {
         index
             .drawn_name(id)

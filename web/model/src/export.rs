@@ -516,6 +516,10 @@ fn fitted_view(
 pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramView {
     let mut view = s.diagram_view(width, height);
     (view.now_us, view.footer) = (None, true);
+    if view.is_timeline {
+        // The caption counts its steps from the first.
+        view.excerpt.events = s.known_steps();
+    }
     view.focus = s.selection.selected()[0].filter(|_| s.selection.selected()[1].is_none());
     let now = s.cursor_units();
     // A fitted axis has no room to spare.

@@ -3,6 +3,7 @@
 use crate::command::Command;
 use crate::session::Session;
 use lightcone_base::json::{probability_text, quote};
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::SituationSetup;
 use lightcone_trace::frame::Status;
 use lightcone_trace::hints::Hue;
@@ -55,37 +56,40 @@ fn situations(s: &Session, matches: fn(&Action) -> bool) -> impl Iterator<Item =
         })
 }
 
-pub fn crash_options(s: &Session) -> Vec<FaultOption> {
-    let running = nodes(s).filter(|node| s.process_status((*node).into()) != Status::Crashed);
-    let each = running.map(|node| option_for_process(s, "Crash", node, Action::Crash(node)));
-    situations(s, |action| matches!(action, Action::Crash(_)))
-        .chain(each)
-        .collect()
-}
-
-pub fn pause_options(s: &Session) -> Vec<FaultOption> {
+/// An option for each process that has one of the `statuses`.
+fn options_for(
+    s: &Session,
+    statuses: &[Status],
+    verb: &str,
+    action: fn(NodeId) -> Action,
+) -> Vec<FaultOption> {
     nodes(s)
-        .filter(|node| s.process_status((*node).into()) == Status::Up)
-        .map(|node| option_for_process(s, "Pause", node, Action::Pause(node)))
+        .filter(|&node| statuses.contains(&s.process_status(node.into())))
+        .map(|node| option_for_process(s, verb, node, action(node)))
         .collect()
 }
 
-/// Restart for each crashed process, and Resume for each paused one.
-pub fn recovery_options(s: &Session) -> Vec<FaultOption> {
-    let option = |node: NodeId| match s.process_status(node.into()) {
-        Status::Up => None,
-        Status::Crashed => Some(option_for_process(
-            s,
-            "Restart",
-            node,
-            Action::Restart(node),
-        )),
-        Status::Paused => Some(option_for_process(s, "Resume", node, Action::Resume(node))),
-    };
-    let each: Vec<FaultOption> = nodes(s).filter_map(option).collect();
-    let all =
-        situations(s, |action| matches!(action, Action::Restart(_))).filter(|_| each.len() > 1);
-    all.collect::<Vec<_>>().into_iter().chain(each).collect()
+/// Restart for each crashed process, and Crash for the others.
+pub fn crash_options(s: &Session) -> Vec<FaultOption> {
+    let mut options = options_for(s, &[Status::Crashed], "Restart", Action::Restart);
+    if options.len() > 1 {
+        options.extend(situations(s, |action| matches!(action, Action::Restart(_))));
+    }
+    options.extend(situations(s, |action| matches!(action, Action::Crash(_))));
+    options.extend(options_for(
+        s,
+        &[Status::Up, Status::Paused],
+        "Crash",
+        Action::Crash,
+    ));
+    options
+}
+
+/// Resume for each paused process, and Pause for each running one.
+pub fn pause_options(s: &Session) -> Vec<FaultOption> {
+    let mut options = options_for(s, &[Status::Paused], "Resume", Action::Resume);
+    options.extend(options_for(s, &[Status::Up], "Pause", Action::Pause));
+    options
 }
 
 /// The partition with a group for each number in `groups`, which has one number for each process.
@@ -121,7 +125,7 @@ fn minority(s: &Session) -> Option<Vec<NodeId>> {
             .drawn_band(*node, s.run().position())
             .is_some_and(|(_, hue)| hue == Hue::Green)
     };
-    peers.sort_by_key(|node| !leads(node));
+    sort_by_key(&mut peers, |node| !leads(node));
     peers.truncate(Some(peers.len().saturating_sub(1) / 2).filter(|size| *size > 0)?);
     let takes_requests = |node: &NodeId| {
         s.lab()
@@ -132,6 +136,21 @@ fn minority(s: &Session) -> Option<Vec<NodeId>> {
     };
     peers.extend(others.into_iter().find(takes_requests));
     Some(peers)
+}
+
+/// The first half of the processes of each role, so that both sides have servers and clients.
+fn half(s: &Session) -> Vec<NodeId> {
+    let is_in_first_half = |&node: &NodeId| {
+        let peers =
+            Vec::from_iter(nodes(s).filter(|&peer| s.run().role(peer) == s.run().role(node)));
+        peers[..peers.len().div_ceil(2)].contains(&node)
+    };
+    let mut side = Vec::from_iter(nodes(s).filter(is_in_first_half));
+    // Each process may have a role of its own.
+    if side.len() == s.run().names().len() {
+        side.truncate(side.len() / 2);
+    }
+    side
 }
 
 pub fn partition_options(s: &Session) -> Vec<FaultOption> {
@@ -151,8 +170,7 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
     let minority = minority(s)
         .filter(|side| side.len() > 1)
         .map(|side| preset("Cut off a minority", side));
-    let halves =
-        (count > 3).then(|| preset("Split in half", nodes(s).take(count.div_ceil(2)).collect()));
+    let halves = (count > 3).then(|| preset("Split in half", half(s)));
     let each = nodes(s).map(|node| option_for_process(s, "Isolate", node, separate(s, &[node])));
     situations(s, |action| matches!(action, Action::Partition(_)))
         .chain(minority)

@@ -11,7 +11,7 @@ pub use results::{GuideResults, StepOutcome};
 pub use source::{GuideSource, require_same_origin};
 
 use lightcone_scenario::Labs;
-use lightcone_spec::LabSpec;
+use lightcone_spec::LabSummary;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum GuideCommand {
@@ -90,7 +90,7 @@ pub fn builtin_names() -> impl Iterator<Item = &'static str> {
 }
 
 /// The lab to study after a guide; `None` after the last lab.
-pub fn next_lab(labs: Labs, player: &GuidePlayer) -> Option<&'static LabSpec> {
+pub fn next_lab(labs: Labs, player: &GuidePlayer) -> Option<LabSummary> {
     let current_lab = player
         .lab_at_step(player.current_step)
         .filter(|_| player.source != GuideSource::Builtin(TOUR));
@@ -101,8 +101,8 @@ pub fn next_lab(labs: Labs, player: &GuidePlayer) -> Option<&'static LabSpec> {
         .map_or(0, |index| index + 1);
     labs.native[next..]
         .iter()
-        .map(|lab| lab.spec())
-        .find(|spec| find_name(spec.id).is_some())
+        .map(|lab| lab.summary())
+        .find(|lab| find_name(lab.id).is_some())
 }
 
 #[cfg(test)]

@@ -25,6 +25,7 @@ pub mod guide;
 pub mod history_check;
 pub mod imported;
 pub mod jobs;
+pub mod lane_actions;
 mod lists;
 pub mod log_viewer;
 pub mod memory_trace;

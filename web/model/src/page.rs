@@ -24,7 +24,6 @@ mod workers;
 
 pub use canvases::{Canvases, Footer};
 pub use downloads::Downloads;
-pub(crate) use frame_throttle::PLAYBACK_RENDER_INTERVAL_MS;
 pub use keys::{KeyPress, KeyTarget};
 pub use messages::Message;
 pub(crate) use messages::PROGRAM_COMMAND_BUDGET_MS;

@@ -51,7 +51,10 @@ pub fn for_startup(platform: &dyn Platform) -> Vec<Part> {
 /// Whether the page will start with nothing but the run of its link.
 pub fn starts_with_plain_run(platform: &dyn Platform) -> bool {
     let link = Link::parse(platform.labs(), &platform.url_fragment());
-    !opens_tools_at_startup(platform) && !opens_tools(platform, &link) && !teaches(platform, &link)
+    !opens_tools_at_startup(platform)
+        && !opens_tools(platform, &link)
+        && !teaches(platform, &link)
+        && link.value("live").is_none()
 }
 
 fn teaches(platform: &dyn Platform, link: &Link) -> bool {
@@ -77,7 +80,7 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
     let fragment = platform.url_fragment();
     let link = Link::parse(platform.labs(), &fragment);
     let mut parts = match &link.target {
-        _ if fragment.is_empty() => vec![Part::Named(platform.labs().native[0].spec().id)],
+        _ if fragment.is_empty() => vec![Part::Named(platform.labs().native[0].summary().id)],
         _ if link.has_program(platform.labs()) => vec![Part::All, Part::Interpreter],
         _ if opens_tools(platform, &link) => vec![Part::All],
         LinkTarget::Builtin(lab, _) => vec![lab_part(platform.labs(), Some(lab))],
@@ -91,14 +94,14 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
         LinkTarget::Script(text) => vec![
             lab_part(
                 platform.labs(),
-                script::lab_id(text).or(Some(platform.labs().native[0].spec().id)),
+                script::lab_id(text).or(Some(platform.labs().native[0].summary().id)),
             ),
             Part::SCRIPT,
         ],
         LinkTarget::Guide(_) => vec![lab_part(
             platform.labs(),
             guide_from_hash(platform.labs(), &fragment)
-                .map(|(source, _)| initial_lab(platform.labs(), source).id),
+                .map(|(source, _)| initial_lab(platform.labs(), source).summary().id),
         )],
         LinkTarget::Invalid(..) => vec![Part::All],
     };
@@ -109,7 +112,7 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
 fn lab_part(labs: Labs, id: Option<&str>) -> Part {
     labs.native
         .iter()
-        .map(|lab| lab.spec().id)
+        .map(|lab| lab.summary().id)
         .find(|known| Some(*known) == id)
         .map_or(Part::All, Part::Named)
 }
@@ -123,6 +126,7 @@ pub(crate) fn of_handler(command: &Command) -> Option<Part> {
     use BranchCommand::{Compare, CompareWithNew, ToggleCompareWithOriginal};
     match command {
         Command::OpenBuiltin(spec, _) if spec.program.is_none() => Some(Part::Named(spec.id)),
+        Command::OpenLab(lab) => Some(Part::Named(lab.id)),
         Command::Situation(_) => Some(Part::DETAILS),
         Command::Exercise(ExerciseCommand::Select(_) | ExerciseCommand::Close)
         | Command::Guide(_) => Some(Part::TEACHING),
@@ -164,6 +168,8 @@ pub(crate) fn of_handler(command: &Command) -> Option<Part> {
         | Command::DiagramOnly
         | Command::DismissNotice
         | Command::EditSteps(_)
+        | Command::LaneRequest(..)
+        | Command::ReplayWithNetwork(..)
         | Command::Layout(_)
         | Command::Menu(_)
         | Command::OpenBuiltin(..)
@@ -237,7 +243,7 @@ pub(crate) fn is_viewing(command: &Command) -> bool {
     match command {
         Command::Session(command) => !matches!(
             command,
-            SessionCommand::Settle | SessionCommand::KeepRunning
+            SessionCommand::Settle | SessionCommand::KeepRunning | SessionCommand::SendRequests(_)
         ),
         Screen(_) => of_handler(command).is_none(),
         CopyLink | CopyText(..) | DiagramOnly | DismissNotice | Layout(_) | Menu(None)

@@ -142,6 +142,8 @@ pub trait Platform {
     fn window_width(&self) -> f64;
     fn is_narrow_screen(&self) -> bool;
     fn is_tab_hidden(&self) -> bool;
+    /// Whether the menu of a button is open. The browser opens and closes those by itself.
+    fn has_open_menu(&self) -> bool;
     fn prefers_dark_theme(&self) -> bool;
     fn prefers_reduced_motion(&self) -> bool;
     fn set_title(&self, title: &str);

@@ -1,15 +1,24 @@
 //! The requests that a process accepts, and their default arguments. Used by forms and drawn
 //! arrows.
 
+mod subjects;
+
+pub use subjects::Subjects;
+
 use crate::command::DrawnArrow;
 use crate::session::{Session, action_label};
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::{JsonObject, Payload, quote};
+use lightcone_base::sort::sort_by_key;
 use lightcone_engine::Run;
+use lightcone_protocol::LaneRequest;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Operation, Param, ParamType, Value};
-use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, PlannedAction};
+use lightcone_trace::{
+    Action, MessageChange, MessageSelector, NodeId, PlannedAction, RequestAction,
+};
 use std::collections::BTreeSet;
+use subjects::{subject_param, used_subjects};
 
 /// Records simulated to find out what a request sends immediately.
 const DRY_RUN_RECORDS_MAX: u32 = 1000;
@@ -27,7 +36,6 @@ pub struct RequestOption {
     pub action: Action,
     /// Whether an argument names the target process.
     names_target: bool,
-    is_common: bool,
 }
 
 /// An argument's default, as the user would type it.
@@ -143,12 +151,48 @@ fn can_name_role(param: &Param, role: &str) -> bool {
     }
 }
 
+/// The scenario's requests, starting with the one that was added last.
+pub(crate) fn latest_first(scenario: &Scenario) -> impl Iterator<Item = &RequestAction> {
+    scenario
+        .acts
+        .iter()
+        .rev()
+        .filter_map(|planned| match &planned.act {
+            Action::Request(request) => Some(request),
+            _ => None,
+        })
+}
+
+/// `None` if the request has an argument without a usable default.
+pub(crate) fn from_lane(s: &Session, node: NodeId, request: &LaneRequest) -> Option<Action> {
+    let operation = s.lab().spec().operation(request.operation)?;
+    let option = default_request(
+        s.run().scenario(),
+        node.into(),
+        operation,
+        None,
+        request.subject.as_deref(),
+    )?;
+    Some(option.action)
+}
+
 /// The requests that `node` accepts, with default arguments.
 pub fn options_for_node(s: &Session, node: NodeId) -> Vec<RequestOption> {
+    options_among(s, node, None, &|_| true)
+}
+
+fn options_among(
+    s: &Session,
+    node: NodeId,
+    subject: Option<&str>,
+    is_wanted: &dyn Fn(&Operation) -> bool,
+) -> Vec<RequestOption> {
     let scenario = s.run().scenario();
-    let role = scenario.processes()[usize::from(node)].role;
-    let accepts = |operation: &&'static Operation| operation.is_taken_by(role);
-    let to_option = |operation| default_request(scenario, usize::from(node), operation, None);
+    let role = s.run().role(node);
+    let accepts =
+        |operation: &&'static Operation| operation.is_taken_by(role) && is_wanted(operation);
+    let to_option =
+        |operation| default_request(scenario, usize::from(node), operation, None, subject);
     scenario
         .lab
         .spec()
@@ -170,23 +214,27 @@ pub fn situation_for(s: &Session, operation: &Operation) -> Option<usize> {
 }
 
 /// The requests that the lab recommends for a process. A program recommends its first ones.
-pub fn common_options(s: &Session, node: NodeId) -> Vec<RequestOption> {
+pub fn common_options(s: &Session, node: NodeId, subject: Option<&str>) -> Vec<RequestOption> {
     let common = s.lab().script_profile().common_requests;
-    let mut options = options_for_node(s, node);
-    options.retain(|option| common.is_empty() || option.is_common);
+    let is_common = |operation: &Operation| {
+        common.is_empty() || common.iter().any(|(name, _)| *name == operation.name)
+    };
+    let mut options = options_among(s, node, subject, &is_common);
     options.truncate(COMMON_REQUESTS_MAX);
     options
 }
 
 /// The common requests of every process that has any. Those that take the lab's first operation
 /// come first.
-pub fn options_by_node(s: &Session) -> Vec<(NodeId, Vec<RequestOption>)> {
+pub fn options_by_node(s: &Session, subject: Option<&str>) -> Vec<(NodeId, Vec<RequestOption>)> {
     let first = s.lab().spec().operations.first();
     let mut nodes: Vec<NodeId> = (0..s.run().names().len() as NodeId).collect();
-    nodes.sort_by_key(|node| !first.is_some_and(|first| first.is_taken_by(s.run().role(*node))));
+    sort_by_key(&mut nodes, |node| {
+        !first.is_some_and(|first| first.is_taken_by(s.run().role(*node)))
+    });
     nodes
         .into_iter()
-        .map(|node| (node, common_options(s, node)))
+        .map(|node| (node, common_options(s, node, subject)))
         .filter(|(_, options)| !options.is_empty())
         .collect()
 }
@@ -221,19 +269,30 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
         .find(|text| !used.contains(text))
 }
 
-/// A request with default arguments. `target_arg` sets one argument to a target process.
+/// A request with default arguments. `target_arg` sets one argument to a target process. Without a
+/// `subject`, it is about that of the run's latest request.
 fn default_request(
     scenario: &Scenario,
     node_index: usize,
     operation: &'static Operation,
     target_arg: Option<(&'static Param, usize)>,
+    subject: Option<&str>,
 ) -> Option<RequestOption> {
     let names: Vec<String> = scenario
         .processes()
         .iter()
         .map(|param| param.name.clone())
         .collect();
+    let subject = subject
+        .map(String::from)
+        .or_else(|| used_subjects(scenario).next());
+    let subject_name = subject_param(scenario, operation).map(|param| param.name);
     let value = |param: &'static Param| {
+        if subject_name == Some(param.name)
+            && let Some(subject) = &subject
+        {
+            return subject.clone();
+        }
         let input = target_arg
             .filter(|(n, _)| n.name == param.name)
             .map(|(_, target_index)| &names[target_index]);
@@ -270,7 +329,7 @@ fn default_request(
         _ => None,
     };
     let mut labels: Vec<String> = named.filter_map(word).take(LABEL_ARGUMENTS_MAX).collect();
-    labels.sort_by_key(|word| word.starts_with("to "));
+    sort_by_key(&mut labels, |word| word.starts_with("to "));
     labels.insert(0, identifier_to_words(operation.name));
     let common = scenario.lab.script_profile().common_requests;
     let template = common.iter().find(|(name, _)| *name == operation.name);
@@ -283,7 +342,7 @@ fn default_request(
     }
     Some(RequestOption {
         label: labels.join(" "),
-        is_common: template.is_some(),
+
         action,
         names_target: target_arg.is_some(),
     })
@@ -311,6 +370,7 @@ pub fn options_between(s: &Session, from: NodeId, to: NodeId) -> Vec<RequestOpti
             node_index,
             operation,
             target_arg.map(|param| (param, target_index)),
+            None,
         )
     };
     scenario

@@ -92,6 +92,8 @@ pub enum ScreenCommand {
     OpenTool(Option<Tool>),
     /// Shows the view with this title in the left (0) or right (1) pane.
     SetPane(usize, String),
+    /// Makes a pane the main picture. `None` gives that place back to the diagram.
+    EnlargePane(Option<usize>),
     Expand(Section, bool),
     ShowSheet(Sheet),
     Search {
@@ -102,6 +104,7 @@ pub enum ScreenCommand {
 #[derive(Default)]
 pub struct ScreenState {
     pub tool: Option<Tool>,
+    pub(crate) enlarged_pane: Option<usize>,
     /// The views that the user has chosen.
     chosen_views: [Option<String>; 2],
     /// The pane that was set last, which is the one that a phone shows.

@@ -2,7 +2,8 @@
 //!
 //! Each feature is a struct that keeps its state to itself, and callers reach it directly, as in
 //! `session.playback.is_playing()`. The methods of [`Session`] coordinate several features. They
-//! are in `cursor`, `view`, `acting`, `editing`, `branching` and `links`.
+//! are in `cursor`, `view`, `acting`, `editing`, `branching`, `links`, `live`, `present` and
+//! `timeline`.
 
 mod acting;
 mod branching;
@@ -18,11 +19,14 @@ mod forecast;
 mod framing;
 mod holding;
 pub(crate) mod links;
+mod live;
+mod live_speed;
 mod lookahead;
 mod moments;
 mod overview;
 mod planned_actions;
 mod playback;
+mod present;
 mod question;
 mod rebuild;
 mod script;
@@ -31,6 +35,7 @@ mod selection;
 mod story;
 #[cfg(test)]
 mod tests;
+mod timeline;
 mod undo;
 mod view;
 mod viewport;
@@ -45,6 +50,7 @@ pub use drawing::{
 };
 pub use holding::{HeldMessage, held_messages_to, message_route};
 pub use links::ViewSettings;
+pub use live::LIVE_RECORDS_MAX;
 pub(crate) use lookahead::{completed_run, last_significant_arrival_us, run_at_latest_record};
 pub(crate) use planned_actions::action_label;
 pub use planned_actions::{ActionRow, parse_millis_as_us};
@@ -62,7 +68,7 @@ use debugger::HandlerCache;
 use explanations::Explanations;
 use forecast::Forecast;
 use framing::FramingState;
-use lightcone_diagram::{self as diagram, DiagramIndex};
+use lightcone_diagram::{self as diagram, DiagramIndex, Timeline};
 use lightcone_engine::Run;
 use lightcone_figures::ViewSource;
 use lightcone_program as program;
@@ -72,10 +78,13 @@ use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::{BuiltinScenario, ClockLabels, Program};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Frame, Panel, Status};
+use live::LiveState;
 use overview::OverviewState;
+use present::PresentCache;
 use rebuild::Rebuild;
 use script::ScriptState;
 use std::cell::OnceCell;
+use timeline::TimelineKey;
 use undo::RunCache;
 
 /// A run and its view.
@@ -102,6 +111,9 @@ pub struct Session {
     explanations: Explanations,
     framing: FramingState,
     forecast: Option<Forecast>,
+    timeline: Option<(TimelineKey, Timeline)>,
+    live: LiveState,
+    present: PresentCache,
     pub story: StoryState,
     pub(crate) overview: OverviewState,
     pub(crate) script: ScriptState,
@@ -184,6 +196,9 @@ impl Session {
             framing: FramingState::default(),
             story: StoryState::default(),
             forecast: None,
+            timeline: None,
+            live: LiveState::default(),
+            present: PresentCache::default(),
             overview: OverviewState::default(),
             script: ScriptState::default(),
             tree: BranchTree::new(run.scenario(), builtin),
@@ -325,7 +340,13 @@ impl Session {
     }
 
     fn run_key(&self) -> RunKey {
-        (self.scenario_cache_key(), self.run.scenario().until_us)
+        // The end of a live run moves in every frame, which must not compile its script again.
+        let until_us = if self.is_growing() {
+            u64::MAX
+        } else {
+            self.run.scenario().until_us
+        };
+        (self.scenario_cache_key(), until_us)
     }
 
     pub fn has_script(&self) -> bool {
@@ -339,22 +360,23 @@ impl Session {
             .is_holding_at(self.playback.now_us())
     }
 
-    /// What a built-in scenario is about, or how any other run ends.
-    pub fn subtitle(&self) -> &str {
+    /// What a built-in scenario is about, or how things stand at the cursor in any other run.
+    pub fn subtitle(&self) -> String {
         let scenario = self.run.scenario();
         if self.is_holding() && self.lists_held_messages() && scenario.subtitle().is_none() {
-            return "Messages are held. Nothing arrives, and no timer fires, until you choose it.";
+            return "Messages are held. Nothing arrives, and no timer fires, until you choose it."
+                .into();
         }
-        let is_prepared =
-            self.story.is_builtin() || self.overview.has_guide() || self.story.steps().is_empty();
-        let description = self
-            .builtin()
-            .map_or(self.lab().spec().says, |builtin| builtin.watch);
-        scenario.subtitle().unwrap_or(if is_prepared {
-            description
-        } else {
-            &self.story.episodes().outcome
-        })
+        if let Some(subtitle) = scenario.subtitle() {
+            return subtitle.into();
+        }
+        if self.is_prepared() || self.story.current_step(&self.run).is_none() {
+            let builtin = self.builtin();
+            return builtin
+                .map_or(self.lab().spec().says, |builtin| builtin.watch)
+                .into();
+        }
+        self.story_at_cursor().outcome.clone()
     }
 
     pub fn debugger(&self) -> Debugger<'_> {

@@ -6,7 +6,7 @@ use lightcone_diagram::layout::geometry::distance_to_segment;
 use lightcone_diagram::scene::{ArrowHitbox, Point, Rect, Scene, Shape, ShapeOwner};
 use lightcone_diagram::{DiagramView, lay_out};
 use lightcone_scenario::Labs;
-use lightcone_spec::LabSpec;
+use lightcone_spec::LabSummary;
 
 /// The height that a lane needs. Those that do not fit are cropped, so that text keeps its size.
 const LANE_PX: f32 = 33.0;
@@ -20,16 +20,11 @@ const SENDER_MARGIN_PX: f32 = 6.0;
 const RULER_PX: f32 = 22.0;
 
 /// The link of a lab's card on the start screen.
-pub fn card_link(spec: &LabSpec) -> Option<String> {
-    spec.introduction()
-        .map(|intro| format!("#lab={}&scenario={}", spec.id, intro.id))
-}
-
-/// The sentence on a lab's card.
-pub fn card_text(spec: &LabSpec) -> Option<&'static str> {
-    Some(spec.screen.tagline)
-        .filter(|text| !text.is_empty())
-        .or(spec.says.split_inclusive(". ").next())
+pub fn card_link(lab: LabSummary) -> String {
+    match lab.first_listed {
+        Some(scenario) => format!("#lab={}&scenario={scenario}", lab.id),
+        None => format!("#lab={}", lab.id),
+    }
 }
 
 /// Lays out a lab's first scenario, and counts its messages.

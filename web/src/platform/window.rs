@@ -56,6 +56,10 @@ pub(crate) fn prompt(label: &str, default: &str) -> Option<String> {
         .ok()?
 }
 
+pub(crate) fn has_open_menu() -> bool {
+    matches!(document().query_selector(".drop:popover-open"), Ok(Some(_)))
+}
+
 /// Whether the tab is in the background.
 pub(crate) fn is_tab_hidden() -> bool {
     document().hidden()
@@ -211,7 +215,12 @@ pub(crate) fn matches_media(query: &str) -> bool {
 
 /// Whether the narrow layout applies. The style sheets use the same breakpoint.
 pub(crate) fn is_narrow_screen() -> bool {
-    matches_media("(max-width: 900px)")
+    thread_local! {
+        // Each render asks dozens of times, and parsing the query takes longer than testing it.
+        static QUERY: Option<web_sys::MediaQueryList> =
+            window().match_media("(max-width: 900px)").ok().flatten();
+    }
+    QUERY.with(|query| query.as_ref().is_some_and(web_sys::MediaQueryList::matches))
 }
 
 pub(crate) fn print() {

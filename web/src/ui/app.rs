@@ -113,6 +113,11 @@ impl Component for App {
             return presentation::view(page, &self.browser.diagram, &on_command);
         }
         let lanes = page.store.read().run().names().len();
+        let style = format!(
+            "--diagram:{:.0}px;{}",
+            page.diagram_height_min_px(),
+            page.layout.css_style(lanes)
+        );
         let glossary_context = GlossaryContext {
             glossary: page.glossary.clone(),
             lab: page.store.read().lab().spec().id,
@@ -123,7 +128,7 @@ impl Component for App {
                     class={self.page_class()}
                     data-panes={page.pane_height().to_string()}
                     data-point={highlighted_parts(page)}
-                    style={page.layout.css_style(lanes)}
+                    {style}
                     ondragover={|e: DragEvent| e.prevent_default()}
                     ondrop={open_files::drop_handler(page)}
                 >

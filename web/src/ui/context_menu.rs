@@ -191,7 +191,7 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         Action::Resume(node),
     ];
     let request_disabled = disabled_reason(process.status, "request");
-    let mut entries: Vec<MenuEntry> = requests::common_options(s, node)
+    let mut entries: Vec<MenuEntry> = requests::common_options(s, node, None)
         .into_iter()
         .map(|offer| MenuEntry::from_action(offer.label, offer.action, request_disabled))
         .collect();

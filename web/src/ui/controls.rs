@@ -27,6 +27,7 @@ pub(crate) use undo::UndoButtons;
 
 use crate::platform;
 use js_sys::Reflect;
+use lightcone_base::sort::sort_by_key;
 use lightcone_diagram::scene::Point;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
@@ -182,7 +183,7 @@ pub(crate) fn picked_files(e: &Event) -> Vec<FileId> {
         .iter()
         .flat_map(|files| (0..files.length()).filter_map(|i| files.get(i)))
         .collect();
-    files.sort_by_key(web_sys::File::name);
+    sort_by_key(&mut files, web_sys::File::name);
     // Allows picking the same file again after editing it.
     input.set_value("");
     files.into_iter().map(platform::register_file).collect()

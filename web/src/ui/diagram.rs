@@ -4,6 +4,7 @@ mod canvas;
 mod cut;
 mod drag_request;
 mod drawing;
+mod lane_buttons;
 mod lane_reorder;
 mod legend;
 mod retime;

@@ -17,8 +17,8 @@ use lightcone_model::guide::{GuideResults, GuideSource, TOUR};
 use lightcone_model::page::{RecentRun, RecentRunCommand};
 use lightcone_model::program::ProgramCommand;
 use lightcone_model::storage::{Storage, StorageArea};
-use lightcone_model::thumbnail::{card_link, card_text};
-use lightcone_spec::LabSpec;
+use lightcone_model::thumbnail::card_link;
+use lightcone_spec::LabSummary;
 use std::collections::BTreeMap;
 use yew::prelude::*;
 
@@ -90,7 +90,7 @@ pub(crate) fn StartScreen(
                     aria-label="Labs"
                 >
                     { for LABS.iter().map(|lab| {
-                    render_lab_card(lab.spec(), steps.get(lab.spec().id).copied())
+                    render_lab_card(lab.summary(), steps.get(lab.summary().id).copied())
                 }) }
                     { render_program_card(on_command) }
                     { render_gallery_card(on_command) }
@@ -143,27 +143,27 @@ fn render_recent_run(run: &RecentRun, on_command: &Callback<Command>) -> Html {
 }
 
 /// `steps` is the length of the lab's guide, once it is known.
-fn render_lab_card(spec: &LabSpec, steps: Option<usize>) -> Html {
+fn render_lab_card(lab: LabSummary, steps: Option<usize>) -> Html {
     html! {
         <li class="card">
-            <a href={card_link(spec)}>
-                <lab-thumbnail class="thumbnail" lab={spec.id} aria-hidden="true" />
-                <h3>{ spec.title }</h3>
-                <p>{ card_text(spec) }</p>
+            <a href={card_link(lab)}>
+                <lab-thumbnail class="thumbnail" lab={lab.id} aria-hidden="true" />
+                <h3>{ lab.title }</h3>
+                <p>{ lab.tagline }</p>
             </a>
             // An `if` keeps its place while empty. With an `Option`, Yew would turn the lab's link
             // into the guide's.
             if let Some(steps) = steps {
-                { guide_link(spec, steps) }
+                { guide_link(lab, steps) }
             }
         </li>
     }
 }
 
-fn guide_link(spec: &LabSpec, steps: usize) -> Html {
+fn guide_link(lab: LabSummary, steps: usize) -> Html {
     let stored = WebStorage.read(
         StorageArea::Local,
-        &GuideResults::storage_key(&GuideSource::Builtin(spec.id)),
+        &GuideResults::storage_key(&GuideSource::Builtin(lab.id)),
     );
     let (done, next) = GuideResults::parse_progress(&stored.unwrap_or_default());
     let (text, progress) = match done {
@@ -177,11 +177,11 @@ fn guide_link(spec: &LabSpec, steps: usize) -> Html {
     html! {
         <a
             class="to-guide"
-            href={format!("#guide={}.{}", spec.id, next + 1)}
+            href={format!("#guide={}.{}", lab.id, next + 1)}
             title={format!("A guide to this lab: {progress}")}
         >
             { text }
-            <span class="sr">{ format!(" to {}: {progress}", spec.title) }</span>
+            <span class="sr">{ format!(" to {}: {progress}", lab.title) }</span>
         </a>
     }
 }

@@ -1,34 +1,48 @@
 //! "What happens": the list of steps, its editor, and the card with the current step.
 
 use crate::platform;
-use crate::ui::controls::{event_value, send, use_size, use_whole_rows};
+use crate::ui::controls::{event_value, send, use_size};
 use crate::ui::screen::SectionProps;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Section, Sheet};
 use lightcone_model::session::{Session, StepEdit, StoryStep};
 use lightcone_scenario::{Step, TITLE_BYTES_MAX};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
 use yew::prelude::*;
+
+/// The top of a scrolled list fades over about this height, which must spare the current step.
+const FADE_PX: i32 = 10;
 
 #[component]
 pub(crate) fn StepsSection(props: &SectionProps) -> Html {
     let (s, on_command) = (props.model.get(), &props.frame.on_command);
     let (current, list) = (s.story.current_step(s.run()), use_node_ref());
-    let onscroll = use_whole_rows(&list, current);
-    let item = |(index, step): (usize, &StoryStep)| {
+    let onscroll = use_current_step_in_view(
+        &list,
+        current.map(|index| (index, s.step_text(index))),
+        s.listed_steps().start,
+    );
+    let listed = if props.frame.is_expanded {
+        0..s.story.steps().len()
+    } else {
+        s.listed_steps()
+    };
+    let item = |index: usize| {
         if props.frame.is_expanded {
-            return render_editor(&s, index, step, on_command);
+            return render_editor(&s, index, &s.story.steps()[index], on_command);
         }
         let class = (current < Some(index)).then_some("later");
         html! {
-            <li {class}>
+            <li {class} key={index}>
                 <button
                     aria-current={(current == Some(index)).then_some("step")}
                     onclick={send(on_command, SessionCommand::GoToStep(index))}
                 >
                     <i class="number">{ index + 1 }</i>
                     { " " }
-                    <span>{ &step.event.step.says }</span>
+                    <span>{ s.step_text(index) }</span>
                 </button>
             </li>
         }
@@ -48,7 +62,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
                 <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
             }
             <ol ref={list} {onscroll}>
-                { for s.story.steps().iter().enumerate().map(item) }
+                { for listed.map(item) }
             </ol>
             if props.frame.is_expanded {
                 for problem in s.story.problems() {
@@ -63,6 +77,51 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
         ["Edit", "Done"],
         content,
     )
+}
+
+/// Scrolls to the current step when it or the list changes. Returns the list's `onscroll`.
+#[hook]
+fn use_current_step_in_view(
+    list: &NodeRef,
+    current: Option<(usize, String)>,
+    first_listed: usize,
+) -> Callback<Event> {
+    let size = use_size(list);
+    let list = list.clone();
+    use_effect_with((current, first_listed, size), move |_| {
+        if let Some(list) = list.cast::<HtmlElement>() {
+            scroll_to_current_step(&list);
+            fade_earlier_step(&list);
+        }
+    });
+    Callback::from(|e: Event| fade_earlier_step(&e.target_unchecked_into()))
+}
+
+fn current_step_in(list: &HtmlElement) -> Option<HtmlElement> {
+    Some(
+        list.query_selector("[aria-current=step]")
+            .ok()??
+            .unchecked_into(),
+    )
+}
+
+fn scroll_to_current_step(list: &HtmlElement) {
+    let Some(step) = current_step_in(list) else {
+        return;
+    };
+    // The list grows for a step that is taller than it.
+    let _ = list
+        .style()
+        .set_property("--current-row", &format!("{}px", step.offset_height()));
+    let least = step.offset_top() + step.offset_height() - list.client_height();
+    list.set_scroll_top(list.scroll_top().max(least).min(step.offset_top()));
+}
+
+fn fade_earlier_step(list: &HtmlElement) {
+    let top = list.scroll_top();
+    let is_current_first =
+        current_step_in(list).is_some_and(|step| (step.offset_top() - top).abs() < FADE_PX);
+    let _ = list.toggle_attribute_with_force("data-earlier", top > 0 && !is_current_first);
 }
 
 pub(crate) fn add_step_button(on_command: &Callback<Command>) -> Html {
@@ -88,7 +147,7 @@ fn render_title_editor(s: &Session, on_command: &Callback<Command>) -> Html {
             />
             <TextArea
                 name="Subtitle"
-                text={s.subtitle().to_string()}
+                text={s.subtitle()}
                 chars_max={Step::TEXT_CHARS_MAX}
                 placeholder="Subtitle"
                 on_commit={on_commit(StepEdit::SetSubtitle)}
@@ -239,7 +298,7 @@ pub(crate) fn CurrentStep(
             if let Some(index) = s.story.current_step(s.run()) {
                 <i class="number">{ index + 1 }</i>
                 <p>
-                    { &s.story.steps()[index].event.step.says }
+                    { s.step_text(index) }
                     { " " }
                     if *has_why_link {
                         <button class="link inline" onclick={why}>{ "Why?" }</button>

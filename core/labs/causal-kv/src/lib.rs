@@ -53,6 +53,8 @@ pub use protocol::{
     Request, Setup, State, Timer, Version, VersionId, Versions,
 };
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<CausalKv> = LabFor::with(Capabilities {
     history: true,

@@ -15,8 +15,8 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Context, DiagramHints, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile,
-    TracePrefix,
+    BandFn, Context, DiagramHints, LaneRequest, PastSearch, Presentation, ProcessView, RuleCheck,
+    ScriptProfile, TracePrefix,
 };
 use lightcone_spec::Value;
 use lightcone_trace::explanation::{self, Explanation};
@@ -202,4 +202,11 @@ impl Presentation for CausalKv {
     }
 
     lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, checks);
+
+    fn lane_requests(_process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        vec![
+            LaneRequest::new("Get", "get"),
+            LaneRequest::new("Put", "put"),
+        ]
+    }
 }

@@ -47,5 +47,7 @@ mod tests;
 use lightcone_protocol::LabFor;
 pub use protocol::{CausalMulticast, Disk, Message, Note, Request, Setup, Write};
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<CausalMulticast> = LabFor::NEW;

@@ -14,8 +14,8 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile,
-    TracePrefix,
+    BandFn, DiagramHints, LaneRequest, PastSearch, Presentation, ProcessView, RuleCheck,
+    ScriptProfile, TracePrefix,
 };
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Band, Field, Panel};
@@ -155,4 +155,8 @@ impl Presentation for CausalMulticast {
     }
 
     lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, checks);
+
+    fn lane_requests(_process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        vec![LaneRequest::new("Multicast", "multicast")]
+    }
 }

@@ -62,6 +62,8 @@ pub use protocol::{
 };
 use spec::from_memory_trace;
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<Mesi> = LabFor::with(Capabilities {
     memory_trace: Some(from_memory_trace::scenario_json),

@@ -15,8 +15,8 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, CrashDetector, DiagramHints, Extensions, Meter, PastSearch, Presentation, ProcessView,
-    RuleCheck, ScriptProfile, TracePrefix,
+    BandFn, CrashDetector, DiagramHints, Extensions, LaneRequest, Meter, PastSearch, Presentation,
+    ProcessView, RuleCheck, ScriptProfile, TracePrefix,
 };
 use lightcone_spec::{Sample, Value};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -203,4 +203,11 @@ impl Presentation for Mesi {
     }
 
     lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, checks);
+
+    fn lane_requests(_process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        vec![
+            LaneRequest::new("Read", "read"),
+            LaneRequest::new("Write", "write"),
+        ]
+    }
 }

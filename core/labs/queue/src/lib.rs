@@ -74,6 +74,8 @@ pub use protocol::{
     Setup, State, StoredMessage, Timer, Write,
 };
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<Queue> = LabFor::with(Capabilities {
     history: true,

@@ -15,8 +15,8 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, Meter, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile,
-    Situation, TimingAdvice, TracePrefix,
+    BandFn, DiagramHints, LaneRequest, Meter, PastSearch, Presentation, ProcessView, RuleCheck,
+    ScriptProfile, Situation, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LinkSettings, Sample, Value};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -211,4 +211,11 @@ impl Presentation for Queue {
         timing_advice,
         checks
     );
+
+    fn lane_requests(_process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        vec![
+            LaneRequest::new("Produce", "produce"),
+            LaneRequest::new("Consume", "consume"),
+        ]
+    }
 }

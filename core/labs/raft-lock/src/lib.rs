@@ -69,6 +69,8 @@ pub use protocol::{
     SessionStatus, Setup, Snapshot, State, Term, Timer, Write,
 };
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<RaftLock> = LabFor::with(Capabilities {
     history: true,

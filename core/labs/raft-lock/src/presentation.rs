@@ -16,8 +16,8 @@ use crate::spec::{script, situations};
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, DynamicRole, Extensions, Meter, PastSearch, Presentation, ProcessView,
-    RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
+    BandFn, DiagramHints, DynamicRole, Extensions, LaneRequest, Meter, PastSearch, Presentation,
+    ProcessView, RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LinkSettings, Value};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -245,4 +245,8 @@ impl Presentation for RaftLock {
         timing_advice,
         checks
     );
+
+    fn lane_requests(process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        Vec::from_iter(script::next_request(process))
+    }
 }

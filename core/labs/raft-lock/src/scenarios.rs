@@ -54,6 +54,7 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
     "broken-learner-vote",
     "intro",
     "intro-crash",
+    "intro-clients",
 ];
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
@@ -64,7 +65,12 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     topics: &[
         Topic {
             title: "Basics",
-            scenarios: &["intro", "intro-crash", "split-vote", "minority-leader"],
+            scenarios: &[
+                "intro-clients",
+                "intro-crash",
+                "split-vote",
+                "minority-leader",
+            ],
         },
         Topic {
             title: "Elections",

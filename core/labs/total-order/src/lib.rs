@@ -51,5 +51,7 @@ pub use protocol::{
     Durable, Message, Multicast, Order, QueueKey, Request, Setup, TotalOrder, Write,
 };
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<TotalOrder> = LabFor::NEW;

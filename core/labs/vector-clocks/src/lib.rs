@@ -30,6 +30,8 @@ use lightcone_protocol::{Capabilities, LabFor};
 pub use protocol::{ClockChange, Message, Request, Setup, VectorClocks};
 use spec::from_log;
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<VectorClocks> = LabFor::with(Capabilities {
     log: Some(from_log::scenario_json),

@@ -9,8 +9,8 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::{Quoting, shorten_message, vector_json};
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    Context, DiagramHints, Extensions, HintContext, PastSearch, Presentation, ProcessView,
-    RuleCheck, ScriptProfile,
+    Context, DiagramHints, Extensions, HintContext, LaneRequest, PastSearch, Presentation,
+    ProcessView, RuleCheck, ScriptProfile,
 };
 use lightcone_spec::Value;
 use lightcone_trace::explanation::{Explanation, Question, Topic};
@@ -209,6 +209,10 @@ impl Presentation for VectorClocks {
     }
 
     lightcone_protocol::former_hooks!(rule_for_event, explain_panel_item, checks);
+
+    fn lane_requests(_process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        vec![LaneRequest::new("Send", "send")]
+    }
 }
 
 /// Nobody refers to later events of a process by name, and a million names would take 100 MB.

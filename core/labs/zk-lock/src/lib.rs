@@ -60,6 +60,8 @@ pub use protocol::{
     SyncMode, Timer, ToClient, ToServer, Vote, Write, Zab, ZkLock,
 };
 
+pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();
+
 /// This lab's entry in the list of labs.
 pub static LAB: LabFor<ZkLock> = LabFor::with(Capabilities {
     history: true,

@@ -18,8 +18,8 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, DynamicRole, Meter, PastSearch, Presentation, ProcessView, RuleCheck,
-    ScriptProfile, Situation, TimingAdvice, TracePrefix,
+    BandFn, DiagramHints, DynamicRole, LaneRequest, Meter, PastSearch, Presentation, ProcessView,
+    RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LinkSettings, Sample, Value};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -203,4 +203,8 @@ impl Presentation for ZkLock {
         timing_advice,
         checks
     );
+
+    fn lane_requests(process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        Vec::from_iter(script::next_request(process))
+    }
 }

@@ -23,6 +23,7 @@ use super::hash::TraceHasher;
 use super::record_store::RecordStore;
 use super::sim::settle::SettleState;
 use super::sim::{ActionPlan, RunShared, World};
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::{
     BrokenAssumption, Interrupt, Interruption, InterruptionKind, UncheckedRule,
 };
@@ -337,7 +338,7 @@ impl Run {
                 timed.push((us, index));
             }
         }
-        timed.sort_unstable();
+        sort_by_key(&mut timed, |&entry| entry);
         timed
             .into_iter()
             .skip(self.cursor().timed_actions_done)

@@ -13,9 +13,9 @@ use super::erased::{
 };
 use super::{
     self as protocol, BrokenAssumption, CheckContext, Context, DiagramHints, DynamicRole, Effect,
-    EffectKind, HintContext, Interrupt, InvalidValue, Meter, Out, PastSearch, Presentation,
-    ProcessView, Reading, Situation, TimingAdvice, TracePrefix, TrackHint, TypedTrace,
-    UncheckedRule,
+    EffectKind, HintContext, Interrupt, InvalidValue, LaneRequest, Meter, Out, PastSearch,
+    Presentation, ProcessView, Reading, Situation, TimingAdvice, TracePrefix, TrackHint,
+    TypedTrace, UncheckedRule,
 };
 use crate::episodes::{EpisodeLog, Narrator, NarratorQuery, Wording};
 use crate::meter::MeterCursor;
@@ -940,6 +940,10 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn situations(&self, protocol_state: &dyn DynState) -> Vec<Situation> {
         P::situations(&self.ctx, &Self::process_views(protocol_state))
+    }
+
+    fn lane_requests(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<LaneRequest> {
+        P::lane_requests(&Self::process_views(protocol_state)[usize::from(node)])
     }
 
     fn setup_warnings(&self) -> Vec<String> {

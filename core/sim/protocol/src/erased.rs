@@ -8,8 +8,8 @@
 //! each snapshot.
 
 use super::{
-    BrokenAssumption, CrashNotice, DynamicRole, EffectKind, Interrupt, InvalidValue, Reading,
-    RuleViolation, Situation, TimingAdvice, TrackHint, UncheckedRule,
+    BrokenAssumption, CrashNotice, DynamicRole, EffectKind, Interrupt, InvalidValue, LaneRequest,
+    Reading, RuleViolation, Situation, TimingAdvice, TrackHint, UncheckedRule,
 };
 use crate::episodes::{EpisodeLog, NarratorQuery, Wording};
 use dyn_clone::DynClone;
@@ -405,6 +405,10 @@ pub trait DynProtocol: DynClone {
     fn sheet(&self, records: RecordsView<'_>, until: RecordId) -> Option<TextTable>;
     /// The one-click situations offered in this state.
     fn situations(&self, protocol_state: &dyn DynState) -> Vec<Situation>;
+    /// The [`Presentation::lane_requests`](crate::Presentation::lane_requests) of a process.
+    fn lane_requests(&self, _protocol_state: &dyn DynState, _node: NodeId) -> Vec<LaneRequest> {
+        Vec::new()
+    }
     /// See [`Presentation::setup_warnings`](crate::Presentation::setup_warnings).
     fn setup_warnings(&self) -> Vec<String> {
         Vec::new()

@@ -6,7 +6,7 @@ use super::{Context, Presentation, ScriptProfile};
 use lightcone_base::json::InputError;
 use lightcone_coherence::{AccessList, CacheConfig};
 use lightcone_execution::Execution;
-use lightcone_spec::{ExampleProgram, LabSpec, ProgramError, Setup, Values};
+use lightcone_spec::{ExampleProgram, LabSpec, LabSummary, ProgramError, Setup, Values};
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -76,6 +76,11 @@ pub trait Lab: Sync {
 
     fn capabilities(&self) -> &Capabilities;
 
+    /// Use this instead of [`Lab::spec`] to list or find labs.
+    fn summary(&self) -> LabSummary {
+        self.spec().summary()
+    }
+
     fn script_profile(&self) -> ScriptProfile {
         ScriptProfile::DEFAULT
     }
@@ -106,7 +111,7 @@ pub type LoadProgram = fn(&str, Option<&str>) -> Result<&'static dyn Lab, Progra
 
 impl PartialEq for dyn Lab {
     fn eq(&self, other: &Self) -> bool {
-        self.spec().id == other.spec().id && self.spec().program == other.spec().program
+        self.summary().id == other.summary().id && self.spec().program == other.spec().program
     }
 }
 

@@ -30,6 +30,7 @@ pub mod erased;
 mod extensions;
 mod interrupt;
 mod lab;
+mod lane_request;
 mod meter;
 mod past_search;
 mod presentation;
@@ -51,6 +52,7 @@ pub use lab::{
     Capabilities, FromLog, FromMemoryTrace, InvalidValue, Lab, LabFor, Language, LoadProgram,
     LoadProgramWithTests, context,
 };
+pub use lane_request::LaneRequest;
 pub use meter::{Meter, Reading};
 pub use past_search::{MessageFilter, PastSearch};
 pub use presentation::{BandFn, Narration, Presentation};

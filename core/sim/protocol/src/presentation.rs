@@ -1,8 +1,8 @@
 //! The presentation of a protocol: labels, views and checks.
 
 use super::{
-    Context, DiagramHints, DynamicRole, Extensions, Meter, PastSearch, ProcessView, Protocol,
-    RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
+    Context, DiagramHints, DynamicRole, Extensions, LaneRequest, Meter, PastSearch, ProcessView,
+    Protocol, RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
 };
 use crate::episodes::Narrator;
 use lightcone_base::json::JsonObject;
@@ -259,6 +259,11 @@ pub trait Presentation: Protocol {
     /// Measures what spans several processes or a crash, such as the time without a leader.
     fn meter(_ctx: &Context<Self>) -> Option<Box<dyn Meter<Self>>> {
         None
+    }
+
+    /// The requests at the end of a process's lane. Those that its role does not take are ignored.
+    fn lane_requests(_process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
+        Vec::new()
     }
 
     /// The one-click situations offered in this state.

@@ -34,6 +34,11 @@ pub struct ScriptProfile {
     pub example_twins: &'static [Option<&'static str>],
     /// The operations that menus offer, each with its label, as in `("get", "get $key")`.
     pub common_requests: &'static [(&'static str, &'static str)],
+    /// The argument that says what those requests are about, with its label, as in
+    /// `("resource_id", "Lock")`.
+    pub subject: Option<(&'static str, &'static str)>,
+    /// Whether a clicked request waits for the previous one, because courses give them as a sequence.
+    pub has_sequential_requests: bool,
     /// Display names for the timers whose ids do not explain themselves.
     pub timer_names: &'static [(&'static str, &'static str)],
     /// Scripts with `vary` and `measure` lines, each with a `title` line.
@@ -59,6 +64,8 @@ impl ScriptProfile {
         examples: &[],
         example_twins: &[],
         common_requests: &[],
+        subject: None,
+        has_sequential_requests: false,
         timer_names: &[],
         experiments: &[],
         measures: &[],

@@ -46,7 +46,7 @@ impl Labs {
         let (id, example) = id
             .split_once('/')
             .map_or((id, None), |(id, example)| (id, Some(example)));
-        let lab = self.all().find(|lab| lab.spec().id == id)?;
+        let lab = self.all().find(|lab| lab.summary().id == id)?;
         let Some(language) = lab.language() else {
             return example.is_none().then_some(lab);
         };
@@ -58,7 +58,7 @@ impl Labs {
     }
 
     pub fn native_ids(self) -> Vec<&'static str> {
-        self.native.iter().map(|lab| lab.spec().id).collect()
+        self.native.iter().map(|lab| lab.summary().id).collect()
     }
 
     /// Reads a scenario of any lab. An error gives the JSON path of what is wrong.
@@ -70,7 +70,7 @@ impl Labs {
 impl std::fmt::Debug for Labs {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_list()
-            .entries(self.all().map(|lab| lab.spec().id))
+            .entries(self.all().map(|lab| lab.summary().id))
             .finish()
     }
 }

@@ -241,8 +241,8 @@ impl Scenario {
         }
         let lab_doc = object.need("lab")?;
         let id = lab_doc.string()?;
-        let Some(lab) = labs.iter().copied().find(|lab| lab.spec().id == id) else {
-            let ids: Vec<&str> = labs.iter().map(|lab| lab.spec().id).collect();
+        let Some(lab) = labs.iter().copied().find(|lab| lab.summary().id == id) else {
+            let ids: Vec<&str> = labs.iter().map(|lab| lab.summary().id).collect();
             return lab_doc.error(format!(
                 "there is no such lab (available: {})",
                 ids.join(", ")

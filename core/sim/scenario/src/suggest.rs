@@ -1,6 +1,7 @@
 //! Suggests values for arguments.
 
 use lightcone_base::json::Payload;
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::erased::DynProtocol;
 use lightcone_spec::{
     Operation, Param, ParamType, RequestTarget, Value, random_argument, to_form_text,
@@ -46,7 +47,7 @@ pub(super) fn suggestions(
         found.extend(text.filter(|text| found.len() < SUGGESTIONS_MAX && !found.contains(text)));
     }
     if let Some((_, others)) = found.split_first_mut() {
-        others.sort_by_cached_key(|text| (text.len(), text.clone()));
+        sort_by_key(others, |text| (text.len(), text.clone()));
     }
     found
 }

@@ -133,9 +133,9 @@ pub(crate) fn lab_ids(labs: Labs) -> Vec<String> {
         Some(language) => language
             .examples
             .iter()
-            .map(|example| format!("{}/{}", lab.spec().id, example.id))
+            .map(|example| format!("{}/{}", lab.summary().id, example.id))
             .collect(),
-        None => vec![lab.spec().id.to_string()],
+        None => vec![lab.summary().id.to_string()],
     };
     labs.all().flat_map(ids).collect()
 }
@@ -151,7 +151,7 @@ pub(crate) fn read_lab(
     let id = text.text.to_lowercase();
     let attached = previous
         .map(|previous| previous.lab)
-        .filter(|lab| lab.spec().id == id);
+        .filter(|lab| lab.summary().id == id);
     if let Some(lab) = attached.or_else(|| labs.find(&id)) {
         return Ok(lab);
     }

@@ -45,7 +45,7 @@ pub use program::{DisabledScenario, ExampleProgram, Program, ProgramError};
 pub use random_args::{RequestTarget, random_argument, to_form_text};
 pub use screen::{ScreenHints, Topic};
 pub use spec::{
-    Aggregation, Chapter, LabSpec, LegacyName, Operation, Rule, RuleKind, Sample, Series, Switch,
-    TimerSpec, specs_json,
+    Aggregation, Chapter, LabSpec, LabSummary, LegacyName, Operation, Rule, RuleKind, Sample,
+    Series, Switch, TimerSpec, specs_json,
 };
 pub use workload_preset::{NodeSelection, WorkloadPreset, WorkloadSettings, WorkloadSpec};

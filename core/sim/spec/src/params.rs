@@ -5,6 +5,7 @@ use super::network::read_range;
 use lightcone_base::format::shorten;
 use lightcone_base::ids::NodeId;
 use lightcone_base::json::{InputError, JsonObject, JsonValue, Payload, millis_text, quote};
+use lightcone_base::sort::sort_by_key;
 use std::ops::RangeInclusive;
 
 /// The type and inclusive range of a field or argument.
@@ -128,8 +129,9 @@ impl Fields {
         self.0.retain(|(n, _)| *n != name);
         if value != self.value(params, name) {
             self.0.push((name, value));
-            self.0
-                .sort_by_key(|(n, _)| params.iter().position(|p| p.name == *n));
+            sort_by_key(&mut self.0, |(n, _)| {
+                params.iter().position(|p| p.name == *n)
+            });
         }
     }
 

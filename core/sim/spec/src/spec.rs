@@ -291,6 +291,17 @@ pub struct LabSpec {
     pub program: Option<Program>,
 }
 
+/// What a list of labs shows. The page has it before it has downloaded the lab.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LabSummary {
+    pub id: &'static str,
+    pub title: &'static str,
+    pub tagline: &'static str,
+    /// The id of the first scenario of the first topic.
+    pub first_listed: Option<&'static str>,
+}
+
 impl LabSpec {
     /// See [`Program::is_crash_stop`].
     pub fn is_crash_stop(&self) -> bool {
@@ -347,9 +358,31 @@ impl LabSpec {
         self.scenarios.iter().find(|b| b.id == id)
     }
 
-    /// The scenario that a newcomer sees first: the one called `intro`, or else the default.
+    pub const fn summary(&self) -> LabSummary {
+        let first_listed = match self.screen.topics.first() {
+            Some(topic) => topic.scenarios.first().copied(),
+            None => None,
+        };
+        LabSummary {
+            id: self.id,
+            title: self.title,
+            tagline: if self.screen.tagline.is_empty() {
+                self.says
+            } else {
+                self.screen.tagline
+            },
+            first_listed,
+        }
+    }
+
+    /// The scenario that a newcomer sees first: an introduction that leads the first topic, or the
+    /// one called `intro`, or else the default.
     pub fn introduction(&self) -> Option<&'static BuiltinScenario> {
-        self.scenario("intro").or(self.scenarios.first())
+        let leading = self.summary().first_listed.and_then(|id| self.scenario(id));
+        leading
+            .filter(|scenario| scenario.is_introduction())
+            .or(self.scenario("intro"))
+            .or(self.scenarios.first())
     }
 
     /// The scenarios with the introductions first. Those come last in `scenarios`, whose first

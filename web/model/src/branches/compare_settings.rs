@@ -2,7 +2,7 @@
 
 use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_base::json::{InputError, humanize, millis_text};
-use lightcone_scenario::{Labs, Scenario};
+use lightcone_scenario::Scenario;
 use lightcone_spec::{LabSpec, Param, ParamType, Value};
 
 pub fn setting_value(scenario: &Scenario, param: &Param) -> Value {
@@ -13,20 +13,14 @@ pub fn setting_value(scenario: &Scenario, param: &Param) -> Value {
 }
 
 /// The name of one of a setting's choices.
-pub fn value_name(labs: Labs, param: &Param, value: &str) -> String {
-    let has_param = |spec: &&LabSpec| spec.setup.iter().any(|own| own.name == param.name);
-    let mut names = labs
-        .native
-        .iter()
-        .map(|lab| lab.spec())
-        .filter(has_param)
-        .flat_map(|spec| spec.screen.value_names);
+pub fn value_name(spec: &LabSpec, value: &str) -> String {
+    let mut names = spec.screen.value_names.iter();
     names
         .find(|(known, _)| *known == value)
         .map_or_else(|| capitalised(value), |(_, name)| name.to_string())
 }
 
-pub fn format_value(labs: Labs, param: &Param, value: &Value) -> String {
+pub fn format_value(spec: &LabSpec, param: &Param, value: &Value) -> String {
     let label = match value {
         Value::Int(us) if matches!(param.takes, ParamType::Millis { .. }) => {
             format!("{} ms", millis_text(*us))
@@ -34,9 +28,7 @@ pub fn format_value(labs: Labs, param: &Param, value: &Value) -> String {
         Value::Int(number) => number.to_string(),
         Value::Range(min, max) => format!("{} to {} ms", millis_text(*min), millis_text(*max)),
         Value::Bool(on) => if *on { "on" } else { "off" }.into(),
-        Value::Text(text) if matches!(param.takes, ParamType::Choice(_)) => {
-            value_name(labs, param, text)
-        }
+        Value::Text(text) if matches!(param.takes, ParamType::Choice(_)) => value_name(spec, text),
         Value::Text(text) => text.clone(),
         Value::Node(node) => node.to_string(),
         Value::Json(json) => humanize(json.json()),
@@ -49,7 +41,7 @@ pub fn format_value(labs: Labs, param: &Param, value: &Value) -> String {
 }
 
 /// The settings of `ours` that `theirs` does not share; empty if there are none.
-pub fn describe_differences(labs: Labs, ours: &Scenario, theirs: &Scenario) -> String {
+pub fn describe_differences(ours: &Scenario, theirs: &Scenario) -> String {
     let params =
         ours.lab.spec().setup.iter().filter(|p| {
             ours.lab == theirs.lab && setting_value(ours, p) != setting_value(theirs, p)
@@ -59,7 +51,7 @@ pub fn describe_differences(labs: Labs, ours: &Scenario, theirs: &Scenario) -> S
             format!(
                 "{}: {}",
                 p.label(),
-                format_value(labs, p, &setting_value(ours, p))
+                format_value(ours.lab.spec(), p, &setting_value(ours, p))
             )
         })
         .collect();

@@ -1,12 +1,12 @@
 //! Applies the user's actions to the run: requests, faults, situations and drawing.
 
-use crate::command::{DrawnArrow, MenuRequest, MenuTarget, disabled_reason};
+use crate::command::{Command, DrawnArrow, MenuRequest, MenuTarget, disabled_reason};
 use crate::controllers::{branches, script};
 use crate::log_viewer::to_sentence;
 use crate::page::Page;
 use crate::requests;
 use crate::session::{DrawCommand, Session};
-use lightcone_protocol::SituationSetup;
+use lightcone_protocol::{LaneRequest, SituationSetup};
 use lightcone_spec::LinkChange;
 use lightcone_split::split_point;
 use lightcone_trace::{Action, NodeId};
@@ -17,7 +17,11 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
         return;
     }
     let previous_branch = page.store.read().tree().current().id;
+    let was_live = page.store.read().stays_live();
     page.store.change(action);
+    if was_live {
+        page.store.change(Session::resume_live);
+    }
     page.dialogs.context_menu = None;
     let problem = page
         .store
@@ -28,6 +32,8 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
         Some(refusal) => page.notices.error(refusal),
         None => {
             let effect = page.store.change(Session::play_consequences);
+            // The panels render for this command, so the next frame only has to paint.
+            page.throttle.mark_rendered(page.platform.now_ms());
             page.throttle.restart_clock();
             branches::announce_new_branch(page, previous_branch, effect);
         }
@@ -46,32 +52,62 @@ pub(crate) fn perform_action(page: &mut Page, action: Action) {
             return page.notices.error(error.to_string());
         }
     }
-    perform(page, |s| s.apply_action(action));
+    perform_in_order(page, action);
+}
+
+fn perform_in_order(page: &mut Page, action: Action) {
+    perform(page, |s| {
+        if matches!(action, Action::Request(_)) {
+            s.finish_earlier_requests();
+        }
+        s.apply_action(action);
+    });
+}
+
+pub(crate) fn perform_lane_request(page: &mut Page, node: NodeId, request: &LaneRequest) {
+    let action = requests::from_lane(&page.store.read(), node, request);
+    match action {
+        Some(action) => perform_in_order(page, action),
+        None => page.notices.error(format!(
+            "“{}” needs arguments here. Enter them in the request form, under More…",
+            request.label
+        )),
+    }
 }
 
 pub(crate) fn perform_json(page: &mut Page, json: &str) {
     let parsed = page.store.read().run().scenario().read_action(json);
     match parsed {
-        Ok(action) => perform(page, |s| s.apply_action(action)),
+        Ok(action) => perform_in_order(page, action),
         // The menu stays open, so that the text can be corrected.
         Err(error) => page.notices.error(error.to_string()),
     }
 }
 
-/// Changes all links from now on. If that would affect no message, replays the run with the change
-/// instead.
+/// Changes all links from now on. A finished example has nothing to lose, so it plays again.
 pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
-    let previous_branch = page.store.read().tree().current().id;
-    let replays = page.store.read().has_nothing_left_to_send()
-        && page.store.read().run().trace().message_count() > 0;
-    if !replays {
-        return perform(page, |s| {
-            s.apply_actions(vec![Action::Network(change)], name)
-        });
+    let has_messages = page.store.read().run().trace().message_count() > 0;
+    if has_messages && page.store.read().is_finished_example() {
+        return replay_with_network(page, change, name);
     }
+    perform(page, |s| {
+        s.apply_actions(vec![Action::Network(change)], name)
+    });
+    // A notice about a new branch or a refusal matters more.
+    if has_messages && page.notices.text().is_none() {
+        page.notices.info(format!("The run continues with {name}."));
+        page.notices.add_button((
+            "Replay from the start",
+            Command::ReplayWithNetwork(change, name.into()),
+        ));
+    }
+}
+
+pub(crate) fn replay_with_network(page: &mut Page, change: LinkChange, name: &str) {
+    let previous_branch = page.store.read().tree().current().id;
     page.store.change(|s| s.replay_with_network(change, name));
     page.throttle.restart_clock();
-    let effect = format!("No message was left to send, so the run plays again with {name}.");
+    let effect = format!("The run plays again with {name}.");
     branches::announce_new_branch(page, previous_branch, Some(effect));
 }
 
@@ -89,7 +125,7 @@ pub(crate) fn request_from_arrow(
     }
     let before_us = at_us.map(|at_us| {
         let before_us = page.store.read().playback.view_us();
-        page.store.change(|s| s.pause_at(at_us));
+        page.store.change(|s| s.go_to_action_time(at_us));
         before_us
     });
     let refusal = {
@@ -104,7 +140,7 @@ pub(crate) fn request_from_arrow(
     };
     if let Some(refusal) = refusal {
         if let Some(before_us) = before_us {
-            page.store.change(|s| s.pause_at(before_us));
+            page.store.change(|s| s.go_to_action_time(before_us));
         }
         page.notices.error(refusal);
         return None;

@@ -17,9 +17,9 @@ use crate::screen::{ScreenState, Section, Tool, view_titles};
 use crate::session::Session;
 use crate::share_link::Link;
 use lightcone_guides::language::{EventRef, PANELS, simulate_to_end};
+
 use lightcone_protocol::Lab;
 use lightcone_scenario::Labs;
-use lightcone_spec::LabSpec;
 use lightcone_split::split_point;
 use open::{
     copy_answer_link, copy_guide_link, load_guide, open_guide_text, save_answer, store_results,
@@ -38,13 +38,13 @@ pub(crate) fn guide_from_hash(labs: Labs, hash: &str) -> Option<(GuideSource, us
 }
 
 /// The lab to open while a guide is loading.
-pub(crate) fn initial_lab(labs: Labs, source: GuideSource) -> &'static LabSpec {
+pub(crate) fn initial_lab(labs: Labs, source: GuideSource) -> &'static dyn Lab {
     let lab = if let GuideSource::Builtin(name) = source {
         labs.find(name)
     } else {
         None
     };
-    lab.unwrap_or(labs.native[0]).spec()
+    lab.unwrap_or(labs.native[0])
 }
 
 /// Opens a built-in guide at its first step.

@@ -6,19 +6,18 @@ use crate::requests::default_text;
 use crate::screen::{ScreenCommand, Tool};
 use lightcone_base::json::{InputError, JsonObject, list, millis_text, quote};
 use lightcone_scenario::Scenario;
-use lightcone_spec::{NodeSelection, WorkloadPreset, WorkloadSpec, to_form_text};
+use lightcone_spec::{WorkloadPreset, WorkloadSpec, to_form_text};
 use lightcone_split::split_point;
 use lightcone_trace::Action;
 
 /// Larger presets are scaled down, since the user watches the load play.
 const REQUESTS_MAX: u64 = 100;
-/// The load of a lab without presets is light enough for a Python program.
-const GENERIC_COUNT: u64 = 20;
-const GENERIC_INTERVAL_US: u64 = 20_000;
 
 #[split_point("tools")]
 pub(crate) fn generate(page: &mut Page, index: usize) {
-    let preset = page.store.read().lab().spec().loads.named.get(index);
+    let Some(preset) = page.store.read().lab().spec().loads.named.get(index) else {
+        return;
+    };
     let missing = missing_setting(page, preset);
     if let Some((field, json)) = missing {
         // The open run's keys and requests may be invalid with that setting.
@@ -45,11 +44,8 @@ pub(crate) fn generate(page: &mut Page, index: usize) {
 }
 
 /// The field that a preset needs changed from its default, and a value for it.
-fn missing_setting(
-    page: &Page,
-    preset: Option<&WorkloadPreset>,
-) -> Option<(&'static str, &'static str)> {
-    let (field, json) = preset?.sets?;
+fn missing_setting(page: &Page, preset: &WorkloadPreset) -> Option<(&'static str, &'static str)> {
+    let (field, json) = preset.sets?;
     let s = page.store.read();
     let param = s.lab().spec().setup.iter().find(|p| p.name == field)?;
     let value = s.run().scenario().setup.fields.explicit_value(field);
@@ -59,23 +55,8 @@ fn missing_setting(
         .then_some((field, json))
 }
 
-/// Without a preset, repeats the first operation that a process accepts.
-fn workloads(
-    scenario: &Scenario,
-    preset: Option<&WorkloadPreset>,
-) -> Result<Vec<Action>, InputError> {
+fn workloads(scenario: &Scenario, preset: &WorkloadPreset) -> Result<Vec<Action>, InputError> {
     let read = |group| Some(scenario.read_action(&workload_json(scenario, group)?));
-    let Some(preset) = preset else {
-        let operations = scenario.lab.spec().operations.iter();
-        let groups = operations.map(|operation| WorkloadSpec {
-            operation: operation.name,
-            at: NodeSelection::All,
-            count: GENERIC_COUNT,
-            every_us: GENERIC_INTERVAL_US,
-            args: &[],
-        });
-        return groups.filter_map(read).take(1).collect();
-    };
     let total: u64 = preset.groups.iter().map(|group| group.count).sum();
     let scaled = preset.groups.iter().map(|group| WorkloadSpec {
         count: group.count.div_ceil(total.div_ceil(REQUESTS_MAX)),
@@ -101,14 +82,6 @@ fn workload_json(scenario: &Scenario, group: WorkloadSpec) -> Option<String> {
     let mut args = JsonObject::new();
     for (name, json) in group.args {
         args.raw(name, json);
-    }
-    // A program's argument may mean anything, so its default is safer than a generated value.
-    if scenario.lab.spec().program.is_some() {
-        for param in operation.args {
-            if let Some(json) = param.default.filter(|json| *json != "null") {
-                args.raw(param.name, json);
-            }
-        }
     }
     let mut workload = JsonObject::new();
     workload

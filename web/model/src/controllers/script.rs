@@ -142,8 +142,9 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
         ScriptCommand::Select(_) => {}
         ScriptCommand::Hold(holds) => {
             actions::perform(page, |s| s.set_holding(holds));
-            // The panel would take the place of a program's code.
-            page.script.is_open |= holds && page.store.read().program().is_none();
+            // The panel would take the place of a program's code, or of a live run's buttons.
+            let s = page.store.read();
+            page.script.is_open |= holds && s.program().is_none() && !s.stays_live();
         }
         ScriptCommand::Rename(target, name) => match page.store.change(|s| s.rename(target, &name))
         {

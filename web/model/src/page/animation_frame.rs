@@ -1,15 +1,18 @@
 //! The work of each animation frame: playback, time-sliced tasks and painting.
 
-use super::{Message, PLAYBACK_RENDER_INTERVAL_MS, Page, PageMode, SAVE_FILE_BUTTON};
+use super::{Message, Page, PageMode, SAVE_FILE_BUTTON};
 use crate::branches::{BranchCommand, CompareTarget};
 use crate::command::Command;
-use crate::controllers::{branches, challenge, guide, history_check, imported, presentation};
+use crate::controllers::{
+    branches, challenge, guide, history_check, imported, presentation, script,
+};
 use crate::platform::CanvasId;
 use crate::screen::Section;
-use crate::session::{RECORDS_MAX, SeekProgress, Session};
-use lightcone_base::format::with_thousands;
+use crate::session::{LIVE_RECORDS_MAX, RECORDS_MAX, SeekProgress, Session};
+use lightcone_base::format::{format_amount, with_thousands};
 use lightcone_diagram::lay_out;
 use lightcone_guides::glossary::Glossary;
+use lightcone_spec::TIME_US_MAX;
 use std::rc::Rc;
 
 /// Time per frame for searching.
@@ -31,9 +34,11 @@ impl Page {
             return self.on_long_seek_frame(ms);
         }
         let playing = self.store.read().playback.is_playing();
-        let seconds = self.throttle.take_elapsed_seconds(ms, playing);
-        if playing {
-            self.store.change(|s| s.tick(seconds));
+        let was_live = self.store.read().playback.is_live();
+        let is_moving = playing && !self.is_live_run_suspended();
+        let seconds = self.throttle.take_elapsed_seconds(ms, is_moving);
+        if is_moving {
+            self.advance_playback(seconds);
         }
         guide::check_progress(self);
         if challenge::check_solved(self) {
@@ -43,9 +48,14 @@ impl Page {
             return true;
         }
         let searching = self.continue_search() | self.continue_rebuild();
-        let moved = self.paint_canvases();
+        let news = self.store.read().live_news();
+        let moved = self.paint_frame(ms);
         let still_playing = self.store.read().playback.is_playing();
-        if still_playing || searching || self.throttle.is_laying_out() {
+        let awaits_action = self.store.read().awaits_action();
+        if awaits_action {
+            self.throttle.restart_clock();
+        }
+        if (still_playing && !awaits_action) || searching || self.throttle.is_laying_out() {
             self.platform.request_frame();
         }
         if self.throttle.is_laying_out() {
@@ -56,16 +66,47 @@ impl Page {
             return is_laid_out;
         }
         if playing
-            && (self.throttle.is_render_due(ms, PLAYBACK_RENDER_INTERVAL_MS) || !still_playing)
+            && (self.throttle.take_playback_render(ms, news) || !still_playing || awaits_action)
         {
             self.throttle.mark_rendered(ms);
             if !still_playing {
-                self.on_playback_stopped();
+                self.on_playback_stopped(was_live);
             }
             return true;
         }
         let overlays_need_render = moved && !playing && self.throttle.try_render_panels();
         overlays_need_render || (searching && !playing)
+    }
+
+    /// Like [`Page::paint_canvases`], but some frames of a live run only move the cluster's messages.
+    fn paint_frame(&mut self, ms: f64) -> bool {
+        let has_next_frame = self.store.read().is_growing() && !self.store.read().awaits_action();
+        if has_next_frame && !self.throttle.take_live_paint(ms) {
+            self.platform.animate_cluster(&self.store.read());
+            return false;
+        }
+        self.paint_canvases()
+    }
+
+    fn advance_playback(&mut self, seconds: f64) {
+        let before = self.store.read().scenario_cache_key();
+        self.store.change(|s| s.tick(seconds));
+        // A generated request has to be saved like one of the user's.
+        if self.store.read().scenario_cache_key() != before {
+            self.schedule_url_write();
+        }
+    }
+
+    /// Whether a live run waits, because the user is choosing something or cannot see it.
+    pub(super) fn is_live_run_suspended(&self) -> bool {
+        if !self.store.read().playback.is_live() {
+            return false;
+        }
+        let is_choosing = self.dialogs.context_menu.is_some()
+            || self.platform.has_open_menu()
+            || self.canvases.scene.is_dragging();
+        let is_covered = self.has_dialog() || self.on_start_screen || self.experiment.is_open;
+        is_choosing || is_covered || self.platform.is_tab_hidden()
     }
 
     /// Continues the search for a few milliseconds. Returns whether it did any work.
@@ -85,7 +126,8 @@ impl Page {
     }
 
     /// Explains why playback stopped by itself.
-    fn on_playback_stopped(&mut self) {
+    fn on_playback_stopped(&mut self, was_live: bool) {
+        script::after_change(self);
         self.throttle.restart_clock();
         self.schedule_url_write();
         let newest = {
@@ -121,6 +163,13 @@ impl Page {
                     )),
                 ));
             }
+        } else if was_live && self.store.read().is_at_live_limit() {
+            let records = with_thousands(LIVE_RECORDS_MAX.into());
+            let time = format_amount(TIME_US_MAX / 1_000, "s");
+            self.notices.error(format!(
+                "Paused: a live run is limited to {records} events and {time}."
+            ));
+            self.notices.add_button(SAVE_FILE_BUTTON);
         } else if let Some(first_effect) = first_effect {
             self.notices.info(first_effect);
             branches::offer_comparison_with_original(self);

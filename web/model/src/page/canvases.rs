@@ -35,6 +35,8 @@ pub struct Canvases {
     /// The second diagram of a comparison.
     pub compared_scene: SceneRef,
     footer: RefCell<Footer>,
+    /// Unlike the scene, these outlast an action, so that the buttons at the lanes do not flicker.
+    lane_positions: RefCell<Vec<f32>>,
     needs_full_paint: Cell<bool>,
     size_key: DiagramSizeKey,
     /// Overlays must be rendered again after the next paint.
@@ -48,6 +50,7 @@ impl Canvases {
             scene: SceneRef::default(),
             compared_scene: SceneRef::default(),
             footer: RefCell::default(),
+            lane_positions: RefCell::default(),
             needs_full_paint: Cell::new(true),
             size_key: DiagramSizeKey::default(),
             resized: false,
@@ -130,8 +133,14 @@ impl Canvases {
         };
         let legend_changed = self.footer.replace(footer.clone()) != footer;
         let moved = (&current.lanes, current.plot) != (&scene.lanes, scene.plot);
+        self.lane_positions.borrow_mut().clone_from(&scene.lanes);
         *current = scene;
         moved || legend_changed
+    }
+
+    /// Where the lane of each process was painted last.
+    pub fn lane_positions(&self) -> Vec<f32> {
+        self.lane_positions.borrow().clone()
     }
 
     /// The footer of the scene that was painted last.

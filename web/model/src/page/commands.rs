@@ -58,6 +58,12 @@ impl Page {
                 actions::perform(self, |s| requests::send_along_arrow(s, request, arrow));
             }
             Command::SetNetwork(change, name) => actions::set_network(self, change, &name),
+            Command::ReplayWithNetwork(change, name) => {
+                actions::replay_with_network(self, change, &name)
+            }
+            Command::LaneRequest(node, request) => {
+                actions::perform_lane_request(self, node, &request)
+            }
             Command::Situation(index) => actions::trigger_situation(self, index),
             Command::Draw(command) => actions::handle_draw_command(self, command),
             Command::EditSteps(edit) => self.edit_steps(edit),
@@ -67,6 +73,7 @@ impl Page {
             Command::RecentRun(command) => self.edit_recent_runs(command),
             Command::RunDialog(dialog) => self.dialogs.run_dialog = dialog,
             Command::OpenBuiltin(spec, id) => self.open_builtin(spec, id),
+            Command::OpenLab(lab) => self.open_lab(lab.id),
             Command::Reset => self.reset_run(),
             Command::OpenFiles(files) => open_files::open(self, files),
             Command::OpenScript(text) => self.open_script_text(&text),
@@ -168,7 +175,8 @@ impl Page {
     }
 
     fn set_context_menu(&mut self, menu: Option<MenuRequest>) {
-        if menu.is_some() {
+        // A live run only waits for the menu.
+        if menu.is_some() && !self.store.read().playback.is_live() {
             self.store.change(|s| s.playback.pause());
         }
         self.dialogs.context_menu = menu;
@@ -226,8 +234,12 @@ fn edits_script(command: &Command) -> bool {
         Branch(BranchCommand::SetSeed(_)) | Script(ScriptCommand::Rename(..))
     ) || matches!(
         command,
-        Command::Session(SessionCommand::Settle | SessionCommand::KeepRunning)
-            | Command::GenerateLoad(_)
+        Command::Session(
+            SessionCommand::Settle
+                | SessionCommand::KeepRunning
+                | SessionCommand::SendRequests(true)
+        ) | Command::GenerateLoad(_)
+            | Command::ReplayWithNetwork(..)
     )
 }
 

@@ -2,13 +2,20 @@
 
 use super::Message;
 use crate::platform::{Guard, Platform};
+use lightcone_trace::RecordId;
 use std::rc::Rc;
 
 /// Minimum interval between panel renders while the diagram moves. Nobody reads faster.
 const PANEL_RENDER_INTERVAL_MS: f64 = 90.0;
 
 /// The same during playback, when they cost more than the diagram.
-pub(crate) const PLAYBACK_RENDER_INTERVAL_MS: f64 = 200.0;
+const PLAYBACK_RENDER_INTERVAL_MS: f64 = 200.0;
+
+/// The same while a live run has only heartbeats, which change little but the clock.
+const IDLE_RENDER_INTERVAL_MS: f64 = 600.0;
+
+/// A live diagram advances by about a pixel in a frame, so every second frame at 60 Hz is enough.
+const LIVE_PAINT_INTERVAL_MS: f64 = 28.0;
 
 pub(crate) struct FrameThrottle {
     platform: Rc<dyn Platform>,
@@ -18,6 +25,10 @@ pub(crate) struct FrameThrottle {
     panels_rendered_ms: f64,
     panels_timer: Option<Guard>,
     frames_until_laid_out: u8,
+    /// When a live diagram was last painted. `None` if the user has done something since.
+    live_painted_ms: Option<f64>,
+    /// The latest record other than a heartbeat that the panels have shown during playback.
+    rendered_news: Option<RecordId>,
 }
 
 impl FrameThrottle {
@@ -28,6 +39,8 @@ impl FrameThrottle {
             panels_rendered_ms: 0.0,
             panels_timer: None,
             frames_until_laid_out: 2,
+            live_painted_ms: None,
+            rendered_news: None,
         }
     }
 
@@ -39,6 +52,33 @@ impl FrameThrottle {
 
     pub(crate) fn restart_clock(&mut self) {
         self.last_frame_ms = None;
+        self.live_painted_ms = None;
+    }
+
+    /// Whether to paint a live diagram in this frame.
+    pub(crate) fn take_live_paint(&mut self, ms: f64) -> bool {
+        let is_due = self
+            .live_painted_ms
+            .is_none_or(|last| ms - last >= LIVE_PAINT_INTERVAL_MS);
+        if is_due {
+            self.live_painted_ms = Some(ms);
+        }
+        is_due
+    }
+
+    /// Whether to render the panels in this frame of playback. A live run passes its latest `news`.
+    pub(crate) fn take_playback_render(&mut self, ms: f64, news: Option<RecordId>) -> bool {
+        let is_idle = news.is_some() && news == self.rendered_news;
+        let interval_ms = if is_idle {
+            IDLE_RENDER_INTERVAL_MS
+        } else {
+            PLAYBACK_RENDER_INTERVAL_MS
+        };
+        let is_due = self.is_render_due(ms, interval_ms);
+        if is_due {
+            self.rendered_news = news;
+        }
+        is_due
     }
 
     pub(crate) fn is_laying_out(&self) -> bool {

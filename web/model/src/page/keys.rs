@@ -134,6 +134,9 @@ impl Page {
             }
             "b" => Command::Branch(BranchCommand::ToggleCompareWithOriginal),
             "c" => Command::ToggleCut,
+            " " | "k" if !press.target.is_keyboard_focused_button && self.offers_keep_running() => {
+                SessionCommand::KeepRunning.into()
+            }
             "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected_command()?),
             "r" => Command::View(ViewCommand::ToggleRoutine),
             "o" => Command::View(ViewCommand::ToggleGap(None)),

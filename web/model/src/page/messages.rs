@@ -87,7 +87,9 @@ impl Page {
                 return is_render_due || records != self.store.read().record_ids_cache_key();
             }
             Message::HiddenTabTick => {
-                if self.platform.is_tab_hidden() && self.store.read().playback.is_playing() {
+                if self.is_live_run_suspended() {
+                    self.throttle.restart_clock();
+                } else if self.platform.is_tab_hidden() && self.store.read().playback.is_playing() {
                     return self.on_animation_frame(self.platform.now_ms());
                 }
                 return false;

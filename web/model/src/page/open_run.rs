@@ -41,6 +41,7 @@ impl Page {
         if before != lab && self.mode == PageMode::Normal {
             self.layout = load_saved_layout(self.platform.storage(), lab);
             self.screen.collapse_sections();
+            self.screen.enlarged_pane = None;
         }
         let files = |s: &Session| s.program().map(|program| (program.source, program.tests));
         if files(&session) != files(&self.store.read()) {
@@ -131,6 +132,16 @@ impl Page {
 
     pub(crate) fn open_builtin(&mut self, spec: &'static LabSpec, id: &str) {
         if let Some(builtin) = spec.scenario(id) {
+            self.open_scenario_json(&builtin.json());
+        }
+    }
+
+    pub(crate) fn open_lab(&mut self, id: &str) {
+        if let Some(builtin) = self
+            .labs()
+            .find(id)
+            .and_then(|lab| lab.spec().introduction())
+        {
             self.open_scenario_json(&builtin.json());
         }
     }

@@ -72,6 +72,7 @@ fn subject_of(command: &Command) -> Subject {
         Command::View(ViewCommand::Search(_)) => Subject::Page,
         Command::Action(_)
         | Command::Draw(_)
+        | Command::LaneRequest(..)
         | Command::RequestFromArrow { .. }
         | Command::View(_) => Subject::Process,
         Command::ActionJson(_)
@@ -80,6 +81,7 @@ fn subject_of(command: &Command) -> Subject {
         | Command::GenerateLoad(_)
         | Command::Session(Select(Some(_)) | SeekEvent(_))
         | Command::SetNetwork(..)
+        | Command::ReplayWithNetwork(..)
         | Command::SetSetupField(..)
         | Command::Situation(_)
         | Command::ToggleSwitch(_) => Subject::Run,

@@ -37,6 +37,7 @@ impl Page {
                 self.screen.set_pane(self.panes(), pane, title);
                 self.open_tool(None);
             }
+            ScreenCommand::EnlargePane(pane) => self.screen.enlarged_pane = pane,
             ScreenCommand::Expand(section, true) => self.expand_section(section),
             ScreenCommand::Expand(section, false) => {
                 self.screen.set_expanded(section, false);

@@ -515,7 +515,7 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
         LinkTarget::Guide(guide_name) => match guide::guide_from_hash(platform.labs(), &hash) {
             Some((name, _)) => session_from_builtin(
                 platform.labs(),
-                &guide::initial_lab(platform.labs(), name).scenarios[0],
+                &guide::initial_lab(platform.labs(), name).spec().scenarios[0],
             )
             .map(|session| (session, None)),
             None => {
@@ -587,7 +587,7 @@ fn open_linked_builtin(
         let available = platform
             .labs()
             .all()
-            .map(|lab| lab.spec().id)
+            .map(|lab| lab.summary().id)
             .collect::<Vec<_>>()
             .join(", ");
         return Err(format!(

@@ -204,6 +204,37 @@ impl Page {
         }
     }
 
+    /// The pane that is the main picture.
+    pub fn enlarged_pane(&self) -> Option<usize> {
+        let has_panes = self.shows_panes() && self.shown_tool().is_none() && !self.diagram_only;
+        if has_panes {
+            self.screen.enlarged_pane
+        } else {
+            None
+        }
+    }
+
+    /// Whether "Keep running" is the main button.
+    pub fn offers_keep_running(&self) -> bool {
+        self.mode != PageMode::Presentation && self.store.read().can_keep_running()
+    }
+
+    /// Whether the lanes end in buttons, if the diagram has room for them.
+    pub fn offers_lane_actions(&self) -> bool {
+        let s = self.store.read();
+        let has_other_tool = s.lists_held_messages() || s.is_drawing() || s.comparison().is_some();
+        self.shows_section(Section::Network)
+            && !self.diagram_only
+            && !has_other_tool
+            && s.lane_settings.orientation() == Orientation::Right
+    }
+
+    /// The height in pixels that the diagram gets before the panes get theirs.
+    pub fn diagram_height_min_px(&self) -> f32 {
+        let s = self.store.read();
+        lightcone_diagram::readable_height(s.run(), s.index(), &s.diagram_view(1.0, 1.0))
+    }
+
     /// The index of each visible pane, and the title of its view.
     pub fn shown_views(&self) -> Vec<(usize, String)> {
         let s = self.store.read();
@@ -211,6 +242,9 @@ impl Page {
             return Vec::new();
         }
         let mut views: Vec<(usize, String)> = self.panes().into_iter().enumerate().collect();
+        if let Some(pane) = self.enlarged_pane() {
+            return vec![views.swap_remove(pane)];
+        }
         // One pane always stays, because its menu leads to the other views.
         if let Some(unused) = views
             .iter()

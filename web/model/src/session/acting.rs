@@ -1,19 +1,20 @@
 //! Applies actions to the run, and plays on until their consequences are over.
 
 use super::effects::FirstEffect;
+use super::live_speed::running_timeouts_us;
 use super::planned_actions::{
     action_time_us, refused_actions, set_network_from_start, with_stable_references,
     with_stable_references_where,
 };
 use super::script::recompiled;
-use super::{ActionRow, Session, action_label, completed_run};
+use super::{ActionRow, Session, action_label};
 use lightcone_base::json::InputError;
 use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LinkChange, TIME_US_MAX};
 use lightcone_trace::causality::is_event;
-use lightcone_trace::frame::Status;
+
 use lightcone_trace::{
     Action, ActionTime, MessageChange, MessageId, MessageSelector, PlannedAction, RecordId,
     RecordKind,
@@ -23,6 +24,10 @@ use lightcone_trace::{
 const CATCH_UP_RECORDS_MAX: u32 = 5_000;
 /// The time that passes after an action in a run in which nothing else happens.
 const AFTER_ACTION_US: u64 = 10_000;
+/// A request that takes longer is stuck behind a fault, and the next one does not wait for it.
+const EARLIER_REQUEST_INSTANTS_MAX: usize = 200;
+/// Gives a request that has waited an instant of its own.
+const BETWEEN_REQUESTS_US: u64 = 1_000;
 
 impl Session {
     /// Extends the run by the lab's typical time span.
@@ -275,7 +280,7 @@ impl Session {
     /// known future.
     pub(crate) fn play_consequences(&mut self) -> Option<String> {
         let effect = self.playback.take_awaited_effect();
-        if !self.is_ended_by_script() {
+        if !self.is_ended_by_script() && !self.playback.is_live() {
             self.extend_past_consequences(self.playback.now_us());
         }
         if !self.is_holding() {
@@ -296,7 +301,7 @@ impl Session {
             } else {
                 0
             };
-            let earliest_us = from_us + self.running_timeouts_us().min().unwrap_or(pause_us);
+            let earliest_us = from_us + running_timeouts_us(&self.frame).min().unwrap_or(pause_us);
             self.extend_to(played_us.max(earliest_us));
         }
     }
@@ -307,50 +312,9 @@ impl Session {
         self.tree.update_current(&self.run);
     }
 
-    /// The lengths of the timers that can expire.
-    fn running_timeouts_us(&self) -> impl Iterator<Item = u64> {
-        let running = self
-            .frame
-            .processes
-            .iter()
-            .filter(|process| process.status == Status::Up);
-        running
-            .flat_map(|process| &process.timers)
-            .map(|timer| timer.due_us.saturating_sub(timer.armed_us))
-    }
-
-    /// Whether the run has ended although more would happen.
-    pub fn can_keep_running(&self) -> bool {
-        let has_ended = self.playback.view_us() >= self.end_us()
-            && self.run.position() == self.run.trace().len();
-        has_ended && !self.playback.is_playing() && self.run.has_pending_events()
-    }
-
-    /// Plays on until the run has played out, and for at least its longest timeout.
-    pub(super) fn keep_running(&mut self) {
-        let now_us = self.playback.now_us();
-        self.push_undo_step("keep running".into());
-        let duration_us = self
-            .running_timeouts_us()
-            .max()
-            .unwrap_or(self.lab().spec().diagram.span_us);
-        self.extend_to(now_us + duration_us);
-        self.viewport.follow_cursor();
-        self.play_consequences();
-    }
-
-    /// Whether a change of the network would come too late to have an effect.
-    pub(crate) fn has_nothing_left_to_send(&self) -> bool {
-        let sends_later = |run: Run| {
-            let trace = run.trace();
-            (0..trace.message_count()).any(|id| {
-                let message = trace.message(id);
-                let is_drawn =
-                    message.send >= self.run.trace().len() || !self.index.is_routine_message(id);
-                message.send >= self.run.position() && is_drawn
-            })
-        };
-        self.is_at_end() || !sends_later(completed_run(&self.run))
+    /// Whether the run is an example that has played to its end, and that the user has not changed.
+    pub(crate) fn is_finished_example(&self) -> bool {
+        self.story.is_builtin() && !self.live.has_started && self.is_at_end()
     }
 
     /// Plays the run again as a branch in which a setting of the network holds from the start.
@@ -379,13 +343,37 @@ impl Session {
     /// Makes an action at the cursor get a step, although the scenario has steps of its own.
     pub(super) fn continue_own_steps(&mut self) {
         if !self.run.scenario().own_steps().is_empty() {
-            let (mut scenario, now_us) = (self.run.scenario().clone(), self.playback.now_us());
-            scenario.set_automatic_steps_from_us(Some(
-                scenario
-                    .automatic_steps_from_us()
-                    .map_or(now_us, |us| us.min(now_us)),
-            ));
-            self.run.set_steps(scenario.steps);
+            self.add_automatic_steps_from(self.playback.now_us());
+        }
+    }
+
+    pub(super) fn add_automatic_steps_from(&mut self, from_us: u64) {
+        let mut scenario = self.run.scenario().clone();
+        let earlier_us = scenario.automatic_steps_from_us().unwrap_or(from_us);
+        scenario.set_automatic_steps_from_us(Some(from_us.min(earlier_us)));
+        self.run.set_steps(scenario.steps);
+    }
+
+    /// In a lab whose requests are a sequence, skips to the end of those that are still playing.
+    /// Someone who has paused or gone back has chosen their moment.
+    pub(crate) fn finish_earlier_requests(&mut self) {
+        let is_sequential = self.lab().script_profile().has_sequential_requests;
+        if !is_sequential || !self.playback.is_playing() || self.is_in_the_past() {
+            return;
+        }
+        let mut ahead = self.run.fork();
+        for _ in 0..EARLIER_REQUEST_INSTANTS_MAX {
+            let frame = ahead.frame();
+            let is_busy = frame.in_flight.iter().any(|flight| !flight.link)
+                || running_timeouts_us(&frame).next().is_some();
+            let next_us = ahead.next_us();
+            match next_us {
+                Some(next_us) if is_busy => ahead.seek_time(next_us, CATCH_UP_RECORDS_MAX),
+                _ => {
+                    let free_us = ahead.now_us() + BETWEEN_REQUESTS_US;
+                    return self.seek_time(self.playback.view_us().max(free_us as f64));
+                }
+            };
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::Session;
 use super::links::SELECTION_KEY;
+use super::live::LiveState;
 use super::planned_actions::with_stable_references;
 use super::rebuild::display_setting;
 use super::script::recompiled;
@@ -157,6 +158,7 @@ impl Session {
         }
         self.overview.set_latest_action(Some(self.run.position()));
         self.continue_own_steps();
+        self.forget_future();
     }
 
     pub(super) fn fork(&mut self, name: &str) {
@@ -247,6 +249,9 @@ impl Session {
         let is_other_scenario = self.tree.original_scenario != step.tree.original_scenario;
         let display_setting = display_setting(&self.run).filter(|_| !is_other_scenario);
         self.tree = step.tree;
+        if is_other_scenario {
+            self.live = LiveState::default();
+        }
         // Undo does not affect the display-only field.
         if let Some((field, value)) = display_setting {
             self.tree.set_display_setting(field, &value);
@@ -305,13 +310,13 @@ impl Session {
             }
             CompareTarget::Switch(name) => {
                 scenario.setup.toggle_switch(name);
-                compare_settings::describe_differences(self.labs, &scenario, self.run.scenario())
+                compare_settings::describe_differences(&scenario, self.run.scenario())
             }
             CompareTarget::Setting(field, json) => {
                 // Records and messages have other ids there.
                 scenario.acts = with_stable_references(&self.run, 0);
                 scenario = scenario.with_setup_field(field, json)?;
-                compare_settings::describe_differences(self.labs, &scenario, self.run.scenario())
+                compare_settings::describe_differences(&scenario, self.run.scenario())
             }
             CompareTarget::Builtin(id) => {
                 let builtin = self
@@ -408,8 +413,8 @@ impl Session {
         let other = self.tree.find(self.comparison.as_ref()?.branch)?;
         let (ours, theirs) = (self.run.scenario(), &*other.scenario);
         let differences = [
-            compare_settings::describe_differences(self.labs, ours, theirs),
-            compare_settings::describe_differences(self.labs, theirs, ours),
+            compare_settings::describe_differences(ours, theirs),
+            compare_settings::describe_differences(theirs, ours),
         ];
         let is_variant = ours.title == theirs.title && !differences[0].is_empty();
         Some(if is_variant {

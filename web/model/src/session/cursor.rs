@@ -15,6 +15,8 @@ const RECORDS_PER_FRAME: u32 = 6_000;
 const OVERRUN_FRACTION: f64 = 1.0;
 /// Records simulated synchronously: tens of milliseconds in the busiest lab.
 pub(super) const SYNCHRONOUS_RECORDS_MAX: u32 = 10_000;
+/// A step skips hidden records only this far past the end, because retransmissions may never stop.
+const STEP_OVERRUN_US_MAX: u64 = 3_000_000;
 /// Records between deadline checks.
 const RECORDS_PER_DEADLINE_CHECK: u32 = 64;
 /// A seek stops at this many records, which take a few hundred megabytes.
@@ -54,13 +56,15 @@ impl Session {
             }
             SessionCommand::Zoom { factor, centre } => self.zoom(factor, centre),
             SessionCommand::Pan(fraction) => self.viewport.pan(fraction),
-            SessionCommand::Fit => self.fit(),
+            SessionCommand::Fit => self.show_whole_run(),
+            SessionCommand::FollowCursor if self.has_timeline() => self.fit(),
             SessionCommand::FollowCursor => self.viewport.resume_following(self.cursor_units()),
             SessionCommand::SetClockLabels(labels) => self.detail.set_clock_labels(labels),
             SessionCommand::SetAxis(axis) => self.set_axis(axis),
             SessionCommand::ToggleMessageKind(kind) => self.detail.toggle_hidden(kind),
             SessionCommand::Settle => self.settle(),
             SessionCommand::KeepRunning => self.keep_running(),
+            SessionCommand::SendRequests(is_on) => self.set_sending_requests(is_on),
             SessionCommand::Speed { faster } => self.playback.change_pace(faster),
             SessionCommand::SetPace(pace) => self.playback.set_pace(pace),
         }
@@ -81,8 +85,12 @@ impl Session {
     /// Whether the scenario has ended and its messages have arrived.
     pub fn is_at_end(&self) -> bool {
         let until = self.playback_end_us();
-        if self.playback.view_us() < until {
+        if self.playback.view_us() < until || self.playback.is_live() {
             return false;
+        }
+        // A live run ends exactly where it was paused.
+        if self.live.has_started {
+            return true;
         }
         last_significant_arrival_us(&self.run, &self.frame, &self.index).is_none()
             || self.playback.view_us() >= until + self.viewport.span() * OVERRUN_FRACTION
@@ -104,6 +112,7 @@ impl Session {
         self.playback.pause();
         self.playback.take_awaited_effect();
         self.cancel_long_seek();
+        let end_us = self.end_us() as u64 + STEP_OVERRUN_US_MAX;
         loop {
             let before = self.run.position();
             if forward {
@@ -114,6 +123,7 @@ impl Session {
             }
             let position = self.run.position();
             if position == before
+                || self.run.now_us() > end_us
                 || position <= self.first_position()
                 || !self.detail.hides(&self.run, position - 1)
             {
@@ -229,6 +239,14 @@ impl Session {
         self.seek_time(at_us);
     }
 
+    /// Seeks in order to act there. A live run stays live.
+    pub(crate) fn go_to_action_time(&mut self, at_us: f64) {
+        if !self.playback.is_live() {
+            self.playback.pause();
+        }
+        self.seek_time(at_us);
+    }
+
     /// Plays or pauses. At the end, plays the run again.
     pub(crate) fn toggle_play(&mut self) {
         self.playback.take_awaited_effect();
@@ -265,14 +283,9 @@ impl Session {
                 return true;
             }
         }
-        let course = Course {
-            until_us: self.playback_end_us(),
-            last_arrival_us: last_significant_arrival_us(&self.run, &self.frame, &self.index),
-            steps: self.story.steps(),
-            fitted_axis: self.viewport.scale().zip(self.axis_px()),
-        };
-        let target_us = self.playback.next_target_us(seconds, &course);
         let before = self.run.position();
+        let is_growing = self.is_growing();
+        let target_us = self.next_target_us(seconds);
         let has_arrived = self.run.seek_time(target_us as u64, RECORDS_PER_FRAME)
             && blocking_interruption(&self.run) != Some(InterruptionKind::Yielded);
         self.playback.set_view_us(if has_arrived {
@@ -285,27 +298,33 @@ impl Session {
             self.stop_at_violation();
         }
         self.stop_at_first_effect();
+        if is_growing {
+            self.grow(seconds);
+        }
         self.keep_cursor_in_view();
         if self.is_at_end() {
             self.playback.pause();
-            self.show_whole_story();
         }
         true
     }
 
-    /// Shows the steps, or those since the user's change, if the first has scrolled away.
-    /// Clocks are never squeezed out for this.
-    fn show_whole_story(&mut self) {
-        let earlier = self
-            .story
-            .steps()
-            .partition_point(|step| Some(step.event.id) < self.overview.latest_action());
-        let steps = &self.story.steps()[earlier..];
-        if !self.detail.has_clocks()
-            && let (Some(first), Some(last)) = (steps.first(), steps.last())
-        {
-            self.viewport.show_steps([first.at_us, last.at_us]);
+    fn next_target_us(&mut self, seconds: f64) -> f64 {
+        if self.is_growing() {
+            return self.next_live_target_us(seconds);
         }
+        // Without a forecast, the timeline has no room yet that the cursor could cross.
+        if self.has_timeline() && self.forecast.is_none() && !self.is_in_the_past() {
+            return self
+                .next_live_target_us(seconds)
+                .min(self.playback_end_us());
+        }
+        let course = Course {
+            until_us: self.playback_end_us(),
+            last_arrival_us: last_significant_arrival_us(&self.run, &self.frame, &self.index),
+            steps: self.story.steps(),
+            fitted_axis: self.viewport.scale().zip(self.axis_px()),
+        };
+        self.playback.next_target_us(seconds, &course)
     }
 
     pub(super) fn stop_at_violation(&mut self) {
@@ -329,9 +348,6 @@ impl Session {
         self.playback.pause();
         self.viewport.follow_cursor();
         self.start_long_seek(if end { self.end_us() } else { 0.0 });
-        if end {
-            self.show_whole_story();
-        }
     }
 
     /// Where a time lies on the time slider, from 0 to 1. The slider is spaced like a fitted axis.
@@ -559,7 +575,8 @@ impl Session {
     }
 
     pub(super) fn keep_cursor_in_view(&mut self) {
-        if self.viewport.follows_cursor() {
+        let glides = self.is_growing() && self.timeline.is_some();
+        if self.viewport.follows_cursor() && !glides {
             self.viewport
                 .scroll_with_cursor(self.cursor_units(), self.run.scenario().until_us as f64);
         }

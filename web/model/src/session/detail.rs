@@ -8,7 +8,7 @@ use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{NodeId, RecordId};
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub struct DetailSettings {
     clock_labels: ClockLabels,
     /// Whether the diagram shows every event instead of a summary.

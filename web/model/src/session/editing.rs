@@ -92,6 +92,10 @@ impl Session {
         if next.run.names() != self.run.names() {
             next.lane_settings.forget_lanes();
         }
+        if self.playback.is_live() {
+            next.live = self.live.clone();
+            next.resume_live();
+        }
         next.update_framing();
         next.tree = self.tree.clone();
         next.tree.update_current(&next.run);
@@ -328,8 +332,9 @@ impl Session {
     /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
     /// run itself.
     pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
-        // Guides and `window.lightcone` count on exact times.
-        let needs_run = self.is_guide_acting || self.is_script_acting;
+        // Guides and `window.lightcone` count on exact times. So does a live run, whose script gets
+        // its lines afterwards.
+        let needs_run = self.is_guide_acting || self.is_script_acting || self.is_growing();
         if needs_run || !(self.has_script() || self.is_holding()) {
             return false;
         }

@@ -25,11 +25,13 @@ pub(super) struct Forecast {
 
 impl Forecast {
     /// A copy of the run that has been simulated as far as playback would go, if that is quick.
+    /// With `awaits_messages`, that is until those in transit at the end have arrived.
     pub(super) fn new(
         run: &Run,
         index: &DiagramIndex,
         key: RunKey,
         is_slow: bool,
+        awaits_messages: bool,
     ) -> Option<Forecast> {
         let budget = if is_slow {
             FITTED_RECORDS_MAX
@@ -45,6 +47,9 @@ impl Forecast {
                 return None;
             }
             index.update(&run);
+            if !awaits_messages {
+                break;
+            }
             let Some(arrival_us) = last_significant_arrival_us(&run, &run.frame(), &index) else {
                 break;
             };

@@ -11,6 +11,10 @@ pub(super) struct FramingKey {
     pub scenario: ScenarioCacheKey,
     pub until_us: u64,
     pub trace_revision: u32,
+    /// The length of the trace, if the framing grows with it.
+    pub record_count: Option<u32>,
+    pub is_growing: bool,
+    pub may_use_timeline: bool,
     pub length_px: f64,
     pub axis: Axis,
     pub clocks: ClockLabels,
@@ -54,6 +58,14 @@ impl FramingState {
             key: Some(key),
             framing,
             overview,
+        }
+    }
+
+    pub(super) fn without_overview(key: FramingKey, framing: Option<Framing>) -> FramingState {
+        FramingState {
+            key: Some(key),
+            framing,
+            overview: None,
         }
     }
 

@@ -131,7 +131,19 @@ impl Session {
             .value("moment")
             .and_then(|name| self.seek_named_moment(&name).err());
         self.selection.set_selected(selected);
-        join_sentences([warning, moment_warning])
+        let live_warning = self.apply_live_setting(link.value("live").as_deref());
+        join_sentences([warning, moment_warning, live_warning])
+    }
+
+    /// Returns a warning if the value is invalid.
+    fn apply_live_setting(&mut self, value: Option<&str>) -> Option<String> {
+        match value? {
+            "0" => {}
+            "1" => self.keep_running(),
+            "requests" => self.set_sending_requests(true),
+            _ => return Some("The link's “live” was ignored: it must be 0, 1 or requests.".into()),
+        }
+        None
     }
 
     /// Applies a link's built-in scenario, branch name, position and view. Returns a warning about

@@ -27,10 +27,6 @@ impl OverviewState {
         self.has_guide = has_guide;
     }
 
-    pub(super) fn latest_action(&self) -> Option<RecordId> {
-        self.latest_action
-    }
-
     pub(super) fn set_latest_action(&mut self, latest_action: Option<RecordId>) {
         self.latest_action = latest_action;
     }

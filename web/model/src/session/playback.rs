@@ -44,6 +44,8 @@ pub(super) struct Course<'a> {
 #[derive(Default)]
 pub struct Playback {
     playing: bool,
+    /// Whether it goes on past the end until the user pauses.
+    is_live: bool,
     /// A multiple of the normal pace.
     pace: f64,
     /// Simulated seconds per real second at the normal pace on a linear axis.
@@ -132,7 +134,16 @@ impl Playback {
     }
 
     pub fn pause(&mut self) {
-        self.playing = false;
+        self.set_playing(false);
+    }
+
+    pub fn is_live(&self) -> bool {
+        self.is_live
+    }
+
+    pub(super) fn go_live(&mut self) {
+        self.playing = true;
+        self.is_live = true;
     }
 
     /// Lets playback pass violations, because the presentation decides where to stop.
@@ -142,6 +153,7 @@ impl Playback {
 
     pub(super) fn set_playing(&mut self, playing: bool) {
         self.playing = playing;
+        self.is_live &= playing;
     }
 
     pub(super) fn set_pace(&mut self, pace: f64) {

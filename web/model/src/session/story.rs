@@ -3,12 +3,13 @@
 
 use super::{ScenarioCacheKey, completed_run};
 use lightcone_base::format::capitalised;
-use lightcone_diagram::{KeyEvent, ResolvedSteps};
+use lightcone_diagram::{KeyEvent, ResolvedSteps, StepHeading};
 use lightcone_engine::Run;
-use lightcone_engine::story::{Story, StoryBuilder};
+use lightcone_engine::story::{self, Story, StoryBuilder};
 use lightcone_protocol::episodes::EpisodeKind;
 use lightcone_scenario::{Scenario, Step};
 use lightcone_trace::{RecordId, RecordKind};
+use std::ops::Range;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -48,6 +49,8 @@ pub struct StoryState {
     known_records: Option<u32>,
     /// Continues the story as such a run grows.
     builder: Option<StoryBuilder>,
+    /// Whether only its last steps were written again, as in a live run.
+    is_provisional: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -96,7 +99,46 @@ impl StoryState {
         let has_grown = self
             .known_records
             .is_some_and(|known| run.trace().len() > known);
-        self.key != Some((key, story_end_us(run))) || (has_grown && !is_busy)
+        self.key != Some((key, story_end_us(run))) || (has_grown && !is_busy) || self.is_provisional
+    }
+
+    /// Whether the story has yet to tell a record.
+    pub(super) fn lacks(&self, id: RecordId) -> bool {
+        id >= self.episodes.log.record_count()
+    }
+
+    pub(super) fn forget_from(&mut self, position: RecordId) {
+        if !self.lacks(position) {
+            self.builder = None;
+        }
+    }
+
+    /// The builder, if all that it has read is still part of the run.
+    fn take_builder(&mut self, key: ScenarioCacheKey) -> Option<StoryBuilder> {
+        let builder = self.builder.take();
+        let (previous, _) = self.key?;
+        if previous.run_generation == key.run_generation {
+            builder
+        } else {
+            None
+        }
+    }
+
+    /// Adds what has happened in a live run.
+    pub(super) fn extend(&mut self, run: &Run, key: ScenarioCacheKey) {
+        self.forget_from(run.trace().len());
+        let earlier = Arc::unwrap_or_clone(std::mem::take(&mut self.episodes)).steps;
+        let (mut builder, earlier) = match self.take_builder(key) {
+            Some(builder) => (builder, earlier),
+            None => (StoryBuilder::new(run), Vec::new()),
+        };
+        let story = builder.extend(run, earlier, RecordId::MAX);
+        *self = StoryState {
+            key: Some((key, story_end_us(run))),
+            builder: Some(builder),
+            is_provisional: true,
+            ..StoryState::of(run, story)
+        };
     }
 
     /// `whole_run` is the run simulated to its end, unless it is too long for that.
@@ -117,10 +159,24 @@ impl StoryState {
             }
         });
         run.extend(story_end_us(current));
-        let earlier = self.builder.take().filter(|_| self.is_for(key));
+        let earlier = self.take_builder(key);
         let mut builder = earlier.unwrap_or_else(|| StoryBuilder::new(&run));
         let story = builder.build(&run);
-        let resolved = ResolvedSteps::before_replacements(&run, &story);
+        let scenario = run.scenario();
+        // An example that has kept running is the user's run.
+        let is_unchanged = !scenario.has_user_names()
+            && (scenario.automatic_steps_from_us().is_none() || !scenario.own_steps().is_empty());
+        *self = StoryState {
+            is_builtin: began_as_builtin && is_unchanged && scenario.builtin().is_some(),
+            key: Some((key, story_end_us(current))),
+            known_records,
+            builder: Some(builder),
+            ..StoryState::of(&run, story)
+        };
+    }
+
+    fn of(run: &Run, story: Story) -> StoryState {
+        let resolved = ResolvedSteps::before_replacements(run, &story);
         let replacements = run.scenario().replacements();
         let step = |(stop, mut event): (RecordId, KeyEvent)| {
             let reworded = replacements.apply(&event.step.says);
@@ -137,7 +193,7 @@ impl StoryState {
                 event,
             }
         };
-        *self = StoryState {
+        StoryState {
             steps: resolved
                 .stops(&story)
                 .into_iter()
@@ -146,13 +202,72 @@ impl StoryState {
                 .collect(),
             episodes: Arc::new(story),
             problems: resolved.problems,
-            is_builtin: began_as_builtin
-                && run.scenario().builtin().is_some()
-                && !run.scenario().has_user_names(),
-            key: Some((key, story_end_us(current))),
-            known_records,
-            builder: Some(builder),
-        };
+            ..StoryState::default()
+        }
+    }
+
+    /// The story's own version of a step, unless an author has chosen its event.
+    pub(super) fn automatic_step(&self, index: usize) -> Option<&story::StoryStep> {
+        let event = &self.steps[index].event;
+        let step = &self.episodes.steps[self.episodes.step_at(event.id)?];
+        (event.is_automatic() && step.first == event.id).then_some(step)
+    }
+
+    /// Whether the scenario or its script has a sentence for a step.
+    pub(super) fn has_own_text(&self, index: usize) -> bool {
+        self.automatic_step(index)
+            .is_none_or(|step| !step.text.starts_with(&self.steps[index].original_text))
+    }
+
+    pub(super) fn heading(&self, index: usize) -> StepHeading {
+        self.heading_from(index, self.automatic_step(index))
+    }
+
+    /// Without `words`, the heading is only a number.
+    pub(super) fn heading_from(
+        &self,
+        index: usize,
+        words: Option<&story::StoryStep>,
+    ) -> StepHeading {
+        StepHeading {
+            id: self.steps[index].event.id,
+            number: index + 1,
+            text: words.map(|step| step.heading.clone()).unwrap_or_default(),
+            short_text: words
+                .map(|step| step.short_heading.clone())
+                .unwrap_or_default(),
+        }
+    }
+
+    /// The automatic steps from a record on that an author's stand in for. They need their room,
+    /// because the next action brings them back.
+    pub(super) fn replaced_headings(&self, from: RecordId) -> Vec<StepHeading> {
+        let mut headings = Vec::new();
+        let all = &self.episodes.steps;
+        for (index, step) in all
+            .iter()
+            .enumerate()
+            .skip(all.partition_point(|step| step.first < from))
+        {
+            let shown = self
+                .steps
+                .binary_search_by_key(&step.first, |shown| shown.event.id);
+            if !shown.is_ok_and(|shown| self.steps[shown].event.is_automatic()) {
+                headings.push(StepHeading {
+                    id: step.first,
+                    number: index + 1,
+                    text: step.heading.clone(),
+                    short_text: step.short_heading.clone(),
+                });
+            }
+        }
+        headings
+    }
+
+    /// The indices of the steps that cover some records.
+    pub(super) fn steps_among(&self, records: Range<RecordId>) -> Range<usize> {
+        let count_before = |id: RecordId| self.steps.partition_point(|step| step.event.id < id);
+        count_before(records.start).saturating_sub(1)..count_before(records.end)
     }
 
     /// The index of the last step that the cursor has reached.

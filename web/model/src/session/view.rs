@@ -193,6 +193,9 @@ impl Session {
     pub fn diagram_view(&self, width: f32, height: f32) -> DiagramView {
         let mut view = self.unframed_view(width, height);
         self.apply_framing(&mut view);
+        if self.is_story_current() && self.comparison.is_none() {
+            self.add_steps(&mut view);
+        }
         self.add_explanation_to_view(&mut view);
         if let Some(search) = &self.search {
             let (first, end) = diagram::visible_records(self.run.trace(), &self.index, &view);
@@ -257,6 +260,10 @@ impl Session {
             scenario: self.scenario_cache_key(),
             until_us: self.run.scenario().until_us,
             trace_revision: self.run.trace().revision(),
+            record_count: (self.live.has_started && self.forecast.is_none())
+                .then(|| self.run.trace().len()),
+            is_growing: self.is_growing(),
+            may_use_timeline: self.may_use_timeline(),
             length_px: self.viewport.width_px(),
             axis: self.viewport.axis(),
 
@@ -311,22 +318,21 @@ impl Session {
         let is_outdated = self.is_framing_outdated();
         self.update_forecast();
         if self.needs_story() {
-            self.index.update(&self.run);
-            let whole_run = self.forecast.as_ref().map(|forecast| forecast.run().fork());
-            self.story.update(
-                &self.run,
-                self.scenario_cache_key(),
-                whole_run,
-                self.tree.builtin_id.is_some(),
-            );
+            self.update_story();
         }
-        let kept = self.framing.closed_overview().filter(|_| !is_outdated);
-        self.framing = FramingState::new(
-            self.framing_key(),
-            kept.cloned(),
-            self.open_steps(),
-            |open| self.frame_forecast(open),
-        );
+        self.framing = if self.may_use_timeline() {
+            let framing = self.frame_users_run();
+            FramingState::without_overview(self.framing_key(), framing)
+        } else {
+            self.timeline = None;
+            let kept = self.framing.closed_overview().filter(|_| !is_outdated);
+            FramingState::new(
+                self.framing_key(),
+                kept.cloned(),
+                self.open_steps(),
+                |open| self.frame_forecast(open),
+            )
+        };
         self.playback.forget_axis_position();
         let short = self
             .forecast
@@ -337,10 +343,22 @@ impl Session {
             .framing
             .get(self.scenario_cache_key(), self.viewport.axis());
         let may_adapt = self.viewport.set_framing(&self.run, framing, logical_end);
-        if may_adapt && self.comparison.is_none() && !self.drawing {
+        // A window from another screen would squeeze or stretch a timeline.
+        let must_adapt = self.timeline.is_some() && self.viewport.follows_cursor();
+        if (may_adapt || must_adapt) && self.comparison.is_none() && !self.drawing {
             self.viewport.restore_natural_span(&self.run);
             self.keep_cursor_in_view();
         }
+    }
+
+    fn update_story(&mut self) {
+        let key = self.scenario_cache_key();
+        if self.is_growing() {
+            return self.story.extend(&self.run, key);
+        }
+        let whole_run = self.forecast.as_ref().map(|forecast| forecast.run().fork());
+        self.story
+            .update(&self.run, key, whole_run, self.tree.builtin_id.is_some());
     }
 
     /// The run to its end, unless it is too long to simulate in advance or a question hides its
@@ -364,6 +382,10 @@ impl Session {
     }
 
     fn update_forecast(&mut self) {
+        if self.is_growing() {
+            self.forecast = None;
+            return self.index.update(&self.run);
+        }
         let key = self.run_key();
         let kept = self.forecast.take().filter(|forecast| {
             forecast.is_for(&self.run, key)
@@ -374,7 +396,20 @@ impl Session {
         });
         self.index.update(&self.run);
         let is_slow = self.program().is_some();
-        self.forecast = kept.or_else(|| Forecast::new(&self.run, &self.index, key, is_slow));
+        self.forecast = kept.or_else(|| {
+            Forecast::new(&self.run, &self.index, key, is_slow, !self.live.has_started)
+        });
+    }
+
+    /// The selection must not move anything.
+    pub(super) fn view_for_framing(&self) -> DiagramView {
+        let length = self.viewport.width_px() as f32;
+        DiagramView {
+            chosen: [None; 2],
+            ringed: Vec::new(),
+            veil: None,
+            ..self.unframed_view(length, length)
+        }
     }
 
     fn frame_forecast(&self, open: Vec<RecordId>) -> Option<Framing> {
@@ -391,13 +426,7 @@ impl Session {
             }
             _ => return None,
         };
-        let length = self.viewport.width_px() as f32;
-        let mut view = DiagramView {
-            chosen: [None; 2],
-            ringed: Vec::new(),
-            veil: None,
-            ..self.unframed_view(length, length)
-        };
+        let mut view = self.view_for_framing();
         view.excerpt.events = self.drawn_steps().collect();
         let framing = Framing::with_detail(
             forecast.run(),
@@ -421,12 +450,6 @@ impl Session {
 
     /// Adds the framing to a view.
     fn apply_framing(&self, view: &mut DiagramView) {
-        if self.is_story_current() && self.comparison.is_none() {
-            let known = self
-                .drawn_steps()
-                .filter(|step| step.id < self.run.trace().len());
-            (view.excerpt.events, view.excerpt.numbered) = (known.collect(), true);
-        }
         view.left_out = self.idle_lanes().to_vec();
         let Some(framing) = self.framing() else {
             return;
@@ -435,10 +458,32 @@ impl Session {
         view.overview.clone_from(&framing.overview);
         view.expanded = view.expanded_after_toggling(&framing.expanded);
         view.order = self.lanes();
+        view.is_timeline = self.timeline.is_some();
+    }
+
+    fn add_steps(&self, view: &mut DiagramView) {
+        view.excerpt.numbered = true;
+        if view.is_timeline {
+            return self.add_steps_to_timeline(view);
+        }
+        view.excerpt.events = self.known_steps();
+        if view.is_overview() && !self.is_prepared() {
+            let unfinished = self
+                .story
+                .steps_among(self.run.position()..self.run.trace().len());
+            let automatic = unfinished.filter(|&step| self.story.automatic_step(step).is_some());
+            view.headings = automatic.map(|step| self.heading_at_cursor(step)).collect();
+        }
+    }
+
+    pub(crate) fn known_steps(&self) -> Vec<KeyEvent> {
+        self.drawn_steps()
+            .filter(|step| step.id < self.run.trace().len())
+            .collect()
     }
 
     /// Numbers would be in the way while the user draws.
-    fn drawn_steps(&self) -> impl Iterator<Item = KeyEvent> {
+    pub(super) fn drawn_steps(&self) -> impl Iterator<Item = KeyEvent> {
         self.story
             .steps()
             .iter()
@@ -479,6 +524,10 @@ impl Session {
     }
 
     fn toggle_overview(&mut self) {
+        // An overview is fitted to a run that has an end.
+        if self.playback.is_live() {
+            self.playback.pause();
+        }
         let level = if self.viewport.is_overview() {
             DetailLevel::Summary
         } else {
@@ -486,6 +535,9 @@ impl Session {
         };
         self.detail.choose_level(Some(level));
         self.set_axis(Axis::Story);
+        if self.viewport.is_overview() {
+            self.fit();
+        }
     }
 
     /// Tools that work on single events need the summary.
@@ -588,6 +640,10 @@ impl Session {
     }
 
     fn needs_story(&self) -> bool {
+        if self.is_growing() {
+            let news = self.live_news();
+            return !self.is_story_current() || news.is_some_and(|id| self.story.lacks(id));
+        }
         let is_busy = self.playback.is_playing() || self.playback.long_seek_target_us().is_some();
         self.story
             .is_outdated(&self.run, self.scenario_cache_key(), is_busy)
@@ -818,13 +874,23 @@ impl Session {
         }
     }
 
-    /// Shows the whole run.
+    /// Shows all of the run, as an overview if it has a timeline.
+    pub(super) fn show_whole_run(&mut self) {
+        if self.has_timeline() {
+            self.toggle_overview();
+        } else {
+            self.fit();
+        }
+    }
+
+    /// Shows as much of the run as stays readable.
     pub fn fit(&mut self) {
         self.index.update(&self.run);
         self.update_framing();
         let (end, now) = (self.end_units(), self.cursor_units());
-        self.viewport
-            .fit(&self.run, end, now, self.detail.has_clocks());
+        // Neither clocks nor a timeline are ever squeezed.
+        let scrolls = self.detail.has_clocks() || self.has_timeline();
+        self.viewport.fit(&self.run, end, now, scrolls);
     }
 
     /// `centre` is the centre: 0 for the left edge, 1 for the right.

@@ -9,8 +9,8 @@ use lightcone_trace::RecordId;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// Room on either side of the steps when playback ends, as a fraction of their distance.
-const STORY_MARGIN_FRACTION: f64 = 0.06;
+/// The time constant with which the window follows a live run.
+const GLIDE_S: f64 = 0.08;
 /// The diagram's assumed width until it is measured.
 const DEFAULT_WIDTH_PX: f64 = 1_440.0;
 const LANE_NAMES_PX: f64 = 90.0;
@@ -141,7 +141,7 @@ impl Viewport {
     pub(super) fn restore_natural_span(&mut self, run: &Run) {
         match self.fitted.clone().filter(|_| self.axis == Axis::Story) {
             Some((scale, axis_px))
-                if self.px(self.window.0) > 1.0 && scale.length() > axis_px + 1.0 =>
+                if self.px(self.window.0) > 0.5 && scale.length() > axis_px + 1.0 =>
             {
                 self.set_window_px(
                     self.px(self.window.0).min(scale.length() - axis_px),
@@ -405,11 +405,10 @@ impl Viewport {
     }
 
     /// Shows the run up to `end`, and follows the cursor from `now` on.
-    pub(super) fn fit(&mut self, run: &Run, end: f64, now: f64, has_clocks: bool) {
+    pub(super) fn fit(&mut self, run: &Run, end: f64, now: f64, scrolls: bool) {
         self.follows_cursor = true;
         match self.scale() {
-            // Clocks are never squeezed out, so a run with many of them scrolls.
-            Some(_) if has_clocks => {
+            Some(_) if scrolls => {
                 self.reset_window(run);
                 self.scroll_with_cursor(now, run.scenario().until_us as f64);
             }
@@ -421,21 +420,29 @@ impl Viewport {
         }
     }
 
-    /// Shows the times of the first and the last step, if the first has scrolled away.
-    pub(super) fn show_steps(&mut self, times_us: [u64; 2]) {
-        let Some(scale) = self.scale() else { return };
-        let [from, to] = times_us.map(|us| scale.px_at_time(us as f64));
-        if self.follows_cursor && !self.is_overview() && self.fraction_of_px(from) < 0.0 {
-            let span = (to - from) * (1.0 + 2.0 * STORY_MARGIN_FRACTION);
-            let span = span.max(self.px_at_fraction(1.0) - self.px_at_fraction(0.0));
-            let start = (from - span * STORY_MARGIN_FRACTION)
-                .min(scale.length() - span)
-                .max(0.0);
-            self.window = (
-                scale.units(start),
-                scale.units((start + span).min(scale.length())),
-            );
+    /// How far a window that follows a live run is behind its end.
+    fn lag_px(&self) -> f64 {
+        match self.scale() {
+            Some(scale) if self.follows_cursor => scale.length() - self.px(self.window.1),
+            _ => 0.0,
         }
+    }
+
+    pub(super) fn is_gliding(&self) -> bool {
+        self.lag_px() >= 1.0
+    }
+
+    /// Moves towards the end of a live run, which jumps whenever new words need room.
+    pub(super) fn glide(&mut self, seconds: f64) {
+        if !self.is_gliding() {
+            return;
+        }
+        let (from, span) = self.window_px();
+        let lag_px = self.lag_px();
+        let remaining_px = lag_px.min(span) * (-seconds / GLIDE_S).exp();
+        // Whole pixels keep the text from shimmering.
+        let distance_px = (lag_px - remaining_px).floor().max(1.0);
+        self.set_window_px(from + distance_px, span);
     }
 }
 

@@ -36,6 +36,7 @@ pub(crate) struct Device {
     pub prefers_dark_theme: bool,
     pub prefers_reduced_motion: bool,
     pub is_tab_hidden: bool,
+    pub has_open_menu: bool,
     pub has_clipboard: bool,
     pub has_workers: bool,
     /// The longest value that storage accepts.
@@ -49,6 +50,7 @@ impl Device {
         prefers_dark_theme: false,
         prefers_reduced_motion: true,
         is_tab_hidden: false,
+        has_open_menu: false,
         has_clipboard: true,
         has_workers: true,
         storage_bytes_max: 5_000_000,
@@ -353,6 +355,10 @@ impl Platform for Browser {
 
     fn is_narrow_screen(&self) -> bool {
         self.window_width() <= 900.0
+    }
+
+    fn has_open_menu(&self) -> bool {
+        self.device.borrow().has_open_menu
     }
 
     fn is_tab_hidden(&self) -> bool {

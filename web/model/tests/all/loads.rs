@@ -24,7 +24,8 @@ fn generate(tab: &mut Tab, index: usize) -> String {
 #[test]
 #[ignore = "long: cargo xtask test runs it"]
 fn every_lab_plays_its_load_to_the_last_reply_as_one_undo_step() {
-    for lab in LABS.iter().map(|lab| lab.spec().id) {
+    let with_loads = LABS.iter().filter(|lab| !lab.spec().loads.named.is_empty());
+    for lab in with_loads.map(|lab| lab.spec().id) {
         let expected = match lab {
             "mesi" => [100, 100],
             "zk-lock" => [60, 60],
@@ -58,13 +59,4 @@ fn a_named_load_applies_the_setting_that_it_needs() {
     assert_eq!(records(&tab, "reply").len(), 100);
     generate(&mut tab, FALSE_SHARING);
     assert_eq!(records(&tab, "reply").len(), 200);
-}
-
-#[test]
-fn a_program_gets_a_generic_load() {
-    let mut tab = Tab::open("#lab=program/abd");
-    tab.go_to_end();
-    let before = records(&tab, "request").len();
-    generate(&mut tab, 0);
-    assert_eq!(records(&tab, "request").len(), before + 20);
 }

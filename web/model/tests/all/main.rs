@@ -26,6 +26,7 @@ mod imported_screen;
 mod importing;
 mod lab_views;
 mod legibility;
+mod live;
 mod loads;
 mod menus;
 mod navigation;

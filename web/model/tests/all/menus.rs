@@ -16,7 +16,7 @@ fn only_the_common_requests_are_offered() {
         ("mesi", "all-states", "read user_1, write w1 to user_1"),
         ("causal-kv", "session", "put x = 1, get x"),
     ] {
-        let options = options_by_node(&Tab::at_end(lab, scenario).session());
+        let options = options_by_node(&Tab::at_end(lab, scenario).session(), None);
         assert!(!options.is_empty());
         for (_, requests) in options {
             let labels = Vec::from_iter(requests.into_iter().map(|request| request.label));

@@ -7,7 +7,7 @@ use lightcone_core::trace::RecordKind;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::descriptions::event_table;
-use lightcone_model::faults::{FaultOption, partition_options, recovery_options};
+use lightcone_model::faults::{FaultOption, partition_options, pause_options};
 use lightcone_model::session::Session;
 use serde_json::json;
 
@@ -84,7 +84,7 @@ fn at_the_end_a_network_setting_replays_the_run_as_a_branch() {
             ),
             (0.0, true)
         );
-        let effect = format!("No message was left to send, so the run plays again with {name}.");
+        let effect = format!("The run plays again with {name}.");
         assert_eq!(
             tab.notice(),
             format!("{effect} The original run is kept as “main”.")
@@ -164,7 +164,7 @@ fn messages_to_a_paused_process_wait_until_it_resumes() {
     request(&mut tab, "P1", "send", &json!({"to": "P3"}));
     pause_at_ms(&mut tab, 500);
     assert_eq!(tab.session().frame().processes[2].waiting, 1);
-    choose(&mut tab, recovery_options, "Resume P3");
+    choose(&mut tab, pause_options, "Resume P3");
     tab.go_to_end();
     assert_eq!(fields(&tab, "receive", "at_us"), [500_000]);
 }

@@ -21,6 +21,8 @@ fn after_five_actions() -> Tab {
         tab.perform(line);
         tab.go_to_end();
     }
+    assert!(tab.session().has_timeline());
+    tab.run(ViewCommand::ToggleOverview.into());
     tab
 }
 
@@ -35,7 +37,7 @@ fn story(tab: &Tab) -> Vec<String> {
     [session.title()]
         .into_iter()
         .chain(steps)
-        .chain([session.subtitle().into()])
+        .chain([session.subtitle()])
         .collect()
 }
 
@@ -192,7 +194,7 @@ fn faults_in_a_quiet_run_each_get_their_own_step() {
 
 /// Sends the picker's first request, and returns its label.
 fn send_first_request(tab: &mut Tab) -> String {
-    let option = options_by_node(&tab.session())
+    let option = options_by_node(&tab.session(), None)
         .swap_remove(0)
         .1
         .swap_remove(0);

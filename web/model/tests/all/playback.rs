@@ -55,7 +55,7 @@ fn playback_stops_at_the_end_and_replays_from_the_start() {
         (175.0, false)
     );
     tab.run(Command::Session(SessionCommand::SetPace(1.0)));
-    tab.press(" ");
+    tab.run(SessionCommand::TogglePlay.into());
     assert_eq!(
         (shown_ms(&tab), tab.session().playback.is_playing()),
         (0.0, true)
@@ -211,4 +211,16 @@ fn figure_8_can_be_followed_step_by_step() {
     assert_contains(&current_step_text(&tab), "(d)");
     tab.press("PageUp");
     assert_eq!(shown_ms(&tab), record_ms(&copied));
+}
+
+#[test]
+fn a_step_ends_although_hidden_retransmissions_never_do() {
+    let mut tab = Tab::at_end("causal-multicast", "intro");
+    for line in ["crash P2", "P1 multicast x"] {
+        tab.perform(line);
+        tab.go_to_end();
+    }
+    let before = shown_ms(&tab);
+    tab.press(".");
+    assert!((before + 1.0..before + 10_000.0).contains(&shown_ms(&tab)));
 }

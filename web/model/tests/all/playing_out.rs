@@ -1,6 +1,6 @@
 //! How far a run goes on after an action.
 
-use crate::helpers::{crash, record_ms, records, shown_ms};
+use crate::helpers::{record_ms, records, shown_ms};
 use crate::tab::Tab;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::program::ProgramCommand;
@@ -77,19 +77,10 @@ fn an_isolated_server_tries_three_times_and_can_keep_running() {
     let before = (elections(&tab), shown_ms(&tab));
     assert!(tab.session().can_keep_running());
     tab.run(Command::Session(SessionCommand::KeepRunning));
-    tab.go_to_end();
-    assert!(elections(&tab) > before.0);
+    tab.wait_until(|tab| elections(tab) > before.0);
+    tab.press(" ");
     tab.press("Control+z");
     assert_eq!((elections(&tab), shown_ms(&tab)), before);
-}
-
-#[test]
-fn a_run_without_timers_can_keep_running_only_for_an_undelivered_message() {
-    let mut tab = Tab::at_end("total-order", "intro");
-    assert!(!tab.session().can_keep_running());
-    crash(&mut tab, "P1");
-    play(&mut tab, "P2 multicast C");
-    assert!(tab.session().can_keep_running());
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn each_scenario_picker_starts_with_the_basics_and_the_introduction() {
         let first = &spec.screen.topics[0];
         assert_eq!(
             (first.title, first.scenarios[0]),
-            ("Basics", "intro"),
+            ("Basics", spec.introduction().unwrap().id),
             "{}",
             spec.id
         );

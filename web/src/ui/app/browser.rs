@@ -208,6 +208,10 @@ impl Platform for Browser {
         platform::is_narrow_screen()
     }
 
+    fn has_open_menu(&self) -> bool {
+        platform::has_open_menu()
+    }
+
     fn is_tab_hidden(&self) -> bool {
         platform::is_tab_hidden()
     }

@@ -62,6 +62,8 @@ impl App {
         let page = &self.page;
         let flags = [
             ("fresh", page.is_laying_out()),
+            ("enlarged", page.enlarged_pane().is_some()),
+            ("scrolling", page.store.read().has_timeline()),
             ("guided", page.guide.player.is_some()),
             ("with-program", page.store.read().program().is_some()),
             ("programming", shows_editor(page)),
@@ -110,6 +112,8 @@ impl App {
                         model={model.clone()}
                         canvas={self.browser.diagram.clone()}
                         scene={canvases.scene.clone()}
+                        has_lane_actions={page.offers_lane_actions()}
+                        lane_positions={canvases.lane_positions()}
                         {on_command}
                     />
                     <Legend footer={canvases.footer()} theme={page.theme} {on_command} />
@@ -175,6 +179,7 @@ impl App {
                     model={model.clone()}
                     views={page.shown_views()}
                     offered={page.offered_views()}
+                    is_enlarged={page.enlarged_pane().is_some()}
                     animation={self.browser.cluster_animation.clone()}
                     {on_command}
                 />

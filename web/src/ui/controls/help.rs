@@ -22,7 +22,7 @@ pub(crate) struct Props {
 }
 
 const SHORTCUTS: [(&str, &str); 30] = [
-    ("Space", "play or pause"),
+    ("Space", "play, pause or keep running"),
     (", .", "go one event back or forward"),
     (
         "← →",

@@ -6,7 +6,7 @@ use crate::ui::branches::BranchMenu;
 use lightcone_base::format::format_ms;
 use lightcone_diagram::svg::format_number;
 use lightcone_model::Model;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use lightcone_model::session::{PACES, Session};
 use yew::prelude::*;
 
@@ -32,10 +32,14 @@ pub(crate) fn PlaybackBar(
     }: &Props,
 ) -> Html {
     let s = model.get();
-    let play = match (s.playback.is_playing(), s.is_at_end()) {
-        (true, _) => "Pause",
-        (false, true) => "Replay",
-        (false, false) => "Play",
+    let (play, command) = if s.playback.is_playing() {
+        ("Pause", SessionCommand::TogglePlay)
+    } else if s.can_keep_running() {
+        ("Keep running", SessionCommand::KeepRunning)
+    } else if s.is_at_end() {
+        ("Replay", SessionCommand::TogglePlay)
+    } else {
+        ("Play", SessionCommand::TogglePlay)
     };
     // Decimals would flicker during playback.
     let now = if s.playback.is_playing() {
@@ -55,13 +59,22 @@ pub(crate) fn PlaybackBar(
             </button>
             <button
                 class="primary play"
-                onclick={send(on_command, SessionCommand::TogglePlay)}
+                onclick={send(on_command, command)}
                 title={format!("{play} (Space)")}
             >
                 { icon(if s.playback.is_playing() { PAUSE_ICON } else { PLAY_ICON }) }
                 { play }
             </button>
             { forward_button(&s, on_command) }
+            if s.has_timeline() || s.viewport.is_overview() {
+                <button
+                    class="whole-run"
+                    aria-pressed={s.viewport.is_overview().to_string()}
+                    onclick={send(on_command, ViewCommand::ToggleOverview)}
+                >
+                    { "Whole run" }
+                </button>
+            }
             <Scrubber model={model.clone()} shows_steps={*shows_steps} {on_command} />
             <b class="now">{ now }</b>
             { speed_menu(&s, on_command) }
@@ -72,16 +85,12 @@ pub(crate) fn PlaybackBar(
     }
 }
 
-/// At the end there is no next step, so the same button lets more time pass.
+/// At the end there is no next step, so the same button plays the run again.
 fn forward_button(s: &Session, on_command: &Callback<Command>) -> Html {
-    if s.can_keep_running() {
+    if s.can_keep_running() && s.is_at_end() {
         html! {
-            <button
-                class="forward keep-running"
-                onclick={send(on_command, SessionCommand::KeepRunning)}
-                title="Let more time pass"
-            >
-                { "Keep running" }
+            <button class="forward replay" onclick={send(on_command, SessionCommand::TogglePlay)}>
+                { "Replay" }
             </button>
         }
     } else {

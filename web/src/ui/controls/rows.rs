@@ -1,13 +1,13 @@
-//! Scrolls tables and lists by whole rows.
+//! Scrolls tables by whole rows.
 
 use super::{SCALES, use_size};
 use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element, HtmlElement};
 use yew::prelude::*;
 
-const ROWS: &str = "tbody > tr:not(:has(tr)), ol:scope > li, :scope > .note";
+const ROWS: &str = "tbody > tr:not(:has(tr)),  :scope > .note";
 /// A row of variables may hold a table with a row for each process.
-const CURRENT_ROWS: [&str; 2] = ["tr.current tr.ran", "tr.current, [aria-current=step]"];
+const CURRENT_ROWS: [&str; 2] = ["tr.current tr.ran", "tr.current"];
 /// A table of up to this many rows, such as one for each server, shrinks to show them all.
 const SHORT_TABLE_ROWS: usize = 5;
 /// Scroll positions are rounded, and rows share their borders.
@@ -39,11 +39,15 @@ pub(crate) fn TableArea(props: &Props) -> Html {
 #[hook]
 pub(crate) fn use_whole_rows(area: &NodeRef, current: Option<usize>) -> Callback<Event> {
     let (size, followed) = (use_size(area), use_mut_ref(|| None));
+    let previous_len = use_mut_ref(|| None);
     let area = area.clone();
     use_effect(move || {
         if let Some(area) = area.cast::<HtmlElement>() {
+            // A shrunken table keeps its size when its text gets shorter, although it could grow again.
+            let text_len = area.text_content().map(|text| text.len());
             let state = || Some((current, size, area.scroll_width(), area.scroll_height()));
-            if *followed.borrow() != state() {
+            let has_less_text = text_len < previous_len.replace(text_len);
+            if *followed.borrow() != state() || has_less_text {
                 shrink_to_fit(&area);
                 scroll_to_current_row(&area);
                 followed.replace(state());
@@ -98,7 +102,7 @@ fn scroll_to_current_row(area: &HtmlElement) {
     let Some(current) = CURRENT_ROWS.iter().find_map(|row| bounds_of(area, row)) else {
         return;
     };
-    set_length("--current-row", current.height());
+
     let (top, bottom) = visible_range(area);
     let needed = (current.bottom() - bottom).max(0.0);
     // Stop at the top of a row. A current row that does not fit shows its start.

@@ -12,8 +12,10 @@ use yew::prelude::*;
 const RANGE: f64 = 1_000.0;
 /// Numbers are moved apart to this distance.
 const NUMBER_DISTANCE_PX: f64 = 23.0;
+/// The share of the slider that numbers may cover.
+const NUMBERS_SHARE_MAX: f64 = 0.6;
 /// More marks than this would overlap.
-const MARKS_MAX: usize = 100;
+const MARKS_MAX: usize = 40;
 
 #[component]
 pub(super) fn Scrubber(
@@ -33,16 +35,18 @@ pub(super) fn Scrubber(
             SessionCommand::Seek(at_us).into()
         })
     };
-    let steps = if *shows_steps { s.story.steps() } else { &[] };
-    let marks = use_node_ref();
-    let (length_px, _) = use_size(&marks);
-    let distance = NUMBER_DISTANCE_PX / f64::from(length_px.max(1));
-    // Where the numbers would cover each other, the list of steps has to do.
-    let steps = if steps.len().saturating_sub(1) as f64 * distance <= 1.0 {
-        steps
+    let steps = if *shows_steps {
+        &s.story.steps()[..s.revealed_step_count()]
     } else {
         &[]
     };
+    let marks = use_node_ref();
+    let (length_px, _) = use_size(&marks);
+    let distance = NUMBER_DISTANCE_PX / f64::from(length_px.max(1));
+    // Many numbers would bury the slider, and push each other away from their times.
+    let has_numbers =
+        !s.has_timeline() && steps.len().saturating_sub(1) as f64 * distance <= NUMBERS_SHARE_MAX;
+    let (steps, dotted) = steps.split_at(if has_numbers { steps.len() } else { 0 });
     let fractions = step_fractions(&s, steps, distance);
     let current = s.story.current_step(s.run());
     let at_step = current.filter(|index| {
@@ -54,14 +58,14 @@ pub(super) fn Scrubber(
         || s.slider_fraction(s.playback.view_us()),
         |index| fractions[index],
     );
-    let number = |(index, step): (usize, &StoryStep)| {
+    let number = |index: usize| {
         let class = classes!("number", (at_step == Some(index)).then_some("current"));
         let onclick = send(on_command, SessionCommand::GoToStep(index));
         html! {
             <i
                 {class}
                 style={left(fractions[index])}
-                title={step.event.step.says.clone()}
+                title={s.step_text(index)}
                 {onclick}
             >
                 { index + 1 }
@@ -88,8 +92,9 @@ pub(super) fn Scrubber(
             />
             // The list of steps and Page Down do the same for keyboard users.
             <div class="marks" ref={marks} aria-hidden="true">
+                { step_dots(&s, dotted) }
                 { fault_marks(&s, steps) }
-                { for steps.iter().enumerate().map(number) }
+                { for (0..steps.len()).map(number) }
             </div>
         </div>
     }
@@ -112,6 +117,18 @@ fn step_fractions(s: &Session, steps: &[StoryStep], distance: f64) -> Vec<f64> {
         *fraction = fraction.min(1.0 - from_end as f64 * distance);
     }
     fractions
+}
+
+fn step_dots(s: &Session, steps: &[StoryStep]) -> Html {
+    if steps.len() > MARKS_MAX {
+        return Html::default();
+    }
+    let dot = |step: &StoryStep| {
+        html! {
+            <i class="step-dot" style={left(s.slider_fraction(step.at_us as f64))} />
+        }
+    };
+    steps.iter().map(dot).collect()
 }
 
 /// Marks for the faults and violations that have no number.

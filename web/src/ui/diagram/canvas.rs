@@ -6,7 +6,7 @@
 use super::drawing::DrawingSurface;
 use super::retime::{self, InFlightArrow};
 use super::wheel::{capture_wheel, wheel_command};
-use super::{SceneRef, drag_request, lane_reorder};
+use super::{SceneRef, drag_request, lane_buttons, lane_reorder};
 use crate::ui::controls::{DRAG_THRESHOLD_PX, LONG_PRESS_MS, client_position, select_command};
 use crate::ui::script::HeldMessages;
 use gloo_timers::callback::Timeout;
@@ -35,6 +35,11 @@ pub(crate) struct Props {
     pub model: Model,
     pub canvas: NodeRef,
     pub scene: SceneRef,
+    #[prop_or_default]
+    pub has_lane_actions: bool,
+    /// The lanes' positions when they were last painted. The buttons follow them.
+    #[prop_or_default]
+    pub lane_positions: Vec<f32>,
     pub on_command: Callback<Command>,
 }
 
@@ -183,8 +188,21 @@ impl Component for Diagram {
             }
             Msg::Key(e)
         });
+        let mut buttons = None;
+        if ctx.props().has_lane_actions {
+            buttons = lane_buttons::render(
+                &session,
+                &ctx.props().lane_positions,
+                &ctx.props().on_command,
+            );
+        }
+        let class = classes!(
+            "stage",
+            session.lists_held_messages().then_some("holding"),
+            buttons.is_some().then_some("with-buttons")
+        );
         html! {
-            <div class={classes!("stage", session.lists_held_messages().then_some("holding"))}>
+            <div {class}>
                 <canvas
                     ref={ctx.props().canvas.clone()}
                     id="diagram"
@@ -204,6 +222,7 @@ impl Component for Diagram {
                     onblur={link.callback(|_| Msg::Blur)}
                 />
                 { self.render_overlay(ctx, &session) }
+                { buttons }
                 if session.lists_held_messages() {
                     { deferred!(<HeldMessages
                         model={ctx.props().model.clone()}
@@ -650,13 +669,20 @@ impl Diagram {
             pointer.start,
             at,
         ));
-        let is_playing = s.playback.is_playing();
         drop((s, scene));
         Self::begin_drag(ctx);
-        if is_playing {
+        Self::stop_time(ctx);
+        true
+    }
+
+    /// Pauses for a drag. A live run waits by itself, and goes on afterwards.
+    fn stop_time(ctx: &Context<Self>) {
+        let s = ctx.props().model.get();
+        let must_pause = s.playback.is_playing() && !s.playback.is_live();
+        drop(s);
+        if must_pause {
             emit(ctx, SessionCommand::TogglePlay);
         }
-        true
     }
 
     /// The message whose line is at a point.
@@ -711,9 +737,7 @@ impl Diagram {
             *moved_to = Some(to);
         }
         Self::begin_drag(ctx);
-        if ctx.props().model.get().playback.is_playing() {
-            emit(ctx, SessionCommand::TogglePlay);
-        }
+        Self::stop_time(ctx);
         true
     }
 

@@ -266,7 +266,7 @@ fn phrase_list(model: &Model, phrases: &[Phrase], on_command: &Callback<Command>
     html! {
         <details class="fold">
             <summary>{ "All words" }</summary>
-            <p class="says">{ "Your words stay with this run, also on screen and in a report." }</p>
+            <p class="says">{ "Your words stay with this run, also in its steps and in a report." }</p>
             <button disabled={!has_changes} onclick={send(on_command, restore)}>
                 { "Restore all words" }
             </button>

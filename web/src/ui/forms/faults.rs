@@ -1,10 +1,10 @@
-//! The Crash, Pause and Partition menus, the buttons that end a fault, and the less common faults.
+//! The Crash, Pause and Partition menus, Heal, and the less common faults.
 
 use crate::ui::cluster::CustomPartitionForm;
 use crate::ui::controls::{ControlProps, Dropdown, menu_item, send};
 use lightcone_model::command::{Command, MenuTarget, SessionCommand};
 use lightcone_model::faults::{
-    FaultOption, crash_options, partition_options, pause_options, recovery_options, timeout_options,
+    FaultOption, crash_options, partition_options, pause_options, timeout_options,
 };
 use lightcone_model::screen::{ScreenCommand, Section};
 use lightcone_model::session::Session;
@@ -28,19 +28,14 @@ pub(super) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) ->
             .map(|o| menu_item(&o.label, &o.note, o.command, on_command))
             .collect(),
     };
-    let (recoveries, network) = (recovery_options(&s), &s.frame().network);
-    let has_crashed = s
-        .frame()
-        .processes
-        .iter()
-        .any(|process| process.status == Status::Crashed);
+    let network = &s.frame().network;
     let custom = Command::Screen(ScreenCommand::Expand(Section::Network, true));
     html! {
         <div class="fault-buttons" role="toolbar" aria-label="Faults">
-            <Dropdown text="Crash">
-                { items(crash_options(&s), "All processes have crashed.") }
+            <Dropdown text="Crash" name="Crash or restart a process">
+                { items(crash_options(&s), "") }
             </Dropdown>
-            <Dropdown text="Pause" label="Pause a process">
+            <Dropdown text="Pause" label="Pause a process" name="Pause or resume a process">
                 { items(pause_options(&s), "No process is running.") }
             </Dropdown>
             <Dropdown text="Partition">
@@ -53,13 +48,6 @@ pub(super) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) ->
             if s.is_holding() && !s.lab().spec().timers.is_empty() {
                 <Dropdown text="Timeout">
                     { items(timeout_options(&s), "No timer is running.") }
-                </Dropdown>
-            }
-            if let [FaultOption { label, command, .. }] = recoveries.as_slice() {
-                <button onclick={send(on_command, command.clone())}>{ label }</button>
-            } else if !recoveries.is_empty() {
-                <Dropdown text={if has_crashed { "Restart" } else { "Resume" }}>
-                    { items(recoveries.clone(), "") }
                 </Dropdown>
             }
             if network.groups.is_some() || !network.blocked.is_empty() {

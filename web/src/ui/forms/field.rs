@@ -2,13 +2,14 @@
 
 use crate::ui::controls::{TextInput, event_value, is_checked, select_option};
 use lightcone_base::json::{JsonValue, millis_text, quote};
-use lightcone_labs::BUILT_IN;
+
 use lightcone_model::branches::compare_settings;
-use lightcone_spec::{Param, ParamType, Value};
+use lightcone_spec::{LabSpec, Param, ParamType, Value};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
+    pub lab: &'static LabSpec,
     pub param: &'static Param,
     pub value: Value,
     /// Shown instead of the setting's name.
@@ -64,7 +65,7 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
                         select_option(
                             *w,
                             w == word,
-                            compare_settings::value_name(BUILT_IN, p, w),
+                            compare_settings::value_name(props.lab, w),
                         )
                     }) }
                 </select>
@@ -87,7 +88,7 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
                     <span>{ p.label() }</span>
                     <details class="as-json">
                         <summary>
-                            { compare_settings::format_value(BUILT_IN, p, &props.value) }
+                            { compare_settings::format_value(props.lab, p, &props.value) }
                             { " " }
                             <span class="link">{ "Edit as JSON" }</span>
                         </summary>

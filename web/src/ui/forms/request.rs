@@ -8,11 +8,12 @@ use crate::ui::controls::{
 };
 use crate::ui::screen::{OPEN_NEW_RUN_DIALOG, SectionProps};
 use lightcone_base::format::{capitalised, identifier_to_words};
-use lightcone_model::command::{Command, disabled_reason};
+use lightcone_model::command::{Command, SessionCommand, disabled_reason};
 use lightcone_model::requests::{
-    RequestOption, args_json, argument_suggestions, argument_value, options_by_node, request_json,
-    situation_for,
+    RequestOption, Subjects, args_json, argument_suggestions, argument_value, options_by_node,
+    request_json, situation_for,
 };
+use lightcone_model::session::{ScenarioCacheKey, Session};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LabSpec, Operation, Param, ParamType};
 use lightcone_trace::NodeId;
@@ -36,7 +37,7 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
                 </p>
             } else if props.frame.is_expanded {
                 { deferred!(<RequestForm {model} {on_command} />) }
-                if spec.loads.named.len() > 1 {
+                if !spec.loads.named.is_empty() {
                     <Dropdown class="request-picker" text="Generate load">
                         for (index, load) in spec.loads.named.iter().enumerate() {
                             { menu_item(
@@ -53,6 +54,7 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
                 </button>
             } else {
                 <RequestPicker {model} {on_command} />
+                { traffic_switch(&props.model.get(), on_command) }
             }
         </>
     };
@@ -61,11 +63,59 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
         .render("Requests", heading.into(), ["More…", "Less"], content)
 }
 
-/// The common requests, with default arguments, and the lab's first load.
+fn traffic_switch(s: &Session, on_command: &Callback<Command>) -> Html {
+    if s.is_holding() {
+        return Html::default();
+    }
+    let checked = s.sends_requests();
+    let onchange = on_command.reform(move |_: Event| SessionCommand::SendRequests(!checked).into());
+    html! {
+        <label class="switch hold-switch traffic">
+            <input type="checkbox" role="switch" {checked} {onchange} />
+            <span>{ "Keep sending requests" }</span>
+        </label>
+    }
+}
+
+/// The run's own locks or keys, and a new one.
+fn subject_row(subjects: &Subjects, current: &str, on_choose: &Callback<String>) -> Html {
+    let button = |subject: &String| {
+        let onclick = send(on_choose, subject.clone());
+        html! {
+            <button aria-pressed={(subject == current).to_string()} {onclick}>
+                { subject }
+                if *subject == subjects.unused {
+                    { " (new)" }
+                }
+            </button>
+        }
+    };
+    html! {
+        <div class="row subjects">
+            <span>{ subjects.label }</span>
+            <div class="segmented" role="group" aria-label={subjects.label}>
+                { for subjects.known.iter().chain([&subjects.unused]).map(button) }
+            </div>
+        </div>
+    }
+}
+
+/// The common requests, with default arguments.
 #[component]
 fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
-    let options = use_memo(s.scenario_cache_key(), |_| options_by_node(&s));
+    let key = s.scenario_cache_key();
+    let subjects = use_memo(key, |_| Subjects::of(s.run().scenario()));
+    // A choice lasts until the next action. The latest request then sets the subject.
+    let choice = use_state(|| None::<(ScenarioCacheKey, String)>);
+    let chosen = match &*choice {
+        Some((chosen_at, subject)) if *chosen_at == key => Some(subject.clone()),
+        _ => None,
+    };
+    let on_choose = Callback::from(move |subject: String| choice.set(Some((key, subject))));
+    let options = use_memo((key, chosen.clone()), |_| {
+        options_by_node(&s, chosen.as_deref())
+    });
     let entry = |node: NodeId, option: &RequestOption| {
         let status = s.process_status(node.into());
         let refusal = disabled_reason(status, "request");
@@ -78,14 +128,15 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
     };
     html! {
         <Dropdown class="request-picker" text="Choose a request">
+            if let Some(subjects) = &*subjects {
+                { subject_row(subjects, chosen.as_ref().unwrap_or(&subjects.current), &on_choose) }
+            }
             for (node, requests) in options.iter() {
                 { for requests.iter().map(|option| entry(*node, option)) }
             }
             if options.is_empty() {
                 <p class="says">{ "Single requests need arguments. Enter them under More…" }</p>
             }
-            <hr />
-            { menu_item("Generate load", "", Command::GenerateLoad(0), on_command) }
         </Dropdown>
     }
 }

@@ -19,7 +19,7 @@ pub(crate) fn SettingsSection(props: &SectionProps) -> Html {
             .on_command
             .reform(move |value: String| Command::SetSetupField(p.name, value));
         html! {
-            <SettingInput param={p} {value} {on_change} />
+            <SettingInput lab={s.lab().spec()} param={p} {value} {on_change} />
         }
     };
     // What the lanes show comes first: it is the one setting that users change in the middle of a

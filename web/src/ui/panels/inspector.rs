@@ -14,8 +14,10 @@ use lightcone_diagram::tooltips::{comparison_names, describe_message, explain_co
 use lightcone_model::command::Command;
 use lightcone_model::descriptions::{describe_protocol_clock, event_description};
 use lightcone_model::event_facts::event_facts;
+use lightcone_model::parts::Part;
 use lightcone_model::session::Session;
 use lightcone_spec::ClockLabels;
+use lightcone_split::split_point;
 use lightcone_trace::causality::{path, previous_event, receive_or_drop_record};
 use lightcone_trace::explanation::{Explanation, first_sentence};
 use lightcone_trace::{MessageId, RecordId, RecordKind};
@@ -31,7 +33,7 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
                 <p class="note">{ "Hidden until you answer." }</p>
             } else if let Some((a, b, relation)) = compared_events(&s) {
                 { render_relation(&s, a, b, relation) }
-                if props.frame.is_expanded {
+                if props.frame.is_expanded && platform::has_part(Part::DETAILS) {
                     { render_comparison_details(&s, a, b, relation, on_command) }
                 }
             } else if let Some(id) = s.explained_event().filter(|id| !is_idle_start(&s, *id)) {
@@ -157,9 +159,6 @@ fn render_event(
     is_expanded: bool,
     on_command: &Callback<Command>,
 ) -> Html {
-    let trace = s.run().trace();
-    let record = trace.record(id);
-    let cause = record.cause_id();
     let what = html! {
         <h3 class="what">{ event_description(s, id) }</h3>
     };
@@ -171,9 +170,23 @@ fn render_event(
             </>
         };
     }
-    if !is_expanded {
-        return render_short_answer(s, id, what);
+    if is_expanded && platform::has_part(Part::DETAILS) {
+        render_long_answer(s, id, what, on_command)
+    } else {
+        render_short_answer(s, id, what)
     }
+}
+
+#[split_point("details")]
+fn render_long_answer(
+    s: &Session,
+    id: RecordId,
+    what: Html,
+    on_command: &Callback<Command>,
+) -> Html {
+    let trace = s.run().trace();
+    let record = trace.record(id);
+    let cause = record.cause_id();
     let explanation = s.explanation(id);
     let mut reasons = s.run().reasons(id);
     if let Some(explanation) = &explanation {
@@ -248,7 +261,7 @@ fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
             .map(|(_, text, _)| text)
     });
     // The list of steps already says what has happened. Beside the editor there is no list.
-    let step = s.story.steps().iter().find(|step| step.explained == id);
+    let step = s.story.steps().iter().position(|step| step.explained == id);
     let step = step.filter(|_| {
         s.selection.selected()[0].is_none() && s.selection.hover().is_none() && answer.is_some()
     });
@@ -260,10 +273,7 @@ fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
         <>
             if let Some(step) = step {
                 <h3 class="what step-text">
-                    { step.event
-                    .step
-                    .says
-                    .trim_end_matches(answer.as_deref().unwrap_or_default()) }
+                    { s.step_text(step).trim_end_matches(answer.as_deref().unwrap_or_default()) }
                 </h3>
             } else if answer.is_some() {
                 { what }
@@ -503,6 +513,7 @@ fn render_relation(s: &Session, a: RecordId, b: RecordId, relation: Relation) ->
     }
 }
 
+#[split_point("details")]
 fn render_comparison_details(
     s: &Session,
     a: RecordId,

@@ -182,14 +182,11 @@ pub(crate) fn lab_menu(
     let choice = |lab: &'static dyn Lab| {
         let command = match lightcone_labs::PROGRAMMABLE.contains(&lab) {
             true => Command::Program(ProgramCommand::OpenLatest),
-            false => Command::OpenBuiltin(
-                lab.spec(),
-                lab.spec().introduction().map_or("", |intro| intro.id),
-            ),
+            false => Command::OpenLab(lab.summary()),
         };
         menu_choice(
-            lab.spec().title,
-            Some(lab.spec().id) == lab_id,
+            lab.summary().title,
+            Some(lab.summary().id) == lab_id,
             command,
             on_command,
         )

@@ -16,6 +16,7 @@ use lightcone_model::clock_table::clock_table;
 use lightcone_model::command::{Command, LayoutCommand};
 use lightcone_model::descriptions::{event_table, metrics_table};
 use lightcone_model::panel_layout::MainArea;
+use lightcone_model::parts::Part;
 use lightcone_model::screen::{
     CLOCK_TABLE_VIEW, RELATION_VIEW, ScreenCommand, Tool, combined_view, view_titles,
 };
@@ -32,6 +33,7 @@ pub(crate) struct PanesProps {
     pub views: Vec<(usize, String)>,
     /// The entries of each pane's menu.
     pub offered: Vec<String>,
+    pub is_enlarged: bool,
     pub animation: MessageAnimation,
     pub on_command: Callback<Command>,
 }
@@ -98,6 +100,7 @@ fn render_pane(
         model,
         views,
         offered,
+        is_enlarged,
         on_command,
         ..
     }: &PanesProps,
@@ -113,7 +116,7 @@ fn render_pane(
     );
     let table =
         move |s: &Session| match s.panels().iter().find(|panel| panel.title() == owned_title) {
-            Some(panel) => TextTable::from_panel(panel).unwrap_or_default(),
+            Some(panel) => table_of(panel),
             None => clock_table(s),
         };
     let has_timers = || {
@@ -142,6 +145,9 @@ fn render_pane(
             } else {
                 <small>{ hint }</small>
             }
+            if let Some(pane) = pane {
+                { enlarge_button(pane, title, *is_enlarged, on_command) }
+            }
         </>
     };
     PaneFrame {
@@ -150,6 +156,24 @@ fn render_pane(
         is_table,
     }
     .render(title, header, content)
+}
+
+fn enlarge_button(
+    pane: usize,
+    title: &str,
+    is_enlarged: bool,
+    on_command: &Callback<Command>,
+) -> Html {
+    let text = if is_enlarged { "Shrink" } else { "Enlarge" };
+    let onclick = send(
+        on_command,
+        ScreenCommand::EnlargePane((!is_enlarged).then_some(pane)),
+    );
+    html! {
+        <button class="quiet more enlarge" aria-label={format!("{text} {title}")} {onclick}>
+            { text }
+        </button>
+    }
 }
 
 pub(crate) struct PaneFrame {
@@ -244,6 +268,16 @@ pub(crate) fn pane_menu(title: &str, choices: Html, description: Html) -> Html {
     }
 }
 
+#[split_point("details")]
+fn table_of(panel: &Panel) -> TextTable {
+    TextTable::from_panel(panel).unwrap_or_default()
+}
+
+#[split_point("details")]
+fn write_table(table: &TextTable, format: TableFormat) -> String {
+    table.write(format)
+}
+
 /// The table is made only when it is copied.
 pub(crate) fn copy_menu(
     title: &str,
@@ -254,11 +288,11 @@ pub(crate) fn copy_menu(
         let (table, on_command) = (table.clone(), on_command.clone());
         let onclick = move |e: MouseEvent| {
             close_dropdown(&e);
-            let text = table().write(format);
+            let text = write_table(&table(), format);
             on_command.emit(Command::CopyText("table", text));
         };
         html! {
-            <button {onclick}>{ name }</button>
+            <button {onclick} disabled={!crate::platform::has_part(Part::DETAILS)}>{ name }</button>
         }
     };
     html! {

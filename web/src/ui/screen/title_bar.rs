@@ -42,14 +42,15 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
     let has_clocks =
         s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
     let has_clock_menu = has_clocks && !platform::is_narrow_screen();
+    let title = s.run().scenario().replacements().apply(&s.title());
     let heading = html! {
         <>
-            <h2 class={classes!((!is_embedded).then_some("sr"))}>{ s.title() }</h2>
+            <h2 class={classes!((!is_embedded).then_some("sr"))}>{ title.clone() }</h2>
             if !is_embedded {
                 <ScenarioPicker
                     lab={s.lab()}
                     builtin_id={s.tree().builtin_id}
-                    title={s.title()}
+                    {title}
                     {on_command}
                 />
                 if let Some(change) = s.undo_history.undoable_edit(s.tree()) {
@@ -88,7 +89,11 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                 ) }
                 { tools_menu(&s, props, on_command) }
             }
-            if s.viewport.is_zoomed() {
+            if s.viewport.is_zoomed() && s.has_timeline() {
+                <button class="fit" onclick={send(on_command, SessionCommand::FollowCursor)}>
+                    { "Back to now" }
+                </button>
+            } else if s.viewport.is_zoomed() {
                 <button
                     class="fit"
                     onclick={send(on_command, SessionCommand::Fit)}
@@ -138,6 +143,7 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
     let compare = Command::Branch(BranchCommand::CompareWithNew(
         CompareTarget::CorrectProtocol,
     ));
+    let subtitle = s.run().scenario().replacements().apply(&s.subtitle());
     html! {
         <p class="description">
             if !switches.is_empty() {
@@ -148,8 +154,8 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
                     { "Compare with the correct run" }
                 </button>
             }
-            <span>
-                { s.subtitle() }
+            <span title={s.has_timeline().then(|| subtitle.clone())}>
+                { &subtitle }
             </span>
         </p>
     }

@@ -87,6 +87,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.example_twins = &[None, None, Some("concurrent")];
     profile.common_requests = &[("put", "put $key = $value"), ("get", "get $key")];
+    profile.subject = Some(("key", "Key"));
     profile.timer_names = &[("check", "buffer check"), ("wait", "dependency wait")];
     profile.experiments = &[
         include_str!("../../experiments/writes.lightcone"),

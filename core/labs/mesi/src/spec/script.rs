@@ -59,6 +59,8 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.example_twins = &[Some("intro"), Some("eviction"), Some("two-upgrades")];
     profile.common_requests = &[("read", "read $key"), ("write", "write $value to $key")];
+    profile.subject = Some(("key", "Address"));
+    profile.has_sequential_requests = true;
     profile.timer_names = &[("turn", "bus phase")];
     profile.experiments = &[
         include_str!("../../experiments/cache-size.lightcone"),

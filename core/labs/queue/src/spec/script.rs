@@ -83,6 +83,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("consume", "consume from $queue"),
         ("leave", "leave the ring"),
     ];
+    profile.subject = Some(("queue", "Queue"));
     profile.timer_names = &[
         ("disk", "disk write"),
         ("work", "processing"),

@@ -3,7 +3,7 @@
 use crate::protocol::{
     ClientReply, ClientRequest, Command, Message, RaftLock, Role, as_client, as_server,
 };
-use lightcone_protocol::{Answers, DynamicRole, ProcessView, ScriptProfile};
+use lightcone_protocol::{Answers, DynamicRole, LaneRequest, ProcessView, ScriptProfile};
 
 const PHRASES: &[(&str, &str)] = &[
     (
@@ -88,6 +88,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("acquire", "acquire lock $resource_id"),
         ("release", "release lock $resource_id"),
     ];
+    profile.subject = Some(("resource_id", "Lock"));
     profile.timer_names = &[
         ("quorum", "quorum check"),
         ("transfer", "leadership transfer"),
@@ -173,4 +174,13 @@ pub(crate) fn has_role(process: &ProcessView<'_, RaftLock>, role: DynamicRole) -
         DynamicRole::Holder => as_client(process).is_some_and(|client| !client.held.is_empty()),
         _ => false,
     }
+}
+
+/// A busy client has none, because a further request would only wait behind its job.
+pub(crate) fn next_request(process: &ProcessView<'_, RaftLock>) -> Option<LaneRequest> {
+    let client = as_client(process).filter(|client| client.active_job.is_none())?;
+    Some(match client.held.keys().next() {
+        Some(lock) => LaneRequest::new("Release", "release").about(lock),
+        None => LaneRequest::new("Acquire", "acquire"),
+    })
 }

@@ -5,7 +5,7 @@ use crate::protocol::tree::{self, Op, TreeChange};
 use crate::protocol::{
     Message, OpResult, Push, ServerState, ToClient, ToServer, Zab, ZkLock, as_client, as_server,
 };
-use lightcone_protocol::{Answers, DynamicRole, ProcessView, ScriptProfile};
+use lightcone_protocol::{Answers, DynamicRole, LaneRequest, ProcessView, ScriptProfile};
 
 const PHRASES: &[(&str, &str)] = &[
     (
@@ -108,6 +108,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("unlock", "release the lock"),
         ("increment", "increment the counter"),
     ];
+    profile.subject = Some(("path", "Lock"));
     profile.timer_names = &[
         ("decide", "election result"),
         ("patience", "leader contact"),
@@ -278,4 +279,14 @@ pub(crate) fn has_role(process: &ProcessView<'_, ZkLock>, role: DynamicRole) -> 
             .is_some_and(|client| client.locks.values().any(|lock| lock.is_held())),
         _ => false,
     }
+}
+
+/// A client has none while it waits for a lock, or has a job that releases the lock itself.
+pub(crate) fn next_request(process: &ProcessView<'_, ZkLock>) -> Option<LaneRequest> {
+    let client = as_client(process).filter(|client| client.active_job.is_none())?;
+    if client.locks.is_empty() {
+        return Some(LaneRequest::new("Acquire", "lock"));
+    }
+    let held = client.locks.values().find(|lock| lock.is_held())?;
+    Some(LaneRequest::new("Release", "unlock").about(&held.path))
 }

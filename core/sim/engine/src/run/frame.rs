@@ -2,8 +2,9 @@
 
 use super::Run;
 use crate::sim::World;
+use lightcone_base::sort::sort_by_key;
 use lightcone_base::table::TextTable;
-use lightcone_protocol::{DynamicRole, Reading, Situation, TimingAdvice};
+use lightcone_protocol::{DynamicRole, LaneRequest, Reading, Situation, TimingAdvice};
 use lightcone_spec::{Delay, LinkChange};
 use lightcone_trace::frame::{
     Cell, Frame, InFlightFrame, LinkFrame, NetworkFrame, Panel, ProcessFrame, RingDetails,
@@ -141,6 +142,22 @@ impl Run {
             .situations(&*self.cursor().protocol_state)
     }
 
+    /// The mean delay of the network at the cursor.
+    pub fn mean_delay_us(&self) -> u64 {
+        self.cursor().network.default_settings().delay.mean_us()
+    }
+
+    /// The requests that make sense for a process at the cursor.
+    pub fn lane_requests(&self, node: NodeId) -> Vec<LaneRequest> {
+        let machine = &self.store.machine;
+        let mut requests = machine.lane_requests(&*self.cursor().protocol_state, node);
+        requests.retain(|request| {
+            let operation = machine.spec().operation(request.operation);
+            operation.is_some_and(|operation| operation.is_taken_by(self.role(node)))
+        });
+        requests
+    }
+
     /// Predicts how the settings behave on the network at the cursor.
     pub fn timing_advice(&self) -> Option<TimingAdvice> {
         self.store
@@ -220,7 +237,9 @@ impl Run {
                 }
             })
             .collect();
-        flights.sort_by_key(|f| (f.message.is_none(), f.message, f.copy, f.origin));
+        sort_by_key(&mut flights, |f| {
+            (f.message.is_none(), f.message, f.copy, f.origin)
+        });
         flights
     }
 

@@ -2,6 +2,7 @@
 
 use super::Run;
 use crate::sim::Flight;
+use lightcone_base::sort::sort_by_key;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordKind};
 use std::ops::Range;
@@ -53,7 +54,7 @@ impl Run {
             .filter(is_waiting)
             .map(message)
             .collect();
-        messages.sort();
+        sort_by_key(&mut messages, |&entry| entry);
         // A retransmission is the same message.
         messages.dedup();
         messages
@@ -106,7 +107,7 @@ impl Run {
         let mut timers: Vec<_> = armed
             .map(|slot| (slot.due_us, self.store.machine.timer_name(slot.timer)))
             .collect();
-        timers.sort_unstable();
+        sort_by_key(&mut timers, |&timer| timer);
         timers
     }
 

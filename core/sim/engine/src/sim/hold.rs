@@ -5,6 +5,7 @@
 
 use super::queue::{Event, EventKind};
 use super::{Flight, FlightKind, World};
+use lightcone_base::sort::sort_by_key;
 use lightcone_spec::{DELAY_US_MIN, HoldPeriod};
 
 /// The start or the end of a period of holding.
@@ -93,7 +94,7 @@ impl World {
         let Some(mut held) = self.held.take() else {
             return;
         };
-        held.waiting.sort_unstable_by_key(|(event, _)| event.seq);
+        sort_by_key(&mut held.waiting, |(event, _)| event.seq);
         for (event, remaining_us) in held.waiting {
             if let Some(at_us) = self.resume_event(event, self.now_us + remaining_us) {
                 self.queue.restore(Event { at_us, ..event });

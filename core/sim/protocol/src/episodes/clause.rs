@@ -1,6 +1,7 @@
 //! Clauses, and the writer that makes sentences of them.
 
 use super::wording::{join_with_and, short_list};
+use lightcone_base::sort::sort_by_key;
 use lightcone_trace::RecordId;
 
 /// A sentence has at most this many verbs.
@@ -206,7 +207,7 @@ impl<'a> Draft<'a> {
         if is_alike {
             self.subjects.extend(&next.subjects);
             // P2 comes before P10.
-            self.subjects.sort_by_key(|name| (name.len(), *name));
+            sort_by_key(&mut self.subjects, |name| (name.len(), *name));
             self.record = next.record;
         }
         is_alike

@@ -1,5 +1,6 @@
 //! Follows a run's faults from its records.
 
+use lightcone_base::sort::sort_by_key;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, NodeId, Record, RecordKind};
 use std::collections::BTreeSet;
@@ -50,7 +51,7 @@ impl FaultState {
             .filter(|node| !groups.iter().any(|group| group.contains(node)));
         let mut sides: Vec<Vec<NodeId>> = groups.iter().cloned().chain([rest.collect()]).collect();
         sides.retain(|side| !side.is_empty());
-        sides.sort_by_key(Vec::len);
+        sort_by_key(&mut sides, Vec::len);
         sides
     }
 

@@ -2,6 +2,7 @@
 
 use super::Clause;
 use lightcone_base::format::{pluralize, with_thousands};
+use lightcone_base::sort::sort_by_key;
 use lightcone_trace::{DropReason, Record, RecordId, Trace, drop_reason};
 
 /// A longer list names only its first entries.
@@ -30,7 +31,7 @@ impl Wording {
 
     /// Clauses that are each told at their record. Those of one record keep their order.
     pub fn of(heading: impl Into<String>, mut clauses: Vec<Clause>) -> Wording {
-        clauses.sort_by_key(|clause| clause.record);
+        sort_by_key(&mut clauses, |clause| clause.record);
         Wording {
             heading: heading.into(),
             text: text_of(&clauses),

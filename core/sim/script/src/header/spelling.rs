@@ -42,14 +42,14 @@ pub(crate) fn choice_key(params: &[Param], word: &Word) -> Option<&'static str> 
 pub(crate) fn labs_called(labs: Labs, typed: &str) -> Vec<String> {
     let mut titles = Vec::new();
     for lab in labs.all() {
-        let spec = lab.spec();
+        let summary = lab.summary();
         let Some(language) = lab.language() else {
-            titles.push((spec.id.to_string(), spec.title));
+            titles.push((summary.id.to_string(), summary.title));
             continue;
         };
         for example in language.examples {
             let title = example.source.split([':', '\n']).next().unwrap_or_default();
-            titles.push((format!("{}/{}", spec.id, example.id), title));
+            titles.push((format!("{}/{}", summary.id, example.id), title));
         }
     }
     let (wanted, mut found) = (terms(typed), Vec::new());

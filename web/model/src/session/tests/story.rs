@@ -1,7 +1,7 @@
 //! Steps, their editor, and what plays after an action.
 
 use crate::command::{Command, SessionCommand};
-use crate::faults::{FaultOption, crash_options, partition_options, recovery_options};
+use crate::faults::{FaultOption, crash_options, partition_options};
 use crate::session::{Session, StepEdit};
 use lightcone_labs as labs;
 use lightcone_labs::BUILT_IN;
@@ -179,11 +179,11 @@ fn a_users_own_steps_stay_and_later_actions_add_theirs() {
         labs::parse(&session.scenario().to_json()).expect("a saved scenario"),
     );
     assert_eq!(texts(&reopened), texts(&session));
-    let offered: Vec<String> = recovery_options(&session)
+    let offered: Vec<String> = crash_options(&session)
         .into_iter()
         .map(|option| option.label)
         .collect();
-    assert_eq!(offered, ["Restart S1"]);
+    assert_eq!(offered[..2], ["Restart S1", "Crash leader"]);
 }
 
 #[test]
@@ -204,7 +204,7 @@ fn a_minority_has_the_leader_and_a_client() {
 fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
     let mut session = open_at_end("total-order", "intro");
     let hash = session.run().hash();
-    assert!(session.has_nothing_left_to_send());
+    assert!(session.is_finished_example());
     session.replay_with_network(
         LinkChange {
             loss_ppm: Some(500_000),
@@ -220,7 +220,7 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
         ),
         (0.0, true, 2)
     );
-    assert!(!session.has_nothing_left_to_send());
+    assert!(!session.is_finished_example());
     play_to_end(&mut session);
     let trace = session.run().trace();
     assert!(

@@ -5,7 +5,7 @@ use crate::ui::controls::{ControlProps, event_value, select_option};
 use crate::ui::forms::field::SettingInput;
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::{InputError, JsonValue, millis_text, quote};
-use lightcone_labs::BUILT_IN;
+
 use lightcone_model::branches::{BranchCommand, CompareTarget, compare_settings};
 use lightcone_model::command::Command;
 use lightcone_scenario::Scenario;
@@ -159,9 +159,16 @@ fn render_value_rows(
         <>
             <div class="row">
                 <span>{ "This run" }</span>
-                <b>{ compare_settings::format_value(BUILT_IN, param, &current_value) }</b>
+                <b>{ compare_settings::format_value(scenario.lab.spec(), param, &current_value) }</b>
             </div>
-            <SettingInput key={*field} {param} {value} {on_change} label="Other run" />
+            <SettingInput
+                key={*field}
+                lab={scenario.lab.spec()}
+                {param}
+                {value}
+                {on_change}
+                label="Other run"
+            />
         </>
     }
 }
@@ -172,7 +179,6 @@ fn compare_commands(
 ) -> Result<Vec<Command>, InputError> {
     if let CompareTarget::Setting(field, json) = target
         && compare_settings::describe_differences(
-            BUILT_IN,
             scenario,
             &scenario.with_setup_field(field, json)?,
         )

@@ -7,6 +7,7 @@ use crate::protocol::Message;
 use crate::protocol::note::{DeliveryState, MoveReason};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::millis_text;
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::{
     EpisodeId, EpisodeLog, Wording, agree, count_in_words, join_with_and,
 };
@@ -209,7 +210,7 @@ impl QueueNarrator {
             if owners.is_empty() && log.faults().status(ownership.latest) != Status::Crashed {
                 owners.push(ownership.latest);
             }
-            owners.sort_unstable();
+            sort_by_key(&mut owners, Clone::clone);
             queues_by_owners.entry(owners).or_default().push(queue);
         }
         if queues_by_owners.len() > OWNERS_LISTED_MAX && cx.ctx.setup.positions.is_none() {

@@ -6,6 +6,7 @@ use crate::presentation::labels::{self, id_text};
 use crate::protocol::clients::consumer;
 use crate::protocol::{Ctx, Id, MessagePhase, Queue, StoredMessage, as_broker, as_consumer};
 use lightcone_base::format::format_ms;
+use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::display::{mark_if, names_or_dash};
 use lightcone_lab_common::labels::{join_names, quoted, shorten};
 use lightcone_protocol::ProcessView;
@@ -129,7 +130,7 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
         return None;
     }
     // Unacknowledged messages, oldest first; then acknowledged ones, newest first.
-    shown.sort_by_key(|item| match item.phase {
+    sort_by_key(&mut shown, |item| match item.phase {
         MessagePhase::Acked => (true, u64::MAX - item.born_us, item.id),
         _ => (false, item.born_us, item.id),
     });

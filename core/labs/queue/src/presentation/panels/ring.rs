@@ -5,6 +5,7 @@ use super::{live_count_on_disk, merged_messages, newest_membership};
 use crate::protocol::members::Rings;
 use crate::protocol::positions::QUEUES_MAX;
 use crate::protocol::{Ctx, MemberStatus, MembershipTable, MessagePhase, Queue, Ring, as_broker};
+use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel};
 use lightcone_lab_common::labels::shorten;
 use lightcone_protocol::ProcessView;
@@ -427,7 +428,7 @@ pub(super) fn positions_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -
     let positions = ctx.setup.positions.as_ref()?;
     let initial_ring = ctx.setup.initial_ring();
     let mut queues = Vec::from_iter(queue_names(ctx, processes));
-    queues.sort_by_key(|queue| positions.of_queue(queue));
+    sort_by_key(&mut queues, |queue| positions.of_queue(queue));
     let row = |queue: &Rc<str>| {
         let (initial, owners) = (
             initial_ring.owner(initial_ring.position(queue)),

@@ -1,0 +1,198 @@
+//! Live playback: the run grows until the user pauses.
+//!
+//! Wall time only decides where the scenario ends and when its actions happen, so a live run is an
+//! ordinary scenario. Nothing is simulated in advance.
+
+use super::Session;
+use super::live_speed::{
+    LiveSpeed, has_drawn_message_in_transit, mean_delay_us, running_timeouts_us,
+};
+use crate::lane_actions::generated_request;
+use lightcone_diagram::{Axis, DetailLevel};
+use lightcone_engine::story::Story;
+use lightcone_spec::TIME_US_MAX;
+use lightcone_trace::RecordId;
+
+/// A live run pauses where its steps would end.
+pub const LIVE_RECORDS_MAX: u32 = Story::RECORDS_MAX;
+/// Stands for "as fast as possible", which would never return.
+const PACE_MAX: f64 = 100.0;
+/// Up to this pace, the user wants to see each message leave.
+const WATCHING_PACE_MAX: f64 = 2.0;
+/// Time goes on for this many message delays after the last event, so that the next action has an
+/// instant of its own.
+const REST_DELAYS: u64 = 1;
+/// Seconds between generated requests: if the last one has played out, and at most.
+const REQUEST_INTERVAL_S: f64 = 3.0;
+const REQUEST_INTERVAL_S_MAX: f64 = 8.0;
+
+#[derive(Clone, Default)]
+pub(super) struct LiveState {
+    /// Whether the run has been live. It then keeps its timeline, so that pausing moves nothing.
+    pub has_started: bool,
+    /// Whether the user began to hold messages while it was live.
+    pub is_held: bool,
+    /// While "Keep sending requests" is on: the seconds since it sent the last one.
+    since_request_s: Option<f64>,
+}
+
+impl Session {
+    /// Whether the run has ended, and time could pass.
+    pub fn can_keep_running(&self) -> bool {
+        let has_ended = self.playback.view_us() >= self.end_us()
+            && self.run.position() == self.run.trace().len();
+        // A violation stops a live run just before its last records.
+        let is_interrupted = self.live.has_started && self.is_at_end();
+        let is_directed = self.is_holding() || self.is_drawing() || self.overview.has_guide();
+        (has_ended || is_interrupted) && !self.playback.is_playing() && !is_directed
+    }
+
+    /// Plays what is left of the run, and then goes on until the user pauses.
+    pub(crate) fn keep_running(&mut self) {
+        if self.playback.is_live() || self.is_holding() {
+            return;
+        }
+        self.push_undo_step("keep running".into());
+        if self.detail.level() == DetailLevel::Overview {
+            self.detail.choose_level(Some(DetailLevel::Automatic));
+        }
+        if !self.live.has_started && self.comparison.is_none() {
+            self.viewport.set_axis(Axis::Story);
+        }
+        if !self.run.scenario().effective_steps().is_empty() {
+            self.add_automatic_steps_from(self.end_us() as u64);
+        }
+        self.resume_live();
+    }
+
+    /// Goes on after an action, which may have paused to go back in time.
+    pub(crate) fn resume_live(&mut self) {
+        self.live.is_held = self.is_holding();
+        if !self.live.is_held {
+            self.live.has_started = true;
+            self.drawing = false;
+            self.viewport.follow_cursor();
+            self.play_story();
+            self.playback.go_live();
+        }
+    }
+
+    /// Whether the run is live, or will be again once messages are no longer held.
+    pub(crate) fn stays_live(&self) -> bool {
+        self.playback.is_live() || (self.live.is_held && self.is_holding())
+    }
+
+    /// Whether playback is live, and has passed all that was planned.
+    pub fn is_growing(&self) -> bool {
+        self.playback.is_live() && self.playback.now_us() >= self.run.scenario().until_us
+    }
+
+    /// While the run grows: its latest record that is more than a heartbeat.
+    pub(crate) fn live_news(&self) -> Option<RecordId> {
+        if self.is_growing() {
+            self.index.last_in_foreground(self.run.position())
+        } else {
+            None
+        }
+    }
+
+    pub fn sends_requests(&self) -> bool {
+        self.live.since_request_s.is_some()
+    }
+
+    pub(super) fn set_sending_requests(&mut self, is_on: bool) {
+        self.live.since_request_s = is_on.then_some(REQUEST_INTERVAL_S);
+        if is_on {
+            self.keep_running();
+        }
+    }
+
+    pub(crate) fn is_at_live_limit(&self) -> bool {
+        self.run.position() >= LIVE_RECORDS_MAX || self.playback.now_us() >= TIME_US_MAX
+    }
+
+    /// Whether a live run stands still until the user acts.
+    pub fn awaits_action(&self) -> bool {
+        self.is_growing()
+            && !self.sends_requests()
+            && self
+                .rest_us()
+                .is_some_and(|us| self.playback.now_us() >= us)
+            && !self.viewport.is_gliding()
+    }
+
+    /// The time at which the clock stops, if nothing is pending.
+    fn rest_us(&self) -> Option<u64> {
+        if !self.frame.in_flight.is_empty() || running_timeouts_us(&self.frame).next().is_some() {
+            return None;
+        }
+        // An undelivered message counts as pending even if its sender is down and cannot resend it.
+        let is_idle = !self.run.has_pending_events() || self.run.fork().next_us().is_none();
+        is_idle.then(|| self.run.trace().last_us() + REST_DELAYS * mean_delay_us(&self.run))
+    }
+
+    /// The time to play to after `seconds` of real time, if what comes next is not known.
+    pub(super) fn next_live_target_us(&mut self, seconds: f64) -> f64 {
+        let now_us = self.playback.view_us();
+        let pace = self.playback.pace().min(PACE_MAX);
+        let speed = LiveSpeed::at(&self.run, &self.index, &self.frame, now_us);
+        let limit_us = self.rest_us().unwrap_or(u64::MAX).min(TIME_US_MAX) as f64;
+        let target_us = (now_us + seconds * pace * speed.us_per_s)
+            .min(limit_us)
+            .max(now_us);
+        if !speed.is_hurrying || pace > WATCHING_PACE_MAX {
+            return target_us;
+        }
+        // At this speed, one frame could cover the whole way of the next message.
+        let has_event = !self.run.seek_time(target_us as u64, 1);
+        if has_event {
+            now_us.max(self.run.now_us() as f64)
+        } else {
+            target_us
+        }
+    }
+
+    /// Makes the time that has passed part of the scenario.
+    pub(super) fn grow(&mut self, seconds: f64) {
+        self.run.extend(self.playback.now_us());
+        if self.is_at_live_limit() {
+            self.playback.pause();
+        }
+        if self.playback.is_playing() {
+            self.send_request_if_due(seconds * self.playback.pace().min(PACE_MAX));
+        }
+        self.update_framing();
+        self.viewport.glide(seconds);
+    }
+
+    /// The request is an ordinary action, but not one to undo.
+    fn send_request_if_due(&mut self, seconds: f64) {
+        let is_busy = if self.lab().script_profile().has_sequential_requests {
+            self.run.has_pending_events()
+        } else {
+            has_drawn_message_in_transit(&self.run, &self.index, &self.frame)
+        };
+        let Some(waited_s) = &mut self.live.since_request_s else {
+            return;
+        };
+        *waited_s += seconds;
+        let interval_s = if is_busy {
+            REQUEST_INTERVAL_S_MAX
+        } else {
+            REQUEST_INTERVAL_S
+        };
+        if *waited_s < interval_s {
+            return;
+        }
+        *waited_s = 0.0;
+        if let Some(request) = generated_request(self) {
+            let now_us = self.playback.now_us();
+            self.forget_future();
+            self.run.apply_action(request, now_us);
+            self.run.seek_time(now_us, u32::MAX);
+            self.after_action();
+            self.on_cursor_moved();
+            self.stop_at_violation();
+        }
+    }
+}

@@ -1,0 +1,458 @@
+//! A run that keeps running, its timeline, and the buttons at its lanes.
+
+use crate::helpers::{action_count, assert_contains, branch_names, fields, records, shown_ms};
+use crate::tab::Tab;
+use lightcone_base::random::{Purpose, random_u64};
+use lightcone_core::labs::{BUILT_IN, LABS};
+use lightcone_diagram::{Axis, Orientation};
+use lightcone_model::command::{Command, MenuTarget, SessionCommand, ViewCommand};
+use lightcone_model::faults::partition_options;
+use lightcone_model::lane_actions::lane_actions;
+use lightcone_model::requests::Subjects;
+use lightcone_model::script::ScriptCommand;
+use lightcone_model::session::LIVE_RECORDS_MAX;
+use lightcone_model::share_link::{Link, LinkTarget};
+use lightcone_spec::LinkChange;
+use lightcone_trace::NodeId;
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// The scenario of a lab's card, kept running from its end.
+fn live(lab: &str) -> Tab {
+    let introduction = BUILT_IN.find(lab).unwrap().spec().introduction().unwrap();
+    let mut tab = Tab::at_end(lab, introduction.id);
+    tab.press(" ");
+    assert!(is_live(&tab), "{lab}");
+    tab
+}
+
+fn is_live(tab: &Tab) -> bool {
+    tab.session().playback.is_live()
+}
+
+fn set_pace(tab: &mut Tab, pace: f64) {
+    tab.run(SessionCommand::SetPace(pace).into());
+}
+
+fn buttons(tab: &Tab) -> Vec<(String, Command)> {
+    let s = tab.session();
+    let all = (0..s.run().names().len()).flat_map(|node| lane_actions(&s, node as NodeId));
+    all.map(|action| (action.description, action.command))
+        .collect()
+}
+
+/// Waits for a lane's button, and clicks it.
+#[track_caller]
+fn click(tab: &mut Tab, name: &str) {
+    let find = |tab: &Tab| buttons(tab).into_iter().find(|(other, _)| other == name);
+    tab.wait_until(|tab| find(tab).is_some());
+    tab.run(find(tab).unwrap().1);
+}
+
+/// Runs the link's scenario to its end, as the command line does.
+fn hash_of_link(link: &str) -> u64 {
+    let (_, fragment) = link.split_once('#').unwrap();
+    let LinkTarget::Run(json) = Link::parse(BUILT_IN, fragment).target else {
+        panic!("{link} has no scenario");
+    };
+    lightcone_engine::run(BUILT_IN.parse(&json).unwrap()).hash()
+}
+
+fn mark_positions(tab: &Tab) -> BTreeMap<u32, f32> {
+    let scene = tab.scene();
+    let s = tab.session();
+    let ends = scene.arrows.iter().filter_map(|arrow| arrow.end);
+    ends.filter(|&id| !s.index().is_bookkeeping(s.run().trace(), id))
+        .filter_map(|id| Some((id, scene.position_of(id)?.0)))
+        .collect()
+}
+
+/// All that the page says about the run at the cursor.
+fn words(tab: &Tab) -> String {
+    let s = tab.session();
+    let steps = s.listed_steps().map(|step| s.step_text(step));
+    let headings = s.diagram_view(1_000.0, 400.0).headings.into_iter();
+    Vec::from_iter(
+        steps
+            .chain(headings.map(|heading| heading.text))
+            .chain([s.subtitle()]),
+    )
+    .join(" | ")
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn twenty_actions_keep_every_lab_live_and_its_link_gives_the_same_hash() {
+    for lab in LABS.iter().map(|lab| lab.spec().id) {
+        let mut tab = live(lab);
+        set_pace(&mut tab, 4.0);
+        let before = action_count(&tab);
+        for turn in 0..20 {
+            let mut offered = buttons(&tab);
+            let restart = offered
+                .iter()
+                .position(|(name, _)| name.starts_with("Restart"));
+            let (name, command) = offered.swap_remove(restart.unwrap_or(turn * 5 % offered.len()));
+            tab.run(command);
+            tab.wait_ms(750.0);
+            assert!(is_live(&tab), "{lab}: {name}: {}", tab.notice());
+            assert!(tab.session().has_timeline(), "{lab}");
+            assert!(
+                (0.0..=1.1).contains(&tab.session().cursor_fraction()),
+                "{lab}"
+            );
+        }
+        assert_eq!(action_count(&tab), before + 20, "{lab}");
+        assert_eq!(branch_names(&tab).len(), 1, "{lab}");
+        // A pause writes all steps again.
+        let starts = |tab: &Tab| {
+            Vec::from_iter(tab.session().story.steps().iter().map(|step| step.event.id))
+        };
+        let (live_starts, live_subtitle) = (starts(&tab), tab.session().subtitle());
+        tab.press(" ");
+        assert_eq!(starts(&tab), live_starts, "{lab}");
+        assert_eq!(tab.session().subtitle(), live_subtitle);
+        let link = tab.share();
+        assert_eq!(hash_of_link(&link), tab.hash(), "{lab}");
+        assert_eq!(Tab::open(&link).hash(), tab.hash(), "{lab}");
+    }
+}
+
+#[test]
+fn what_is_drawn_only_scrolls() {
+    let mut tab = live("raft-lock");
+    let mut compared = 0;
+    for name in [
+        "Acquire at client_A",
+        "Crash S1",
+        "Acquire at client_B",
+        "Restart S1",
+    ] {
+        let mut before = mark_positions(&tab);
+        click(&mut tab, name);
+        for _ in 0..16 {
+            tab.wait_ms(250.0);
+            let after = mark_positions(&tab);
+            let shifts =
+                Vec::from_iter(after.iter().filter_map(|(id, x)| Some(x - before.get(id)?)));
+            assert!(
+                shifts
+                    .iter()
+                    .all(|shift| *shift < 0.5 && (shift - shifts[0]).abs() < 0.5),
+                "{name}: {shifts:?}"
+            );
+            compared += shifts.len();
+            before = after;
+        }
+    }
+    assert!(compared > 100, "{compared}");
+}
+
+#[test]
+fn idle_time_shows_the_latest_heartbeats_and_keeps_the_election_in_view() {
+    let mut tab = live("raft-lock");
+    set_pace(&mut tab, 100.0);
+    tab.wait_until(|tab| shown_ms(tab) > 20_000.0);
+    let s = tab.session();
+    let sent_ms = Vec::from_iter(
+        tab.scene()
+            .arrows
+            .iter()
+            .map(|arrow| s.run().trace().record(arrow.origin).at_us as f64 / 1e3),
+    );
+    let election = sent_ms.iter().filter(|ms| **ms < 214.0).count();
+    let latest = sent_ms
+        .iter()
+        .filter(|ms| **ms > shown_ms(&tab) - 100.0)
+        .count();
+    assert!(election >= 8 && latest >= 4, "{sent_ms:?}");
+    assert_eq!(election + latest, sent_ms.len());
+}
+
+#[test]
+fn time_waits_for_menus_and_a_hidden_tab() {
+    let mut tab = live("raft-lock");
+    let switches: [fn(&mut Tab, bool); 3] = [
+        |tab, is_on| tab.browser.device.borrow_mut().has_open_menu = is_on,
+        |tab, is_on| tab.browser.device.borrow_mut().is_tab_hidden = is_on,
+        |tab, is_on| {
+            tab.run(if is_on {
+                Command::open_menu(MenuTarget::Node(0), (0, 0))
+            } else {
+                Command::Menu(None)
+            })
+        },
+    ];
+    for switch in switches {
+        switch(&mut tab, true);
+        let before = shown_ms(&tab);
+        tab.wait_ms(2_000.0);
+        assert_eq!(shown_ms(&tab), before);
+        switch(&mut tab, false);
+        tab.wait_until(|tab| shown_ms(tab) > before);
+    }
+}
+
+#[test]
+fn time_waits_while_nothing_is_pending() {
+    let mut tab = live("vector-clocks");
+    for _ in 0..2 {
+        let received = records(&tab, "receive").len();
+        click(&mut tab, "Send at P1");
+        tab.wait_until(|tab| tab.session().awaits_action());
+        assert_eq!(records(&tab, "receive").len(), received + 1);
+        let before = shown_ms(&tab);
+        tab.wait_ms(2_000.0);
+        assert_eq!(shown_ms(&tab), before);
+    }
+}
+
+#[test]
+fn time_waits_if_nobody_can_resend_a_lost_message() {
+    let mut tab = live("total-order");
+    for name in ["Crash P2", "Crash P3", "Multicast at P1", "Crash P1"] {
+        click(&mut tab, name);
+    }
+    tab.wait_until(|tab| tab.session().awaits_action());
+    assert!(shown_ms(&tab) < 300.0);
+}
+
+#[test]
+fn nothing_names_the_winner_before_the_votes_arrive() {
+    for mut tab in [live("raft-lock"), Tab::at_end("raft-lock", "intro-clients")] {
+        click(&mut tab, "Crash S1");
+        let has_winner = |tab: &Tab| {
+            fields(tab, "state", "label")
+                .iter()
+                .any(|label| label.to_string().contains("leader in term 2"))
+        };
+        tab.wait_until(|tab| {
+            let said = words(tab);
+            let names_winner = said.contains("wins term 2") || said.contains("leads in term 2");
+            assert_eq!(names_winner, has_winner(tab), "{said}");
+            names_winner
+        });
+    }
+}
+
+#[test]
+fn a_slider_applies_from_now_and_offers_a_replay() {
+    let mut tab = live("raft-lock");
+    tab.wait_ms(1_000.0);
+    tab.press(" ");
+    let before = shown_ms(&tab);
+    let change = LinkChange {
+        loss_ppm: Some(100_000),
+        ..LinkChange::default()
+    };
+    tab.run(Command::SetNetwork(change, "loss 10%".into()));
+    assert!(shown_ms(&tab) >= before);
+    assert_eq!(records(&tab, "network").len(), 1);
+    tab.click_notice_button("Replay from the start");
+    assert!(shown_ms(&tab) < before);
+    assert_eq!(tab.session().scenario().network.loss_ppm, 100_000);
+    assert_eq!(action_count(&tab), 0);
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn a_link_starts_every_lab_and_a_program_live_with_requests() {
+    let labs = LABS
+        .iter()
+        .map(|lab| format!("{}&scenario=intro", lab.spec().id));
+    for lab in labs.chain(["program/abd".into()]) {
+        let mut tab = Tab::open(&format!("?embed=diagram#lab={lab}&live=requests&pace=10"));
+        let before = action_count(&tab);
+        tab.wait_until(|tab| action_count(tab) >= before + 5);
+        assert!(is_live(&tab), "{lab}");
+        assert_eq!(records(&tab, "refused").len(), 0, "{lab}");
+    }
+    assert_contains(
+        Tab::open("#lab=mesi&live=yes").notice(),
+        "must be 0, 1 or requests",
+    );
+}
+
+#[test]
+fn a_script_gets_the_actions_of_a_live_run() {
+    let mut tab = Tab::open("");
+    tab.paste("lab raft-lock\n# Mine\nclient_A acquire a\n");
+    tab.run(SessionCommand::KeepRunning.into());
+    tab.wait_ms(1_000.0);
+    click(&mut tab, "Release at client_A");
+    tab.wait_ms(1_000.0);
+    assert!(is_live(&tab));
+    tab.press(" ");
+    let text = tab.session().script_text();
+    assert_contains(&text, "# Mine\nclient_A acquire a\nat ");
+    let compiled = lightcone_script::compile(BUILT_IN, &text, None).unwrap();
+    assert_eq!(lightcone_engine::run(compiled.scenario).hash(), tab.hash());
+}
+
+#[test]
+fn a_run_is_live_again_after_holding_messages() {
+    let mut tab = live("raft-lock");
+    tab.wait_ms(1_000.0);
+    for holds in [true, false] {
+        tab.run(ScriptCommand::Hold(holds).into());
+        assert_eq!(is_live(&tab), !holds);
+    }
+    tab.wait_until(|tab| tab.session().is_growing());
+}
+
+#[test]
+fn an_action_in_the_past_makes_a_branch_that_stays_live() {
+    let mut tab = live("raft-lock");
+    click(&mut tab, "Acquire at client_A");
+    tab.wait_until(|tab| shown_ms(tab) > 320.0);
+    tab.run(SessionCommand::Seek(218_000.0).into());
+    click(&mut tab, "Crash S1");
+    tab.wait_until(|tab| tab.session().subtitle().contains("leads in term"));
+    assert!(is_live(&tab));
+    assert_eq!(branch_names(&tab).len(), 2);
+    tab.press(" ");
+    assert_eq!(hash_of_link(&tab.share()), tab.hash());
+}
+
+#[test]
+fn a_violation_stops_a_live_run() {
+    let spec = BUILT_IN.find("mesi").unwrap().spec();
+    let setup = json!({"broken": [spec.switches[0].name]});
+    let mut tab = Tab::with_scenario(
+        &json!({"format": "lightcone/1", "lab": "mesi", "setup": setup, "until_ms": 10}),
+    );
+    set_pace(&mut tab, 10.0);
+    tab.run(SessionCommand::SendRequests(true).into());
+    tab.wait_until_paused();
+    assert_contains(tab.notice(), "is violated");
+    let stopped_ms = shown_ms(&tab);
+    tab.press(" ");
+    tab.wait_until(|tab| shown_ms(tab) > stopped_ms);
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn a_live_run_pauses_at_its_limit_and_says_so() {
+    let mut tab = live("raft-lock");
+    set_pace(&mut tab, f64::INFINITY);
+    tab.wait_until_paused();
+    assert!(tab.session().run().position() >= LIVE_RECORDS_MAX);
+    assert_contains(tab.notice(), "limited to 200,000 events");
+}
+
+#[test]
+fn whole_run_gives_the_overview_and_keep_running_returns() {
+    let mut tab = live("raft-lock");
+    click(&mut tab, "Acquire at client_A");
+    click(&mut tab, "Acquire at client_B");
+    tab.wait_until(|tab| tab.session().subtitle().contains("waits for"));
+    tab.run(ViewCommand::ToggleOverview.into());
+    assert!(tab.session().viewport.is_overview());
+    tab.press(" ");
+    assert!(is_live(&tab) && tab.session().has_timeline());
+}
+
+#[test]
+fn quick_clicks_in_mesi_happen_in_their_order() {
+    for mut tab in [live("mesi"), Tab::at_end("mesi", "intro")] {
+        let before = records(&tab, "reply").len();
+        for name in [
+            "Write at C2",
+            "Read at C1",
+            "Read at C2",
+            "Write at C3",
+            "Read at C1",
+        ] {
+            click(&mut tab, name);
+            assert!(records(&tab, "request").len() <= records(&tab, "reply").len() + 1);
+        }
+        tab.wait_until(|tab| records(tab, "reply").len() == before + 5);
+        assert_eq!(
+            fields(&tab, "reply", "node")[before..],
+            ["C2", "C1", "C2", "C3", "C1"]
+        );
+    }
+}
+
+#[test]
+fn requests_offer_the_runs_own_subjects_and_a_new_one() {
+    for (lab, known, unused) in [
+        ("causal-kv", &["x", "y"][..], "z"),
+        ("queue", &["drinks"], "drinks2"),
+        ("raft-lock", &["a"], "b"),
+        ("zk-lock", &["/lock"], "/lock2"),
+        ("mesi", &["x"], "y"),
+    ] {
+        let subjects = Subjects::of(&Tab::at_start(lab, "intro").session().scenario()).unwrap();
+        assert_eq!(subjects.known, known);
+        assert_eq!(subjects.unused, unused);
+    }
+}
+
+#[test]
+fn split_in_half_divides_the_servers_and_the_clients() {
+    let tab = Tab::with_scenario(&json!({"format": "lightcone/1", "lab": "raft-lock"}));
+    let options = partition_options(&tab.session());
+    let half = options
+        .iter()
+        .find(|option| option.label == "Split in half");
+    assert_eq!(half.unwrap().note, "S1, S2, S3, client_A, client_B");
+}
+
+/// Whatever a user might do next, chosen by some random bits.
+fn do_anything(tab: &mut Tab, bits: u64) {
+    let pick = (bits >> 8) as usize;
+    let earlier_us = tab.session().end_us() * (pick % 100) as f64 / 100.0;
+    let keys = [
+        " ",
+        ",",
+        ".",
+        "r",
+        "0",
+        "f",
+        "+",
+        "n",
+        "End",
+        "PageUp",
+        "PageDown",
+        "Control+z",
+        "b",
+        "Escape",
+    ];
+    let command = match bits % 16 {
+        0..5 => {
+            let mut offered = buttons(tab);
+            offered.swap_remove(pick % offered.len()).1
+        }
+        5..8 => SessionCommand::KeepRunning.into(),
+        8 => SessionCommand::Seek(earlier_us).into(),
+        9 => SessionCommand::SendRequests(pick.is_multiple_of(2)).into(),
+        10 => SessionCommand::SetAxis([Axis::Story, Axis::Story, Axis::Time][pick % 3]).into(),
+        11 => ViewCommand::SetOrientation([Orientation::Right, Orientation::Down][pick % 2]).into(),
+        _ => return tab.press(keys[pick % keys.len()]),
+    };
+    tab.run(command);
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn any_mix_of_commands_leaves_a_run_that_replays() {
+    for (seed, lab) in (0..24).zip(LABS.iter().cycle()) {
+        let mut tab = live(lab.spec().id);
+        set_pace(&mut tab, 4.0);
+        for turn in 0..50 {
+            do_anything(&mut tab, random_u64(seed, Purpose::Workload, 0, 0, turn));
+            tab.wait_ms(250.0);
+            assert!(!words(&tab).is_empty(), "seed {seed}, turn {turn}");
+            let (from, to) = tab.session().viewport.window();
+            assert!(shown_ms(&tab) < 600_000.0, "seed {seed}, turn {turn}");
+            assert!(from < to, "seed {seed}, turn {turn}");
+        }
+        tab.go_to_end();
+        assert_eq!(
+            lightcone_engine::run(tab.session().scenario()).hash(),
+            tab.hash(),
+            "seed {seed}"
+        );
+    }
+}
