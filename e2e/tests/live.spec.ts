@@ -1,7 +1,7 @@
 // A run that keeps running, with the buttons at its lanes.
 import { run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
-import { frames, hash, save, shownMs, start, text, toEnd } from '../helpers.ts';
+import { frames, hash, shownMs, start, toEnd } from '../helpers.ts';
 import { button, choose, openMenu, region } from '../screen.ts';
 
 const CARD = '#lab=raft-lock&scenario=intro-clients';
@@ -31,7 +31,7 @@ test('a live run goes on through clicks, waits for a menu, and has the same hash
 
   await button(page, 'Pause').click();
   await expect(button(page, 'Keep running')).toBeVisible();
-  const printed = run(cli, ['run', '-'], await text(await save(page)));
+  const printed = run(cli, ['run', '-'], JSON.stringify(await page.evaluate(() => window.lightcone.scenario())));
   expect(JSON.parse(printed)).toMatchObject({ trace_hash: await hash(page) });
 });
 

@@ -56,6 +56,7 @@ mod screens;
 mod script;
 mod script_profiles;
 mod sim;
+mod sort;
 mod spec;
 mod summary;
 mod switches;
