@@ -6,6 +6,7 @@
 
 use super::Run;
 use super::play_out::{PlayOut, PlayedOut, longest_setting_us, longest_wait_us};
+use crate::sim::World;
 use crate::sim::hold::HoldChange;
 use crate::sim::settle::SettleState;
 use lightcone_base::format::with_thousands;
@@ -25,10 +26,19 @@ pub struct ScenarioBuilder {
     scenario: Scenario,
     /// `None` until it is needed, and after a change to its past.
     run: Option<Run>,
+    /// Set while the run stands at the end of a lookahead.
+    kept_lookahead: Option<KeptLookahead>,
     has_checks: bool,
     longest_wait_us: u64,
     /// Whether an action has changed a link, a message or a timer, which a lab cannot see.
     has_changed_timing: bool,
+}
+
+/// A lookahead that ends at routine is usually over before the next action, and then need not be
+/// simulated again.
+struct KeptLookahead {
+    start: World,
+    until_us: u64,
 }
 
 impl ScenarioBuilder {
@@ -39,6 +49,7 @@ impl ScenarioBuilder {
             longest_wait_us: longest_setting_us(&scenario),
             scenario,
             run: None,
+            kept_lookahead: None,
             has_changed_timing: scenario_changes_timing,
             has_checks,
         }
@@ -58,6 +69,10 @@ impl ScenarioBuilder {
     pub fn push(&mut self, planned: PlannedAction) {
         self.longest_wait_us = self.longest_wait_us.max(longest_wait_us(&planned.act));
         self.has_changed_timing |= changes_timing(&planned);
+        match planned.when {
+            ActionTime::At(at_us) => self.undo_lookahead_beyond(at_us),
+            ActionTime::After(_) => self.undo_lookahead(),
+        }
         self.run
             .take_if(|run| matches!(planned.when, ActionTime::After(id) if id < run.position()));
         if let Some(run) = &mut self.run {
@@ -74,6 +89,7 @@ impl ScenarioBuilder {
         if starts == self.is_holding() {
             return;
         }
+        self.undo_lookahead();
         let periods = self.scenario.setup.hold_periods_mut();
         match periods.last_mut() {
             Some(open) if !starts => open.until_us = Some(at_us),
@@ -136,7 +152,8 @@ impl ScenarioBuilder {
         }
         // Going back is cheaper than a fork, which copies the last block of every log.
         let start = run.head.clone();
-        let end = if start.settling.is_in_progress() {
+        let is_settling = start.settling.is_in_progress();
+        let end = if is_settling {
             PlayedOut {
                 at_us: settled_us(run).max(from_us),
                 ..PlayedOut::default()
@@ -144,14 +161,34 @@ impl ScenarioBuilder {
         } else {
             play_out.end(run, from_us)
         };
-        start.truncate_store(&mut run.store);
-        run.head = start;
-        run.cursor_world = None;
-        run.interruption = None;
+        match run.sought {
+            Some((_, until_us)) if play_out.routine_delay_us.is_some() && !is_settling => {
+                self.kept_lookahead = Some(KeptLookahead { start, until_us });
+            }
+            _ => go_back(run, start),
+        }
         Ok(end)
     }
 
+    fn undo_lookahead(&mut self) {
+        if let Some(lookahead) = self.kept_lookahead.take()
+            && let Some(run) = &mut self.run
+        {
+            go_back(run, lookahead.start);
+        }
+    }
+
+    fn undo_lookahead_beyond(&mut self, at_us: u64) {
+        if let Some(lookahead) = &self.kept_lookahead
+            && lookahead.until_us > at_us
+        {
+            self.undo_lookahead();
+        }
+    }
+
     fn advance_to(&mut self, at_us: u64) -> Result<&mut Run, String> {
+        self.undo_lookahead_beyond(at_us);
+        self.kept_lookahead = None;
         let run = self.run.get_or_insert_with(|| {
             let scenario = self.scenario.clone();
             let mut run = if self.has_checks {
@@ -184,6 +221,13 @@ impl ScenarioBuilder {
             },
         )
     }
+}
+
+fn go_back(run: &mut Run, start: World) {
+    start.truncate_store(&mut run.store);
+    run.head = start;
+    run.cursor_world = None;
+    run.interruption = None;
 }
 
 /// Simulates until liveness is checked. Returns 0 if the run does not get there.

@@ -27,11 +27,13 @@ const CERTAIN_PPM: u32 = 1_000_000;
 const RECORDS_MAX: u32 = 40_000;
 const PROGRAM_RECORDS_MAX: u32 = 3_000;
 
+/// A record's process and kind. Labels are slow to write, so this is compared first.
+type Origin = (NodeId, &'static str);
+
 /// What equal events have in common. Their numbers may differ, as the terms of failed elections do.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Signature {
-    node: NodeId,
-    kind: &'static str,
+    origin: Origin,
     label: String,
 }
 
@@ -75,6 +77,11 @@ struct Lookahead<'a> {
     routine_kinds: Vec<&'static str>,
     /// The timers that have expired with an effect, and so may be retries.
     expired_timers: BTreeSet<&'static str>,
+    /// The records since the start that are not in the background.
+    foreground: Vec<RecordId>,
+    /// Those of them that are not in `occurrences` yet. Most never need a label if the lab says
+    /// when only routine remains.
+    unlabelled: Vec<RecordId>,
     occurrences: BTreeMap<Signature, Vec<RecordId>>,
     /// The time without news that ends the lookahead, which is also how far the recent past goes
     /// back.
@@ -120,9 +127,12 @@ impl Run {
 }
 
 impl PlayOut {
-    /// Leaves the run at some later time, and without its bands, which are only drawn.
+    /// Leaves the run at some later time.
     pub(super) fn end(self, run: &mut Run, from_us: u64) -> PlayedOut {
-        run.head.has_bands = false;
+        // Bands are only drawn. But a lookahead that ends at routine may become part of the run.
+        if self.routine_delay_us.is_none() {
+            run.head.has_bands = false;
+        }
         if !(1..CERTAIN_PPM).contains(&run.cursor().network.default_settings().loss_ppm) {
             return self.look_ahead(run, from_us);
         }
@@ -190,6 +200,8 @@ impl PlayOut {
             expired_timers: BTreeSet::new(),
             quiet_us: self.quiet_time_us(run, &BTreeSet::new()),
             run,
+            foreground: Vec::new(),
+            unlabelled: Vec::new(),
             occurrences: BTreeMap::new(),
             last_news_us: from_us,
             last_request_or_reply_us: from_us,
@@ -250,16 +262,20 @@ impl Lookahead<'_> {
         let mut rounds = 0;
         loop {
             let horizon_us = self.last_news_us + self.quiet_us;
-            let routine_from_us = self.advance_to_routine(horizon_us);
-            if routine_from_us.is_none() && !self.advance(horizon_us) {
+            if let Some(routine_from_us) = self.advance_to_routine(horizon_us) {
+                self.lengthen_quiet_time();
+                self.label_what_may_repeat(routine_from_us);
+                return (routine_from_us, false);
+            }
+
+            let is_complete = self.advance(horizon_us);
+            for id in std::mem::take(&mut self.unlabelled) {
+                self.add_occurrence(id);
+            }
+            if !is_complete {
                 return (self.last_news_us.midpoint(self.run.now_us()), true);
             }
-            self.quiet_us = self
-                .quiet_us
-                .max(self.settings.quiet_time_us(self.run, &self.expired_timers));
-            if let Some(us) = routine_from_us {
-                return (us, false);
-            }
+            self.lengthen_quiet_time();
 
             rounds += 1;
             let is_quiet = self.last_news_us + self.quiet_us <= horizon_us;
@@ -273,6 +289,11 @@ impl Lookahead<'_> {
         }
     }
 
+    fn lengthen_quiet_time(&mut self) {
+        let needed_us = self.settings.quiet_time_us(self.run, &self.expired_timers);
+        self.quiet_us = self.quiet_us.max(needed_us);
+    }
+
     /// Returns false if the budget ends first.
     fn advance(&mut self, until_us: u64) -> bool {
         let next = self.run.position();
@@ -283,7 +304,9 @@ impl Lookahead<'_> {
         let is_complete = self
             .settings
             .seek(self.run, until_us, end.saturating_sub(next));
-        (next..self.run.position()).for_each(|id| self.add(id));
+        for id in next..self.run.position() {
+            self.add(id);
+        }
         is_complete
     }
 
@@ -373,38 +396,59 @@ impl Lookahead<'_> {
         }
     }
 
-    /// `None` for a record in the background.
-    fn signature(&self, id: RecordId) -> Option<Signature> {
+    fn origin(&self, id: RecordId) -> Origin {
         let record = self.run.trace().record(id);
-        let label = || {
-            self.run
-                .store
-                .describe(record)
-                .label
-                .replace(|c: char| c.is_ascii_digit(), "")
-        };
-        (!self.is_background(id)).then(|| Signature {
-            node: record.node,
-            kind: record.kind.name(),
-            label: label(),
-        })
+        (record.node, record.kind.name())
+    }
+
+    fn signature(&self, id: RecordId) -> Signature {
+        let mut label = self.run.store.describe(self.run.trace().record(id)).label;
+        label.retain(|c| !c.is_ascii_digit());
+        Signature {
+            origin: self.origin(id),
+            label,
+        }
     }
 
     fn add(&mut self, id: RecordId) {
-        let Some(signature) = self.signature(id) else {
+        if self.is_background(id) {
             return;
-        };
-        let record = self.run.trace().record(id);
-        let is_request_or_reply = matches!(record.kind, RecordKind::Request | RecordKind::Reply);
-        if is_request_or_reply {
-            self.last_request_or_reply_us = self.last_request_or_reply_us.max(record.at_us);
         }
-        self.expired_timers.extend(self.run.timer_of(record));
-        let ids = self.occurrences.entry(signature).or_default();
-        if ids.is_empty() || is_request_or_reply {
+        let record = self.run.trace().record(id);
+        if matches!(record.kind, RecordKind::Request | RecordKind::Reply) {
+            self.last_request_or_reply_us = self.last_request_or_reply_us.max(record.at_us);
             self.last_news_us = self.last_news_us.max(record.at_us);
         }
+        self.expired_timers.extend(self.run.timer_of(record));
+        self.foreground.push(id);
+        self.unlabelled.push(id);
+    }
+
+    fn add_occurrence(&mut self, id: RecordId) {
+        let at_us = self.at_us(id);
+        let ids = self.occurrences.entry(self.signature(id)).or_default();
+        if ids.is_empty() {
+            self.last_news_us = self.last_news_us.max(at_us);
+        }
         ids.push(id);
+    }
+
+    /// Labels only the records that could equal one from `routine_from_us` on.
+    fn label_what_may_repeat(&mut self, routine_from_us: u64) {
+        let mut endless_origins = BTreeSet::new();
+        for &id in self.foreground.iter().rev() {
+            if self.at_us(id) < routine_from_us {
+                break;
+            }
+            endless_origins.insert(self.origin(id));
+        }
+        for id in std::mem::take(&mut self.unlabelled) {
+            if endless_origins.contains(&self.origin(id)) {
+                self.add_occurrence(id);
+            } else {
+                self.unlabelled.push(id);
+            }
+        }
     }
 
     /// A delayed message comes first, because it may be the cause of the timeouts.
@@ -412,7 +456,7 @@ impl Lookahead<'_> {
         let trace = self.run.trace();
         let usual_delay = self.run.cursor().network.default_settings().delay;
         let mut latest_timeout = None;
-        for id in self.occurrences.values().flatten() {
+        for id in &self.foreground {
             let record = trace.record(*id);
             if record.at_us > end_us {
                 continue;
@@ -448,13 +492,10 @@ impl Lookahead<'_> {
         while !open.is_empty()
             && let Some(id) = recent.next_back()
         {
-            // Labels are slow to write, so the rest of the signature is compared first.
-            let origin = (trace.record(id).node, trace.record(id).kind.name());
-            if open
-                .binary_search_by_key(&origin, |other| (other.node, other.kind))
-                .is_ok()
-                && let Some(signature) = self.signature(id)
-                && let Ok(index) = open.binary_search(&&signature)
+            let same_origin = open.binary_search_by_key(&self.origin(id), |other| other.origin);
+            if same_origin.is_ok()
+                && !self.is_background(id)
+                && let Ok(index) = open.binary_search(&&self.signature(id))
             {
                 let count = counts.entry(open[index]).or_default();
                 *count += 1;
@@ -467,7 +508,8 @@ impl Lookahead<'_> {
 
     /// Of each set of equal events, the last one that is worth waiting for.
     fn last_awaited(&self, endless_from_us: u64) -> Vec<RecordId> {
-        let mut awaited = Vec::new();
+        // What has no label does not repeat for ever.
+        let mut awaited = Vec::from_iter(self.unlabelled.last().copied());
         let mut past_counts = BTreeMap::new();
         for (signature, future) in &self.occurrences {
             let last = future[future.len() - 1];
@@ -481,7 +523,8 @@ impl Lookahead<'_> {
         for (signature, past_count) in past_counts {
             let future = &self.occurrences[signature];
             // Each retry starts with a timeout. Its messages may go to a different process each time.
-            let is_retry = signature.kind == RecordKind::Timeout.name();
+            let (_, kind) = signature.origin;
+            let is_retry = kind == RecordKind::Timeout.name();
             if is_retry && past_count < RETRIES {
                 awaited.extend(future.get(RETRIES - 1).or(future.last()));
             } else if past_count == 0 {
