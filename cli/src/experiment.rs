@@ -3,7 +3,7 @@
 use crate::terminal::{Context, Failure, escape_controls, show_progress, show_progress_bar, warn};
 use crate::threads;
 use lightcone_export::table::{TableFormat, TextTable};
-use lightcone_script::experiment::{Experiment, Results};
+use lightcone_script::experiment::{Experiment, Results, Runner};
 use serde_json::{Map, Value, json};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -15,10 +15,11 @@ pub(crate) fn run_all(experiment: &Experiment) -> Result<Results, Failure> {
     let count = experiment.run_count();
     let outcomes = vec![OnceLock::new(); count];
     threads.broadcast(|_| {
+        let mut runner = Runner::new(experiment.clone());
         let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
         for number in numbers.take_while(|number| *number < count) {
             show_progress_bar(number, count, &format!("{number} of {count} runs"));
-            outcomes[number].get_or_init(|| experiment.run(number));
+            outcomes[number].get_or_init(|| runner.run(number));
         }
     });
     show_progress("");

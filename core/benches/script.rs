@@ -9,7 +9,7 @@
 
 use lightcone_core::labs::{BUILT_IN, find};
 use lightcone_core::script::compile;
-use lightcone_core::script::experiment::Experiment;
+use lightcone_core::script::experiment::{Experiment, Runner};
 use std::time::Instant;
 
 /// Each lab with two commands that are repeated.
@@ -37,10 +37,12 @@ fn compile_seconds(lab: &str, pair: &str, line_count: usize) -> f64 {
 fn time_experiment(runs_max: usize) {
     let text = find("raft-lock").unwrap().script_profile().experiments[0];
     let experiment = Experiment::parse(BUILT_IN, text, None).unwrap();
-    let [mut whole, mut simulating] = [0.0; 2];
+    let mut runner = Runner::new(experiment.clone());
+    let mut whole = 0.0;
+    let mut simulating = 0.0;
     for number in 0..experiment.run_count().min(runs_max) {
         let script = experiment.script_of(number);
-        timed(&mut whole, || experiment.run(number));
+        timed(&mut whole, || runner.run(number));
         let compiled = compile(&script, None).unwrap();
         timed(&mut simulating, || {
             lightcone_core::engine::run(compiled.scenario)

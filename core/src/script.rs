@@ -31,6 +31,6 @@ pub mod edit {
 pub mod experiment {
     pub use lightcone_script::experiment::{
         ChartKind, Distribution, Edit, Experiment, Factor, Level, LogAxes, Outcome, Quantity,
-        Results, examples, is_experiment,
+        Results, Runner, examples, is_experiment,
     };
 }

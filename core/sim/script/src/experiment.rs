@@ -13,6 +13,7 @@ mod results;
 mod values;
 
 pub use edit::{Edit, examples};
+pub use outcome::Runner;
 pub use program::{attach_program, detach_program};
 pub use results::{ChartKind, Distribution, Factor, Level, LogAxes, Outcome, Quantity, Results};
 

@@ -4,7 +4,9 @@ use super::{run_experiment, value};
 use lightcone_core::base::random::Rng;
 use lightcone_core::engine::measure::Measurements;
 use lightcone_core::engine::{self, ScenarioBuilder};
+use lightcone_core::labs::BUILT_IN;
 use lightcone_core::script::compile;
+use lightcone_core::script::experiment::{Experiment, Runner};
 use lightcone_core::trace::{ActionTime, PlannedAction};
 
 /// A lab, an operation and two processes. Vector clocks have no answers.
@@ -89,6 +91,29 @@ fn outcomes_add_up_and_rates_depend_only_on_the_load() {
     assert!(finished > 60, "{finished}");
 }
 
+/// The number of records, the last of them, and the number of band changes.
+fn last_events(run: &engine::Run) -> (u32, String, usize) {
+    let trace = run.trace();
+    let last = trace.record(trace.len() - 1);
+    (trace.len(), format!("{last:?}"), trace.bands.len())
+}
+
+#[test]
+fn a_runner_gives_each_run_its_own_seed_and_values() {
+    // More groups than a runner keeps scripts for.
+    let text = "lab vector-clocks\nset network.delay=1..50\nvary n 1..70\nrepeat 2\n\
+                measure send receive\nwait 0..9\nP1 send P2\nwait $n\n";
+    let experiment = Experiment::parse(BUILT_IN, text, None).unwrap();
+    let mut runner = Runner::new(experiment.clone());
+    let mut outcomes = Vec::new();
+    for number in 0..experiment.run_count() {
+        let outcome = runner.run(number);
+        assert_eq!(outcome, experiment.run(number), "run {number}");
+        outcomes.push(outcome);
+    }
+    assert_ne!(outcomes[..64], outcomes[70..134], "the seed matters");
+}
+
 /// A line starts when the one before has played out, so equal times give equal hashes.
 #[test]
 #[ignore = "long: cargo xtask test runs it"]
@@ -141,6 +166,10 @@ fn stopping_at_routine_gives_the_times_of_the_long_lookahead() {
         for _ in 0..10 {
             let mut reference = engine::Run::new(builder.scenario().clone());
             reference.seek_time(now_us, u32::MAX);
+            // The builder keeps a lookahead that ends before the next line.
+            let built = builder.run_at(now_us).unwrap();
+            assert_eq!(last_events(built), last_events(&reference), "{script}");
+
             let end_us = builder.played_out_us(now_us).unwrap();
             assert_eq!(end_us, reference.played_out_us(now_us), "{script}");
 

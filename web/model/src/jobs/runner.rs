@@ -13,7 +13,7 @@ use lightcone_engine::{Run, ViolationReport};
 use lightcone_export::ExportFormat;
 use lightcone_grading::{InputError, TestRunner};
 use lightcone_scenario::{Labs, Scenario};
-use lightcone_script::experiment::Experiment;
+use lightcone_script::experiment::{self, Experiment};
 
 const RECORDS_PER_STEP: u32 = 2_000;
 
@@ -47,7 +47,7 @@ enum JobState {
     CheckingHistory(Box<MultiLevelCheck>),
     Testing(Box<TestRunner>),
     /// With the number of the next run.
-    Measuring(Box<Experiment>, usize),
+    Measuring(Box<experiment::Runner>, usize),
     Failed(String),
     Done,
 }
@@ -122,9 +122,9 @@ impl JobRunner {
                     (JobState::Done, WorkerMessage::Tested(report))
                 }
             }
-            JobState::Measuring(experiment, next) if next < experiment.run_count() => {
-                let message = WorkerMessage::Measured(next, experiment.run(next));
-                (JobState::Measuring(experiment, next + 1), message)
+            JobState::Measuring(mut runner, next) if next < runner.experiment().run_count() => {
+                let message = WorkerMessage::Measured(next, runner.run(next));
+                (JobState::Measuring(runner, next + 1), message)
             }
             JobState::Measuring(..) => (JobState::Done, WorkerMessage::Finished),
             JobState::Failed(error) => (JobState::Done, WorkerMessage::Error(error)),
@@ -139,7 +139,9 @@ fn initial_state(labs: Labs, job: Job) -> JobState {
     match job {
         Job::Experiment(job) => {
             match Experiment::parse(labs, &job.text, labs.parse(&job.base).ok().as_ref()) {
-                Ok(experiment) => JobState::Measuring(Box::new(experiment), job.first_run),
+                Ok(parsed) => {
+                    JobState::Measuring(Box::new(experiment::Runner::new(parsed)), job.first_run)
+                }
                 Err(error) => JobState::Failed(error.to_string()),
             }
         }

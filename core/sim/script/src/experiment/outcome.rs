@@ -8,11 +8,57 @@ use lightcone_base::format::with_thousands;
 use lightcone_base::json::millis_text;
 use lightcone_engine::measure::{Measure, Measurements};
 use lightcone_engine::{NOT_SETTLED, Run};
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 /// A few seconds and a few hundred megabytes for each run.
 const RECORDS_MAX: u32 = 2_000_000;
 /// How far a program that never comes to rest is followed.
 const PROGRAM_RECORDS_MAX: u32 = 100_000;
+/// A parsed script holds a loaded program, so those of further groups are parsed for each run.
+const KEPT_SCRIPTS_MAX: usize = 64;
+
+/// Simulates the runs of an experiment on one thread. The runs of a group differ only in their
+/// seed, so it parses their script once.
+#[non_exhaustive]
+pub struct Runner {
+    experiment: Experiment,
+    /// By group.
+    scripts: BTreeMap<usize, Script>,
+}
+
+impl Runner {
+    pub fn new(experiment: Experiment) -> Runner {
+        Runner {
+            experiment,
+            scripts: BTreeMap::new(),
+        }
+    }
+
+    pub fn experiment(&self) -> &Experiment {
+        &self.experiment
+    }
+
+    /// Gives the same as [`Experiment::run`].
+    pub fn run(&mut self, number: usize) -> Outcome {
+        let compiled = self.compile(number);
+        self.experiment.measure(compiled)
+    }
+
+    fn compile(&mut self, run: usize) -> Result<CompiledScript> {
+        let experiment = &self.experiment;
+        let group = run % experiment.group_count();
+        if group >= KEPT_SCRIPTS_MAX {
+            return experiment.compile(run);
+        }
+        let script = match self.scripts.entry(group) {
+            Entry::Occupied(kept) => kept.into_mut(),
+            Entry::Vacant(slot) => slot.insert(experiment.parse_run(run)?),
+        };
+        script.scenario.seed = experiment.seed(run);
+        schedule_to_completion(script, experiment.lookahead_records_max())
+    }
+}
 
 impl Experiment {
     fn lookahead_records_max(&self) -> u32 {
@@ -22,9 +68,12 @@ impl Experiment {
         }
     }
 
+    fn parse_run(&self, run: usize) -> Result<Script> {
+        Script::parse(self.labs, &self.script(run), Some(&self.base))
+    }
+
     fn compile(&self, run: usize) -> Result<CompiledScript> {
-        let script = Script::parse(self.labs, &self.script(run), Some(&self.base))?;
-        schedule_to_completion(&script, self.lookahead_records_max())
+        schedule_to_completion(&self.parse_run(run)?, self.lookahead_records_max())
     }
 
     /// Like [`Experiment::script_of`], with an `until` line if the script alone would end elsewhere.
@@ -44,9 +93,13 @@ impl Experiment {
         text
     }
 
-    /// Simulates and measures one run.
+    /// Simulates and measures one run. A [`Runner`] is faster for many.
     pub fn run(&self, number: usize) -> Outcome {
-        let compiled = match self.compile(number) {
+        self.measure(self.compile(number))
+    }
+
+    fn measure(&self, compiled: Result<CompiledScript>) -> Outcome {
+        let compiled = match compiled {
             Ok(compiled) => compiled,
             Err(error) => return failure(&format!("in line {}, {}", error.line, error.message)),
         };
