@@ -30,9 +30,7 @@ use lightcone_protocol::{
 };
 use lightcone_scenario::Scenario;
 use lightcone_spec::RuleKind;
-use lightcone_trace::{
-    Action, ActionTime, NodeId, PlannedAction, RecordId, RecordKind, Trace, Violation,
-};
+use lightcone_trace::{Action, ActionTime, NodeId, PlannedAction, RecordId, RecordKind, Trace};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -211,6 +209,9 @@ impl Run {
             self.cursor_world = None;
             return;
         }
+
+        // States cannot run backwards, so replay from the nearest earlier one. That is the cursor
+        // itself during playback, and otherwise a snapshot.
         let usable = |w: &&World| {
             w.record_count < position || (w.record_count == position && !w.unrecorded_progress)
         };
@@ -246,6 +247,7 @@ impl Run {
             self.sought = sought;
             return complete;
         }
+
         self.seek(position);
         self.sought = sought;
         // If that time was discarded, the cursor is already past it.
@@ -296,10 +298,12 @@ impl Run {
         let at_us = at_us.max(self.now_us());
         self.applied_action_count += 1;
         let when = self.choose_action_time(at_us);
+
         // Records after the cursor must be recomputed with the action.
         self.discard_future();
         let planned = PlannedAction { when, act: action };
         let position = self.head.record_count;
+
         // Future actions with a time stay planned. Actions anchored to future records are dropped,
         // because the record ids will change. An action in the middle of a step also replaces those
         // anchored to the record at the cursor.
@@ -312,9 +316,11 @@ impl Run {
         self.scenario
             .acts
             .retain(|a| !matches!(a.when, ActionTime::After(id) if id >= first_stale_anchor));
+
         self.scenario.acts.push(planned.clone());
         let index = self.plan.push(&planned);
         self.scenario.until_us = self.scenario.until_us.max(at_us);
+
         if let ActionTime::After(_) = when {
             self.snapshots.retain(|s| s.record_count < position);
             if !self.head.try_insert_action(index) {
@@ -471,29 +477,28 @@ impl Run {
 
     /// Rules broken before the cursor.
     pub fn violations(&self) -> Vec<ViolationReport> {
-        let report = |id: RecordId| {
-            let record = self.store.trace.record(id);
-            assert!(
-                record.kind == RecordKind::Violation,
-                "a violation points at its record"
-            );
-            let violation = self
-                .store
-                .violation(record)
-                .expect("a violation record has details");
-            let Violation { rule, events, .. } = violation;
-            ViolationReport {
-                id,
-                rule,
-                explain: self.explain_violation(violation),
-                events: events.clone(),
-            }
-        };
-        self.cursor()
-            .violations
-            .iter()
-            .map(|violated| report(violated.record))
+        let violated = self.cursor().violations.iter();
+        violated
+            .map(|rule| self.violation_report(rule.record))
             .collect()
+    }
+
+    fn violation_report(&self, id: RecordId) -> ViolationReport {
+        let record = self.store.trace.record(id);
+        assert!(
+            record.kind == RecordKind::Violation,
+            "a violation points at its record"
+        );
+        let violation = self
+            .store
+            .violation(record)
+            .expect("a violation record has details");
+        ViolationReport {
+            id,
+            rule: violation.rule,
+            explain: self.explain_violation(violation),
+            events: violation.events.clone(),
+        }
     }
 
     /// The rules that were not violated before the cursor, but were not checked either. All others
@@ -506,30 +511,29 @@ impl Run {
             .interruption
             .as_ref()
             .is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
-        let unviolated = machine.spec().rules.iter().filter(|rule| {
-            world
-                .violations
-                .iter()
-                .all(|violated| violated.rule != rule.name)
-        });
-        let unchecked = unviolated.filter_map(|rule| {
+        let has_settled = matches!(world.settling, SettleState::Done { .. });
+
+        let mut unchecked = Vec::new();
+        for rule in machine.spec().rules {
+            let mut violations = world.violations.iter();
+            if violations.any(|violated| violated.rule == rule.name) {
+                continue;
+            }
             let reason = if is_stopped {
                 "the run did not finish"
             } else if let Some(skipped) = skipped.iter().find(|skipped| skipped.rule == rule.name) {
                 &skipped.reason
-            } else if rule.sort == RuleKind::Liveness
-                && !matches!(world.settling, SettleState::Done { .. })
-            {
+            } else if rule.sort == RuleKind::Liveness && !has_settled {
                 NOT_SETTLED
             } else {
-                return None;
+                continue;
             };
-            Some(UncheckedRule {
+            unchecked.push(UncheckedRule {
                 rule: rule.name,
                 reason: reason.into(),
-            })
-        });
-        unchecked.collect()
+            });
+        }
+        unchecked
     }
 
     /// The assumptions that were broken before the cursor, in that order. After one, rules that
@@ -581,6 +585,7 @@ impl Run {
             if !progressed {
                 return false;
             }
+
             if self.head.record_count >= due {
                 self.snapshots.push(self.head.clone());
                 if self.snapshots.len() > SNAPSHOTS_MAX {
@@ -609,6 +614,7 @@ impl Run {
         let is_incomplete = raised
             .as_ref()
             .is_some_and(|raised| raised.kind != InterruptionKind::Yielded);
+
         // A seek that ends before the next event says nothing about that event.
         if progressed
             || self
@@ -618,6 +624,8 @@ impl Run {
         {
             self.interruption = raised;
         }
+
+        // The abandoned call may have left the state half changed, so rebuild it by a replay.
         if is_incomplete {
             let start = self
                 .snapshots

@@ -365,31 +365,37 @@ impl World {
 
     /// Whether a message, a timer, a retransmission or an action is still to come.
     pub(crate) fn has_pending_events(&self, plan: &ActionPlan) -> bool {
-        if self.held.is_some() && self.hold_changes_done == plan.hold_changes.len() {
-            return self.timed_actions_done < plan.timed.len()
-                || self.in_flight().any(|flight| self.is_released(flight));
+        let has_actions = self.timed_actions_done < plan.timed.len();
+        let holds_for_ever =
+            self.held.is_some() && self.hold_changes_done == plan.hold_changes.len();
+        if holds_for_ever {
+            return has_actions || self.in_flight().any(|flight| self.is_released(flight));
         }
-        let mut running = self
+
+        // A paused process's timer does nothing until an action resumes it.
+        let has_timers = self
             .processes
             .iter()
-            .filter(|process| process.status == Status::Up);
-        running.any(|process| process.armed_timers().next().is_some())
+            .any(|process| process.status == Status::Up && process.armed_timers().next().is_some());
+        let has_requests = self
+            .workloads
+            .iter()
+            .any(|active| active.issued_count < active.workload.count);
+        has_actions
+            || has_timers
+            || has_requests
             || self
                 .in_flight()
                 .any(|flight| flight.kind == FlightKind::Message)
             || self.has_undelivered_frames()
-            || self
-                .workloads
-                .iter()
-                .any(|active| active.issued_count < active.workload.count)
-            || self.timed_actions_done < plan.timed.len()
     }
 
     /// Empties a plan that has been carried out. Earlier states cannot be replayed afterwards.
     pub(crate) fn clear_finished_plan(&mut self, plan: &mut ActionPlan) {
-        let is_finished = (self.timed_actions_done, self.hold_changes_done)
-            == (plan.timed.len(), plan.hold_changes.len())
-            && plan.anchored.range(self.record_count..).next().is_none()
+        let has_anchored_actions = plan.anchored.range(self.record_count..).next().is_some();
+        let is_finished = self.timed_actions_done == plan.timed.len()
+            && self.hold_changes_done == plan.hold_changes.len()
+            && !has_anchored_actions
             && !self.is_mid_step();
         if is_finished {
             *plan = ActionPlan::default();
@@ -427,6 +433,8 @@ impl World {
         if before >= RECORDS_MAX {
             return false;
         }
+
+        // Much work leaves no record, such as arming a timer or skipping a cancelled one.
         while self.record_count == before {
             if !self.advance_once(shared, limit_us) {
                 return false;
@@ -434,6 +442,7 @@ impl World {
             self.unrecorded_progress = true;
         }
         self.unrecorded_progress = false;
+
         self.run_checks(shared, before);
         true
     }
@@ -462,7 +471,12 @@ impl World {
         true
     }
 
+    /// Does the most urgent piece of work. Returns false if there is none up to `limit_us`.
+    ///
+    /// The order of the cases decides every tie, so changing it changes the released traces.
     fn advance_once(&mut self, shared: &mut RunShared<'_>, limit_us: u64) -> bool {
+        // Time cannot pass while the current instant has work left. A step applies one effect at a
+        // time, so that an action such as a crash can come between two of them.
         if let Some(step) = self.pending_jobs.take_front_step() {
             self.apply_next_effect(shared, step);
             return true;
@@ -471,6 +485,8 @@ impl World {
             self.run_job(shared, job);
             return true;
         }
+
+        // All processes boot before the first action, even one at time 0.
         if usize::from(self.booted_count) < self.processes.len() {
             let node = self.booted_count;
             self.booted_count += 1;
@@ -478,42 +494,48 @@ impl World {
             self.report_crashed_nodes(shared, node);
             return true;
         }
-        let action = shared.plan.timed.get(self.timed_actions_done).copied();
+
+        // Held messages and timers must leave the queue before its next time is read.
         if self.held.is_some() {
             self.hold_new_events();
         }
         let event_us = self.queue.next_us();
+        let action = shared.plan.timed.get(self.timed_actions_done).copied();
+
+        // Only the time of the next event shows whether a settling run has become quiet.
         if self.settling.is_in_progress()
             && self.check_liveness_if_settled(shared, event_us, limit_us)
         {
             return true;
         }
+
+        // Time moves to whatever is due first. At equal times, events come first, then a change of
+        // holding, and then actions. So an action sees all that the network did at its time.
+        let next_action_us = action.map_or(limit_us, |action| action.at_us.min(limit_us));
         if let Some(&change) = shared.plan.hold_changes.get(self.hold_changes_done)
-            && change.at_us <= action.map_or(limit_us, |action| action.at_us.min(limit_us))
+            && change.at_us <= next_action_us
             && event_us.is_none_or(|at_us| change.at_us < at_us)
         {
             self.apply_hold_change(change);
             return true;
         }
-        match (event_us, action) {
-            (Some(at_us), _)
-                if at_us <= limit_us && action.is_none_or(|action| at_us <= action.at_us) =>
-            {
-                let event = self
-                    .queue
-                    .pop()
-                    .expect("the queue has the event whose time it just gave");
-                self.handle_event(shared, event);
-                true
-            }
-            (_, Some(TimedAction { at_us, index })) if at_us <= limit_us => {
-                self.timed_actions_done += 1;
-                self.now_us = self.now_us.max(at_us);
-                self.run_job(shared, Job::Action(index));
-                true
-            }
-            _ => false,
+        if event_us.is_some_and(|at_us| at_us <= next_action_us) {
+            let event = self
+                .queue
+                .pop()
+                .expect("the queue has the event whose time it just gave");
+            self.handle_event(shared, event);
+            return true;
         }
+        if let Some(TimedAction { at_us, index }) = action
+            && at_us <= limit_us
+        {
+            self.timed_actions_done += 1;
+            self.now_us = self.now_us.max(at_us);
+            self.run_job(shared, Job::Action(index));
+            return true;
+        }
+        false
     }
 
     fn run_job(&mut self, shared: &mut RunShared<'_>, job: Job) {
@@ -528,6 +550,8 @@ impl World {
         }
     }
 
+    /// A heap cannot remove an entry, so a cancelled or rescheduled event stays in the queue. Its
+    /// sequence number then differs from its slot's, and it is skipped without moving the time.
     #[inline]
     fn handle_event(&mut self, shared: &mut RunShared<'_>, event: Event) {
         match event.kind {
@@ -551,15 +575,12 @@ impl World {
                 if is_armed && event_seq == event.seq {
                     self.now_us = event.at_us;
                     self.end_activity(shared, armed_us, true);
-                    self.handle_or_queue_input(
-                        shared,
-                        node,
-                        ProcessInput::Timeout {
-                            timer,
-                            event_seq,
-                            forced: false,
-                        },
-                    );
+                    let input = ProcessInput::Timeout {
+                        timer,
+                        event_seq,
+                        forced: false,
+                    };
+                    self.handle_or_queue_input(shared, node, input);
                 }
             }
             EventKind::Workload(index) => {
@@ -576,6 +597,9 @@ impl World {
     fn finish_flight(&mut self, shared: &mut RunShared<'_>, slot: u32, flight: Flight) {
         self.flights[slot as usize].event_seq = 0;
         self.free_flight_slots.push(slot);
+
+        // Random loss was drawn at the send. Partitions and crashes count at the arrival, so they
+        // also catch messages that were already in transit.
         let reason = if flight.lost {
             Some(DropReason::Loss)
         } else if !self
@@ -591,6 +615,7 @@ impl World {
         if let Some(reason) = reason {
             return self.record_loss(shared, &flight, reason);
         }
+
         let Flight {
             message,
             copy,
@@ -715,6 +740,7 @@ impl World {
             }
             armed.is_armed = false;
         }
+
         if self.settling.is_in_progress() && shared.store.machine.is_progress(timer) {
             self.settling.mark_progress(self.now_us);
         }
@@ -736,14 +762,12 @@ impl World {
         action: Arc<Action>,
         request: &DynRequest,
     ) {
-        let StepOutcome { note, left } = self.step_protocol(
-            shared,
-            node,
-            DynInput::Request {
-                id: self.record_count,
-                request,
-            },
-        );
+        // The request is the next record, and the protocol needs its id to reply.
+        let input = DynInput::Request {
+            id: self.record_count,
+            request,
+        };
+        let StepOutcome { note, left } = self.step_protocol(shared, node, input);
         let detail = self.store_detail(shared, Detail::Request(action, note));
         let record = Record {
             node,
@@ -790,6 +814,8 @@ impl World {
                 .store
                 .machine
                 .boot(&mut *self.protocol_state, node, self.now_us);
+
+        // All processes share the first stamp, which is all zeros, until they receive something.
         if self.stamp_count == 0 {
             self.push_stamp(shared, 0);
         }
@@ -809,6 +835,7 @@ impl World {
             .anchored
             .range(before..self.record_count)
             .flat_map(|(_, actions)| actions);
+        // Pushing to the front reverses them again.
         for index in due_actions.rev() {
             self.pending_jobs.push_front(Job::Action(*index));
         }

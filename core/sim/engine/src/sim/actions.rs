@@ -27,13 +27,7 @@ impl World {
                 self.record_action(shared, RecordKind::Partition, action);
                 Ok(())
             }
-            Action::Heal if !self.network.heal() => {
-                Err("the network is not partitioned".to_string())
-            }
-            Action::Heal => {
-                self.record_action(shared, RecordKind::Heal, action);
-                Ok(())
-            }
+            Action::Heal => self.heal(shared, action),
             Action::Link { from, to, .. } if from == to => {
                 Err("the link from a process to itself cannot be changed".to_string())
             }
@@ -65,21 +59,34 @@ impl World {
             }
             Action::Workload(workload) => {
                 self.record_action(shared, RecordKind::Act, action);
-                self.workloads.push(ActiveWorkload {
-                    workload: workload.clone(),
-                    issued_count: 0,
-                });
-                let index = self.workloads.len() as u32 - 1;
-                self.queue.push(
-                    self.now_us + workload.gap_us(self.seed, index, 0),
-                    EventKind::Workload(index),
-                );
+                self.start_workload(workload);
                 Ok(())
             }
         };
+
+        // An impossible action is part of the run, so that a scenario stays valid after an edit.
         if let Err(reason) = result {
             self.record_refusal(shared, Arc::clone(action), reason);
         }
+    }
+
+    fn heal(&mut self, shared: &mut RunShared<'_>, action: &Arc<Action>) -> Result<(), String> {
+        let was_partitioned = self.network.heal();
+        if !was_partitioned {
+            return Err("the network is not partitioned".to_string());
+        }
+        self.record_action(shared, RecordKind::Heal, action);
+        Ok(())
+    }
+
+    fn start_workload(&mut self, workload: &Workload) {
+        let index = self.workloads.len() as u32;
+        self.workloads.push(ActiveWorkload {
+            workload: workload.clone(),
+            issued_count: 0,
+        });
+        let first_us = self.now_us + workload.gap_us(self.seed, index, 0);
+        self.queue.push(first_us, EventKind::Workload(index));
     }
 
     fn record_refusal(&mut self, shared: &mut RunShared<'_>, action: Arc<Action>, reason: String) {
@@ -348,7 +355,8 @@ impl World {
                     return Err("there are too many copies of this message".into());
                 };
                 self.record_action(shared, RecordKind::Act, action);
-                let (from, to) = (usize::from(flight.from), usize::from(flight.to));
+                let from = usize::from(flight.from);
+                let to = usize::from(flight.to);
                 let at_us = self.network.send_copy(self.seed, from, to, self.now_us);
                 let sent_us = self.now_us;
                 self.put_in_flight(Flight {

@@ -31,15 +31,14 @@ impl World {
             EffectKind::Disarm(timer) => self.disarm_timer(node, timer),
             EffectKind::Record(RecordKind::Crash) => {
                 let detail = self.store_note(shared, note);
-                return self.apply_crash(
-                    shared,
-                    Record {
-                        node,
-                        cause,
-                        detail,
-                        ..self.blank_record(RecordKind::Crash)
-                    },
-                );
+                let record = Record {
+                    node,
+                    cause,
+                    detail,
+                    ..self.blank_record(RecordKind::Crash)
+                };
+                // The rest of the step is lost with the process.
+                return self.apply_crash(shared, record);
             }
             EffectKind::Record(kind) => self.record_effect(shared, node, cause, kind, note),
             EffectKind::Reply(request) => {
@@ -93,6 +92,7 @@ impl World {
             self.transmit_message(shared, node, to);
             left = next.left;
         }
+
         let detail = self.store_note(shared, note);
         let count = u16::try_from(self.message_count - message)
             .expect("a step sends fewer than 65,536 messages");
@@ -115,6 +115,8 @@ impl World {
                 .send(self.seed, usize::from(from), usize::from(to), self.now_us);
         let id = self.message_count;
         self.message_count += 1;
+
+        // In a replay, the trace has the message already.
         if id as usize == shared.store.trace.messages.len() {
             let sent_us = self.now_us;
             let due_us = send_result.arrive_us;
@@ -127,6 +129,7 @@ impl World {
                 due_us,
             });
         }
+
         let reliable = !self.channels.is_empty();
         let kind = if reliable {
             FlightKind::Data
@@ -201,20 +204,10 @@ impl World {
     ) {
         assert!(min_us <= max_us, "a timer's range is not empty");
         let timers = &mut self.processes[usize::from(node)].timers;
-        let slot = timers
-            .iter()
-            .position(|t| t.timer == timer)
-            .unwrap_or_else(|| {
-                timers.push(TimerSlot {
-                    timer,
-                    event_seq: 0,
-                    armed_us: 0,
-                    due_us: 0,
-                    is_armed: false,
-                    draw_count: 0,
-                });
-                timers.len() - 1
-            });
+        let slot = find_or_add_slot(timers, timer);
+
+        // Each draw depends only on the seed, the timer and how often it was armed. So an action
+        // elsewhere in the run does not change this process's timeouts.
         timers[slot].draw_count += 1;
         let count = u64::from(timers[slot].draw_count);
         let bits = random_u64(
@@ -225,19 +218,17 @@ impl World {
             count,
         );
         let due_us = self.now_us + in_range(bits, min_us, max_us).clamp(DELAY_US_MIN, TIME_US_MAX);
+
+        // A program may ask that a message which arrives exactly at a deadline is in time.
         let kind = EventKind::Timer(node, slot as u16);
-        let is_last = shared
-            .store
-            .machine
-            .spec()
-            .program
-            .as_ref()
-            .is_some_and(|program| program.has_messages_first);
+        let program = shared.store.machine.spec().program.as_ref();
+        let is_last = program.is_some_and(|program| program.has_messages_first);
         let event_seq = if is_last {
             self.queue.push_last(due_us, kind)
         } else {
             self.queue.push(due_us, kind)
         };
+
         let now_us = self.now_us;
         let armed = &mut self.processes[usize::from(node)].timers[slot];
         *armed = TimerSlot {
@@ -258,6 +249,21 @@ impl World {
             armed.is_armed = false;
         }
     }
+}
+
+fn find_or_add_slot(timers: &mut Vec<TimerSlot>, timer: TimerId) -> usize {
+    if let Some(slot) = timers.iter().position(|slot| slot.timer == timer) {
+        return slot;
+    }
+    timers.push(TimerSlot {
+        timer,
+        event_seq: 0,
+        armed_us: 0,
+        due_us: 0,
+        is_armed: false,
+        draw_count: 0,
+    });
+    timers.len() - 1
 }
 
 /// The key for a timer's random draws: its index in the lab's table, which does not depend on the

@@ -57,20 +57,25 @@ impl SettleState {
             kind,
             RecordKind::Send | RecordKind::Receive | RecordKind::Timeout
         );
-        if let (
-            SettleState::On {
-                last_progress_us, ..
-            },
-            true,
-        ) = (self, is_progress)
-        {
-            *last_progress_us = at_us;
+        if is_progress {
+            self.mark_progress(at_us);
         }
     }
 }
 
+/// How long after the last fault an active system is checked anyway. The lab's limit,
+/// `settle_us_max`, never cuts short the time that slow links need.
+fn deadline_us(max_delay_us: u64, is_working: bool, settle_us_max: u64) -> u64 {
+    let for_slow_links_us = DEADLINE_DELAY_FACTOR * max_delay_us;
+    let mut deadline_us = DEADLINE_US.max(for_slow_links_us);
+    if is_working {
+        deadline_us *= BUSY_DEADLINE_FACTOR;
+    }
+    deadline_us.min(settle_us_max.max(for_slow_links_us))
+}
+
 impl World {
-    /// Notes the end of a message or timer that began at `began_us`. The built-in labs keep their
+    /// Notes the end of a message or timer that began at `start_us`. The built-in labs keep their
     /// released traces.
     pub(super) fn end_activity(&mut self, shared: &RunShared<'_>, start_us: u64, is_timer: bool) {
         let SettleState::On {
@@ -129,32 +134,28 @@ impl World {
         else {
             return false;
         };
-        let still_active = match event_us {
-            None => false,
-            Some(at_us) if at_us > limit_us => return false,
-            Some(at_us) => {
-                let max_delay_us = self.network.slowest_delay_us();
-                let has_recent_progress =
-                    at_us <= last_progress_us + QUIET_US.max(QUIET_DELAY_FACTOR * max_delay_us);
-                let is_working = has_recent_progress || self.has_non_periodic_timer(shared);
-                let is_quiet = !is_working
-                    && at_us > grace_end_us
-                    && !self.has_unfinished_activity(last_progress_us);
-                let deadline_us = DEADLINE_US.max(DEADLINE_DELAY_FACTOR * max_delay_us)
-                    * if is_working { BUSY_DEADLINE_FACTOR } else { 1 };
-                let deadline_us = deadline_us.min(
-                    shared
-                        .store
-                        .machine
-                        .settle_us_max()
-                        .max(DEADLINE_DELAY_FACTOR * max_delay_us),
-                );
-                if !is_quiet && at_us <= since_us + deadline_us {
-                    return false;
-                }
-                !is_quiet
+
+        // A run without a next event is quiet for ever.
+        let mut still_active = false;
+        if let Some(at_us) = event_us {
+            if at_us > limit_us {
+                return false;
             }
-        };
+            let max_delay_us = self.network.slowest_delay_us();
+            let quiet_us = QUIET_US.max(QUIET_DELAY_FACTOR * max_delay_us);
+            let is_working =
+                at_us <= last_progress_us + quiet_us || self.has_non_periodic_timer(shared);
+            still_active = is_working
+                || at_us <= grace_end_us
+                || self.has_unfinished_activity(last_progress_us);
+
+            let settle_us_max = shared.store.machine.settle_us_max();
+            let deadline_us = since_us + deadline_us(max_delay_us, is_working, settle_us_max);
+            if still_active && at_us <= deadline_us {
+                return false;
+            }
+        }
+
         self.settling = SettleState::Done {
             still_active,
             checked_us: event_us.unwrap_or(self.now_us),
