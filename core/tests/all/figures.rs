@@ -254,6 +254,10 @@ fn filters_keep_relevant_records_and_hide_unrelated_lanes() {
         RecordFilter::key(&run, "nowhere").unwrap_err(),
         "no event in this run mentions \"nowhere\""
     );
+    // These are words of the trace's format, and no keys of the store.
+    for word in ["id", "data", "key", "send"] {
+        assert!(RecordFilter::key(&run, word).is_err(), "{word}");
+    }
     let (run, _) = run_builtin_with_index("raft-lock", "first-election");
     let request_id = run
         .trace()

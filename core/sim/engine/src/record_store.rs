@@ -27,6 +27,35 @@ pub(crate) struct RecordDescription {
     pub(crate) data_json: String,
 }
 
+impl RecordDescription {
+    /// Whether the label or a value is `key`. The names of the data's own fields do not count.
+    pub(crate) fn mentions_key(&self, key: &str) -> bool {
+        let data = JsonValue::parse(&self.data_json);
+        self.label == key || data.is_ok_and(|data| has_key_in_fields(&data, key))
+    }
+}
+
+fn has_key_in_fields(value: &JsonValue<'_>, key: &str) -> bool {
+    let Ok(mut object) = value.object() else {
+        return false;
+    };
+    let names = object.keys();
+    let mut fields = names.iter().filter_map(|name| object.take(name));
+    fields.any(|field| has_key(&field, key))
+}
+
+/// Whether a value is `key`, contains it, or is a map with an entry for it.
+fn has_key(value: &JsonValue<'_>, key: &str) -> bool {
+    if value.is_string() {
+        return value.string().is_ok_and(|text| text == key);
+    }
+    if let Ok(mut map) = value.object() {
+        return map.take(key).is_some() || has_key_in_fields(value, key);
+    }
+    let items = value.list().unwrap_or_default();
+    items.iter().any(|item| has_key(item, key))
+}
+
 impl RecordStore {
     pub(crate) fn new(machine: Box<dyn DynProtocol>) -> RecordStore {
         RecordStore {
@@ -42,11 +71,12 @@ impl RecordStore {
         for id in self.trace.first()..before {
             let record = self.trace.record(id);
             match record.kind {
-                RecordKind::Request => drop(
-                    self.operation_name(id)
-                        .map(|name| self.open_requests.insert(id, name)),
-                ),
-                RecordKind::Reply => drop(self.open_requests.remove(&record.cause)),
+                RecordKind::Request if let Some(name) = self.operation_name(id) => {
+                    self.open_requests.insert(id, name);
+                }
+                RecordKind::Reply => {
+                    self.open_requests.remove(&record.cause);
+                }
                 _ => {}
             }
         }
@@ -442,14 +472,22 @@ impl RecordStore {
         o.end()
     }
 
-    fn message_json(&self, id: MessageId) -> String {
+    pub(crate) fn describe_message(&self, id: MessageId) -> RecordDescription {
         let mut data = JsonObject::new();
         let label = self.machine.describe_message(id, &mut data);
+        RecordDescription {
+            label,
+            data_json: data.end(),
+        }
+    }
+
+    fn message_json(&self, id: MessageId) -> String {
+        let RecordDescription { label, data_json } = self.describe_message(id);
         let mut o = JsonObject::new();
         o.int("id", id)
             .text("to", self.node_name(self.trace.message(id).to))
             .text("label", &label)
-            .raw("data", &data.end());
+            .raw("data", &data_json);
         o.end()
     }
 }

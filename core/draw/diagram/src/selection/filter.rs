@@ -2,6 +2,7 @@
 //! of one key.
 
 use crate::index::changes_status;
+use lightcone_base::json::quote;
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::{NO_NODE, NodeId, RecordId, RecordKind, Trace};
@@ -51,30 +52,29 @@ impl RecordFilter {
                 trace.len()
             ));
         }
-        let mut first = id;
-        while trace.record(first).kind != RecordKind::Request
-            && trace.record(first).cause_id().is_some()
-        {
-            first = trace.record(first).cause;
-        }
-        if trace.record(first).kind != RecordKind::Request {
+        let Some(request) = causing_request(trace, id) else {
             return Err(format!("event {id} is neither a request nor caused by one"));
-        }
+        };
+
+        // A cause comes before its effects, so one pass finds them all.
         let mut is_caused = vec![false; trace.len() as usize];
-        is_caused[first as usize] = true;
+        is_caused[request as usize] = true;
+        let client = trace.record(request).node;
         let mut reply = None;
-        for next in first + 1..trace.len() {
+        for next in request + 1..trace.len() {
             let record = trace.record(next);
-            is_caused[next as usize] =
-                record.cause_id().is_some() && is_caused[record.cause as usize];
-            if is_caused[next as usize]
-                && record.kind == RecordKind::Reply
-                && record.node == trace.record(first).node
-            {
+            let cause = record.cause_id();
+            if !cause.is_some_and(|cause| is_caused[cause as usize]) {
+                continue;
+            }
+            is_caused[next as usize] = true;
+            if record.kind == RecordKind::Reply && record.node == client {
                 reply = Some(next);
                 break;
             }
         }
+
+        // A reply's cause is its request, although another input may have triggered it.
         if let Some(reply) = reply {
             keep_causes_of_reply(run, reply, &mut is_caused);
         }
@@ -90,22 +90,19 @@ impl RecordFilter {
     /// If no event mentions `key`.
     pub fn key(run: &Run, key: &str) -> Result<RecordFilter, String> {
         let trace = run.trace();
-        let quoted = lightcone_base::json::quote(key);
-        let all = 0..trace.len();
-        let mut is_relevant: Vec<bool> = all
-            .clone()
-            .map(|id| {
-                trace.record(id).kind != RecordKind::Boot && run.json_line(id).contains(&quoted)
-            })
-            .collect();
+        let mentions_key =
+            |id| trace.record(id).kind != RecordKind::Boot && run.mentions_key(id, key);
+        let mut is_relevant = Vec::from_iter(trace.ids().map(mentions_key));
         if !is_relevant.contains(&true) {
-            return Err(format!("no event in this run mentions {quoted}"));
+            return Err(format!("no event in this run mentions {}", quote(key)));
         }
+
         // Add direct effects and their receipts, since a reply need not mention the key.
         add_effects(trace, &mut is_relevant, |kind| kind != RecordKind::Receive);
         add_effects(trace, &mut is_relevant, |kind| kind == RecordKind::Receive);
-        // Add the send of each receipt.
-        for id in all {
+
+        // An arrow needs both its ends.
+        for id in trace.ids() {
             let record = trace.record(id);
             if is_relevant[id as usize]
                 && record.kind == RecordKind::Receive
@@ -114,12 +111,13 @@ impl RecordFilter {
                 is_relevant[cause as usize] = true;
             }
         }
-        // Add crashes and pauses of the processes involved.
+
+        // Crashes and pauses of the processes involved explain why something is missing or late.
         let lanes = RecordFilter::from_predicate(run, |id| is_relevant[id as usize]).lanes;
         Ok(RecordFilter::from_predicate(run, |id| {
             let record = trace.record(id);
             let is_fault = changes_status(record.kind);
-            is_relevant[id as usize] || is_fault && lanes[usize::from(record.node)]
+            is_relevant[id as usize] || (is_fault && lanes[usize::from(record.node)])
         }))
     }
 
@@ -141,6 +139,14 @@ impl RecordFilter {
         let last = self.records.iter().rposition(|kept| *kept)?;
         Some((first as RecordId, last as RecordId))
     }
+}
+
+/// The nearest request in a record's chain of causes, which may be the record itself.
+fn causing_request(trace: &Trace, mut id: RecordId) -> Option<RecordId> {
+    while trace.record(id).kind != RecordKind::Request {
+        id = trace.record(id).cause_id()?;
+    }
+    Some(id)
 }
 
 /// Keeps the direct effects of the kept records, but not their effects in turn.

@@ -4,7 +4,7 @@ use super::Run;
 use lightcone_protocol::ReplyStatus;
 use lightcone_spec::Sample;
 use lightcone_trace::frame::Ballot;
-use lightcone_trace::{Action, Detail, MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{Action, Detail, MessageId, NodeId, Record, RecordId, RecordKind};
 
 impl Run {
     pub fn label(&self, id: RecordId) -> String {
@@ -105,32 +105,48 @@ Some((text.into(), timer.source))
     /// none, that of the sender's input.
     pub fn reasons(&self, id: RecordId) -> Vec<(RecordId, String, &'static str)> {
         let record = self.store.trace.record(id);
-        let cause = record.cause_id();
         let reason = |event: RecordId| {
             self.rule_for_event(event)
                 .map(|(text, source)| (event, text, source))
         };
-        let input_of = |event: RecordId| {
-            let event = self.store.trace.record(event);
-            let is_same_node =
-                |cause_id: &RecordId| self.store.trace.record(*cause_id).node == event.node;
-            Some(event.cause)
-                .filter(|&cause_id| cause_id != NONE)
-                .filter(is_same_node)
-        };
-        let input_reason = |event: RecordId| reason(input_of(event)?);
+        let input_reason = |event: RecordId| reason(self.own_input(event)?);
         let action_reason = || Some((id, crate::story::explain_action(self, id)?, ""));
         let local_reason = reason(id)
             .or_else(|| input_reason(id))
             .or_else(action_reason);
-        let sender_reason = cause
-            .filter(|_| record.kind == RecordKind::Receive)
-            .and_then(|send| match reason(send) {
+
+        let mut reasons = Vec::from_iter(local_reason);
+        if record.kind == RecordKind::Receive
+            && let Some(send) = record.cause_id()
+        {
+            match reason(send) {
                 // The explanation of a send is generic and adds nothing to the receiver's.
-                Some(send_reason) => Some(send_reason).filter(|_| local_reason.is_none()),
-                None => input_reason(send),
-            });
-        local_reason.into_iter().chain(sender_reason).collect()
+                Some(_) if !reasons.is_empty() => {}
+                Some(send_reason) => reasons.push(send_reason),
+                None => reasons.extend(input_reason(send)),
+            }
+        }
+        reasons
+    }
+
+    /// The cause of a record, if that is on the same process.
+    fn own_input(&self, id: RecordId) -> Option<RecordId> {
+        let record = self.store.trace.record(id);
+        let cause = record.cause_id()?;
+        (self.store.trace.record(cause).node == record.node).then_some(cause)
+    }
+
+    /// Whether the lab names `key` in a record or in a message that the record sends.
+    pub fn mentions_key(&self, id: RecordId, key: &str) -> bool {
+        let record = self.store.trace.record(id);
+        if self.store.describe(record).mentions_key(key) {
+            return true;
+        }
+        if record.kind != RecordKind::Send {
+            return false;
+        }
+        let mut messages = record.message..record.message + u32::from(record.count);
+        messages.any(|message| self.store.describe_message(message).mentions_key(key))
     }
 
     /// The application message of a send, receive or deliver record: origin and sequence number.
