@@ -8,7 +8,8 @@
 //!
 //! After you edit a released program, append a line such as `==== edition paxos@4` and the output
 //! of `diff -n EDITED RELEASED` to the archive, and raise its number in [`REPLACED_COUNTS`]. Until
-//! the next release, replace that output after each further edit.
+//! the next release, replace that output after each further edit. A test prints the new edition's
+//! line for `tests/editions.txt`. Replace a line there only if its edition was never released.
 
 use crate::{LAB, python};
 use lightcone_base::json::quote;
@@ -152,8 +153,11 @@ impl Edition {
 
     /// The edition that a scenario runs, unless it is under tests.
     pub fn of(scenario: &Scenario) -> Option<Edition> {
-        let program = scenario
-            .lab
+        Edition::of_lab(scenario.lab)
+    }
+
+    pub(crate) fn of_lab(lab: &dyn Lab) -> Option<Edition> {
+        let program = lab
             .spec()
             .program
             .filter(|program| program.tests.is_none())?;

@@ -405,4 +405,8 @@ impl Lab for ProgramLab {
     fn language(&self) -> Option<&'static Language> {
         Some(&PYTHON)
     }
+
+    fn edition_id(&self) -> Option<String> {
+        Edition::of_lab(self).map(|edition| edition.to_string())
+    }
 }

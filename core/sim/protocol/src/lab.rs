@@ -89,6 +89,11 @@ pub trait Lab: Sync {
     fn language(&self) -> Option<&'static Language> {
         None
     }
+
+    /// An id such as `program/paxos@1`, if this lab is built from one of its language's examples.
+    fn edition_id(&self) -> Option<String> {
+        None
+    }
 }
 
 /// Turns programs into labs. Each has the same id, and its own specification.

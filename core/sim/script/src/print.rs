@@ -6,47 +6,41 @@ use crate::parse::read_statements;
 use crate::vocabulary::{Vocabulary, literal};
 use crate::words::{Dialect, Fragment, join, join_words, leading_key};
 use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text, quote};
-use lightcone_program::Edition;
 use lightcone_scenario::{EventKey, Labs, Scenario, console};
-use lightcone_spec::Param;
+use lightcone_spec::{Fields, Param};
 use lightcone_trace::{Action, ActionTime};
 
 /// The header lines of which a script needs at most one, with their texts. An empty text needs no
 /// line.
 pub(crate) fn header_lines(labs: Labs, scenario: &Scenario) -> [(&'static str, String); 6] {
-    let one_line = |text: &str| {
-        let line = text.replace(['\n', '\r'], " ");
-        // A lone sign after the keyword is read as a separator.
-        match line.split_whitespace().next() {
-            Some(":" | "=") => format!(": {}", line.trim()),
-            _ => line.trim().to_string(),
-        }
+    let seed = match scenario.seed {
+        1 => String::new(),
+        seed => seed.to_string(),
     };
+    let subtitle = scenario.subtitle().unwrap_or_default();
     [
         ("lab", lab_reference(labs, scenario)),
         ("title", one_line(&scenario.title)),
-        (
-            "subtitle",
-            one_line(scenario.subtitle().unwrap_or_default()),
-        ),
-        (
-            "seed",
-            if scenario.seed == 1 {
-                String::new()
-            } else {
-                scenario.seed.to_string()
-            },
-        ),
+        ("subtitle", one_line(subtitle)),
+        ("seed", seed),
         ("break", scenario.setup.broken.join(" ")),
         ("names", names(scenario)),
     ]
 }
 
+fn one_line(text: &str) -> String {
+    let line = text.replace(['\n', '\r'], " ");
+    // A lone sign after the keyword is read as a separator.
+    match line.split_whitespace().next() {
+        Some(":" | "=") => format!(": {}", line.trim()),
+        _ => line.trim().to_string(),
+    }
+}
+
 /// A user's own program has no name, and stays attached to the run.
 fn lab_reference(labs: Labs, scenario: &Scenario) -> String {
-    let edition = Edition::of(scenario)
-        .map(|edition| edition.to_string())
-        .unwrap_or_default();
+    let edition = scenario.lab.edition_id().unwrap_or_default();
+    // The number of the edition is needed only for a replaced one.
     let candidates = [edition.split('@').next().unwrap_or_default(), &edition];
     let found = candidates
         .into_iter()
@@ -83,35 +77,40 @@ fn settings(scenario: &Scenario) -> Vec<(&'static str, String)> {
     let network = scenario.network;
     let mut fields = scenario.setup.fields.with_defaults(params);
     let names = scenario.user_names();
-    let setting = |param: &Param| {
-        if let Some(named) = map_keys(fields.explicit_value(param.name)?, |id| names.get(id)) {
+    let mut settings = Vec::new();
+    for param in params {
+        let Some(value) = fields.explicit_value(param.name) else {
+            continue;
+        };
+        if let Some(named) = map_keys(value, |id| names.get(id)) {
             fields.set(param.name, named);
         }
-        let mut object = JsonObject::new();
-        fields.write_one(param, &mut object);
-        let json = object.end();
-        let value = JsonValue::parse(&json)
-            .ok()?
-            .object()
-            .ok()?
-            .take(param.name)?;
-        let text = value
-            .string()
-            .map(|text| literal(&text))
-            .or_else(|_| value.payload().map(|payload| payload.json().into()));
-        Some((param.name, text.ok()?))
-    };
-    let values = [
+        if let Some(text) = setting_text(&fields, param) {
+            settings.push((param.name, text));
+        }
+    }
+
+    let network_values = [
         console::format_delay(network.delay),
         probability_text(network.loss_ppm),
         probability_text(network.duplicate_ppm),
         network.fifo.to_string(),
     ];
-    params
-        .iter()
-        .filter_map(setting)
-        .chain(NETWORK_KEYS.into_iter().zip(values))
-        .collect()
+    settings.extend(NETWORK_KEYS.into_iter().zip(network_values));
+    settings
+}
+
+/// A setting's value as in a scenario file, except that a plain word needs no quotes.
+fn setting_text(fields: &Fields, param: &Param) -> Option<String> {
+    let mut object = JsonObject::new();
+    fields.write_one(param, &mut object);
+    let json = object.end();
+    let mut written = JsonValue::parse(&json).ok()?.object().ok()?;
+    let value = written.take(param.name)?;
+    match value.string() {
+        Ok(text) => Some(literal(&text)),
+        Err(_) => Some(value.payload().ok()?.json().into()),
+    }
 }
 
 pub(crate) fn label_lines(scenario: &Scenario) -> Vec<String> {
@@ -132,25 +131,31 @@ pub fn action_command(scenario: &Scenario, action: &Action) -> String {
     write_action(action, &Vocabulary::of(scenario))
 }
 
+/// The shortest form that gives the action again: with names, else with ids, else as JSON.
 pub(crate) fn write_action(action: &Action, vocabulary: &Vocabulary) -> String {
-    let reads_back = |line: &String| {
-        let line = crate::cleanup::without_ending(Fragment::of(line));
-        let statements = read_statements(line, vocabulary).unwrap_or_default();
-        let [only] = &statements[..] else {
-            return false;
-        };
-        match only.command.read_without_roles(vocabulary) {
-            Ok(Effect::Actions(actions)) => actions == [action.clone()],
-            Ok(Effect::Timeout(node, Some(timer))) => *action == Action::Timeout { node, timer },
-            _ => false,
-        }
-    };
     let line = console::write(action, &vocabulary.context());
-    shorten_command(&line, vocabulary)
-        .into_iter()
-        .chain([line])
-        .find(reads_back)
-        .unwrap_or_else(|| action.json(vocabulary.machine.names()))
+    if let Some(short) = shorten_command(&line, vocabulary)
+        && reads_as(&short, action, vocabulary)
+    {
+        return short;
+    }
+    if reads_as(&line, action, vocabulary) {
+        return line;
+    }
+    action.json(vocabulary.machine.names())
+}
+
+fn reads_as(line: &str, action: &Action, vocabulary: &Vocabulary) -> bool {
+    let line = crate::cleanup::without_ending(Fragment::of(line));
+    let statements = read_statements(line, vocabulary).unwrap_or_default();
+    let [only] = &statements[..] else {
+        return false;
+    };
+    match only.command.read_without_roles(vocabulary) {
+        Ok(Effect::Actions(actions)) => actions == [action.clone()],
+        Ok(Effect::Timeout(node, Some(timer))) => *action == Action::Timeout { node, timer },
+        _ => false,
+    }
 }
 
 /// Replaces ids by names, and leaves out the keys of a request's first arguments.
