@@ -28,20 +28,22 @@ struct CompressedSize {
 
 /// A site's file names without content hashes: `style-1a2b….css` counts as `style.css`.
 pub(crate) fn unhashed_names(site: &Path) -> Result<BTreeSet<String>, String> {
-    let name = |name: &String| {
-        let is_hash = |part: &str| part.len() >= 12 && part.bytes().all(|b| b.is_ascii_hexdigit());
-        name.split('-')
-            .map(|part| {
-                let end = part.find(['.', '_']).unwrap_or(part.len());
-                if is_hash(&part[..end]) {
-                    part[end..].to_string()
-                } else {
-                    format!("-{part}")
-                }
-            })
-            .collect()
-    };
-    Ok(files::names(site)?.iter().map(name).collect())
+    let names = files::names(site)?;
+    Ok(names.iter().map(|name| without_hash(name)).collect())
+}
+
+fn without_hash(name: &str) -> String {
+    let is_hash = |part: &str| part.len() >= 12 && part.bytes().all(|b| b.is_ascii_hexdigit());
+    let mut unhashed = String::new();
+    for part in name.split('-') {
+        let end = part.find(['.', '_']).unwrap_or(part.len());
+        if is_hash(&part[..end]) {
+            unhashed += &part[end..];
+        } else {
+            unhashed += &format!("-{part}");
+        }
+    }
+    unhashed
 }
 
 /// Writes `.gz` and `.br` versions of each file that compresses well, and prints a table of sizes

@@ -354,9 +354,10 @@ fn send_plain_message(
     vm: &VirtualMachine,
 ) -> PyResult<bool> {
     let program = &running_handler("send", vm)?.program;
-    let attributes = message
-        .dict()
-        .filter(|_| program.is_plain_message(&message) && to.downcastable::<PyStr>());
+    if !program.is_plain_message(&message) || !to.downcastable::<PyStr>() {
+        return Ok(false);
+    }
+    let attributes = message.dict();
     let attribute = |name: &'static str| attributes.as_ref()?.get_item_opt(name, vm).ok()?;
     let data = attribute("_data").and_then(|data| anysystem::copy_json(&data, 0, vm));
     let (Some(kind), Some(data)) = (to_valid_name(attribute("_type"), program), data) else {
@@ -404,10 +405,9 @@ fn set_timer(mut args: FuncArgs, restart: bool, vm: &VirtualMachine) -> PyResult
             "timer() takes a name and a time in milliseconds, as in timer(\"retry\", 100)",
         ));
     };
-    let (min_ms, max_ms) = (
-        min_ms.try_float(vm)?.to_f64(),
-        max_ms.as_ref().unwrap_or(&min_ms).try_float(vm)?.to_f64(),
-    );
+    let max_ms = max_ms.unwrap_or_else(|| min_ms.clone());
+    let min_ms = min_ms.try_float(vm)?.to_f64();
+    let max_ms = max_ms.try_float(vm)?.to_f64();
     if !(0.0..=max_ms).contains(&min_ms) {
         return Err(vm.new_value_error(
             "a timer's time cannot be negative, and a range starts with the shorter time",

@@ -8,14 +8,15 @@ mod rules;
 mod views;
 
 use crate::anysystem::Adapter;
+use crate::compile::SourceFacts;
 use crate::native::runtime_function;
 use crate::pickle::Pickler;
 use crate::{api, compile, json, limits};
 use lightcone_python_rpc::{Effect, Failure, Pickle, Role};
 use memory::LiveProcess;
-use rustpython_vm::builtins::{PyBaseExceptionRef, PyDictRef, PyStr, PyStrRef};
+use rustpython_vm::builtins::{PyBaseExceptionRef, PyCode, PyDictRef, PyStr, PyStrRef};
 use rustpython_vm::function::IntoFuncArgs;
-use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
+use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyRef, PyResult, VirtualMachine};
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
@@ -118,44 +119,36 @@ impl Program {
         // A call that broke down has left its state behind.
         api::end_call();
         let (code, facts) = compile::compile_program(&source, is_traced, vm)?;
-        let load = || {
-            let (class, argument) = match &role {
-                Role::Standalone { processes } => (
-                    runtime_function("_loader", "Program", vm)?,
-                    processes.as_deref().unwrap_or("null"),
-                ),
-                Role::Resized { processes } => (
-                    runtime_function("_resized", "ResizedProgram", vm)?,
-                    processes.as_str(),
-                ),
-                Role::Tested { overrides } => (
-                    runtime_function("_tests", "TestedProgram", vm)?,
-                    overrides.as_str(),
-                ),
-                Role::Tests { operations } => (
-                    runtime_function("_tests", "Tests", vm)?,
-                    operations.as_str(),
-                ),
-            };
-            let facts = json::from_json(
-                &serde_json::to_string(&facts).expect("lists of texts are valid JSON"),
-                vm,
-            )?;
-            let object = class.call(
-                (
-                    source.as_str(),
-                    code,
-                    json::from_json(argument, vm)?,
-                    facts,
-                    is_traced,
-                ),
-                vm,
-            )?;
-            Program::new(object, source, role, vm)
-        };
-        let loaded = catch_failure(load(), 1, vm);
+        let program = Program::instantiate(source, role, code, &facts, is_traced, vm);
+        let loaded = catch_failure(program, 1, vm);
         api::end_call();
         loaded
+    }
+
+    /// Runs the module's code, inside the runtime's class for this role.
+    fn instantiate(
+        source: String,
+        role: Role,
+        code: PyRef<PyCode>,
+        facts: &SourceFacts,
+        is_traced: bool,
+        vm: &VirtualMachine,
+    ) -> PyResult<Program> {
+        let (module, class, argument) = match &role {
+            Role::Standalone { processes } => {
+                ("_loader", "Program", processes.as_deref().unwrap_or("null"))
+            }
+            Role::Resized { processes } => ("_resized", "ResizedProgram", processes.as_str()),
+            Role::Tested { overrides } => ("_tests", "TestedProgram", overrides.as_str()),
+            Role::Tests { operations } => ("_tests", "Tests", operations.as_str()),
+        };
+        let class = runtime_function(module, class, vm)?;
+
+        let facts = serde_json::to_string(facts).expect("lists of texts are valid JSON");
+        let facts = json::from_json(&facts, vm)?;
+        let argument = json::from_json(argument, vm)?;
+        let object = class.call((source.as_str(), code, argument, facts, is_traced), vm)?;
+        Program::new(object, source, role, vm)
     }
 
     fn new(

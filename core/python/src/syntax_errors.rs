@@ -11,59 +11,72 @@ use rustpython_vm::compiler::parser;
 pub(crate) fn find_cause(source: &str, line: u32, message: &str) -> Option<Failure> {
     let parsed = parser::parse_unchecked(source, parser::Mode::Module.into());
     let tokens: &[Token] = parsed.tokens();
-    let line_at = |offset: usize| source[..offset].matches('\n').count() as u32 + 1;
-    let unknown = tokens
-        .iter()
-        .filter(|token| token.kind() == TokenKind::Unknown)
-        .map(|token| token.start().to_usize());
-    let fence = unknown
-        .clone()
-        .find(|offset| source[*offset..].starts_with("```"))
-        .map(|offset| {
-            (
-                line_at(offset),
-                "``` is a Markdown fence, not Python; keep only the lines between the fences"
-                    .into(),
-            )
-        });
-    let character = || {
-        let mut characters = unknown
-            .clone()
-            .filter_map(|offset| Some((offset, source[offset..].chars().next()?)));
-        let (offset, character) = characters.find(|(_, character)| !character.is_ascii())?;
-        Some((line_at(offset), describe_character(character)))
-    };
-    let closing_quote = || {
-        let text = source.lines().nth(line as usize - 1)?;
-        if !message.starts_with("unterminated string") {
-            return None;
-        }
-        Some((
-            line,
-            describe_character(
-                text.chars()
-                    .rfind(|character| "“”‘’".contains(*character))?,
-            ),
-        ))
-    };
-    let bracket = || {
-        let token = unclosed_bracket(tokens)?;
-        let opened = line_at(token.start().to_usize());
-        (opened <= line).then(|| {
-            (
-                opened,
-                format!("'{}' was never closed", &source[token.range()]),
-            )
-        })
-    };
-    let (line, message) = fence
-        .or_else(closing_quote)
-        .or_else(character)
-        .or_else(bracket)?;
-    Some(Failure {
+
+    // One mistake causes further errors, so the more certain causes come first.
+    markdown_fence(source, tokens)
+        .or_else(|| curly_closing_quote(source, line, message))
+        .or_else(|| foreign_character(source, tokens))
+        .or_else(|| open_bracket(source, tokens, line))
+}
+
+fn syntax_error(line: u32, message: &str) -> Failure {
+    Failure {
         line,
         error: format!("SyntaxError: {message}"),
-    })
+    }
+}
+
+fn line_at(source: &str, offset: usize) -> u32 {
+    source[..offset].matches('\n').count() as u32 + 1
+}
+
+/// Where the lexer found something that is not Python.
+fn unknown_offsets(tokens: &[Token]) -> impl Iterator<Item = usize> {
+    tokens
+        .iter()
+        .filter(|token| token.kind() == TokenKind::Unknown)
+        .map(|token| token.start().to_usize())
+}
+
+fn markdown_fence(source: &str, tokens: &[Token]) -> Option<Failure> {
+    let offset = unknown_offsets(tokens).find(|offset| source[*offset..].starts_with("```"))?;
+    let message = "``` is a Markdown fence, not Python; keep only the lines between the fences";
+    Some(syntax_error(line_at(source, offset), message))
+}
+
+/// As in `print("done”)`. RustPython reports its errors only as text.
+fn curly_closing_quote(source: &str, line: u32, message: &str) -> Option<Failure> {
+    let text = source.lines().nth(line as usize - 1)?;
+    if !message.starts_with("unterminated string") {
+        return None;
+    }
+    let quote = text
+        .chars()
+        .rfind(|character| "“”‘’".contains(*character))?;
+    Some(syntax_error(line, &describe_character(quote)))
+}
+
+fn foreign_character(source: &str, tokens: &[Token]) -> Option<Failure> {
+    for offset in unknown_offsets(tokens) {
+        if let Some(character) = source[offset..].chars().next()
+            && !character.is_ascii()
+        {
+            let line = line_at(source, offset);
+            return Some(syntax_error(line, &describe_character(character)));
+        }
+    }
+    None
+}
+
+/// A bracket that opens after the reported line cannot be the cause.
+fn open_bracket(source: &str, tokens: &[Token], reported_line: u32) -> Option<Failure> {
+    let token = unclosed_bracket(tokens)?;
+    let line = line_at(source, token.start().to_usize());
+    if line > reported_line {
+        return None;
+    }
+    let message = format!("'{}' was never closed", &source[token.range()]);
+    Some(syntax_error(line, &message))
 }
 
 /// CPython's message, with advice for the characters that word processors and web pages put into

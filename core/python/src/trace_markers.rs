@@ -228,27 +228,25 @@ impl TraceMarkers<'_> {
     /// A line for each operand of a clause: its key, the operator before it and, unless it is
     /// constant, its source.
     fn describe_operands(&self, clause: &Expr) -> String {
-        let describe = |operator: &str, operand: &Expr| {
-            let source = if is_constant(operand) {
-                ""
-            } else {
-                &self.file.source_text()[operand.range()]
-            };
-            let source = Vec::from_iter(source.split_whitespace()).join(" ");
-            format!(
-                "{}{FIELD}{operator}{FIELD}{source}",
-                operand.start().to_u32()
-            )
-        };
         let Expr::Compare(comparison) = clause else {
-            return describe("", clause);
+            return self.describe_operand("", clause);
         };
-        let later = comparison
-            .ops
-            .iter()
-            .zip(&comparison.comparators)
-            .map(|(op, right)| describe(op.as_str(), right));
-        Vec::from_iter(std::iter::once(describe("", &comparison.left)).chain(later)).join("\n")
+        let mut lines = vec![self.describe_operand("", &comparison.left)];
+        for (operator, right) in comparison.ops.iter().zip(&comparison.comparators) {
+            lines.push(self.describe_operand(operator.as_str(), right));
+        }
+        lines.join("\n")
+    }
+
+    fn describe_operand(&self, operator: &str, operand: &Expr) -> String {
+        let source = if is_constant(operand) {
+            ""
+        } else {
+            &self.file.source_text()[operand.range()]
+        };
+        let source = Vec::from_iter(source.split_whitespace()).join(" ");
+        let key = operand.start().to_u32();
+        format!("{key}{FIELD}{operator}{FIELD}{source}")
     }
 
     fn mark_operand(&self, expr: &mut Expr, start: TextSize, template: &mut Template<'_>) {
@@ -268,13 +266,18 @@ impl TraceMarkers<'_> {
 impl Transformer for TraceMarkers<'_> {
     fn visit_stmt(&self, stmt: &mut Stmt) {
         let was_in_function = self.is_in_function.get();
-        self.is_in_function
-            .set(stmt.is_function_def_stmt() || was_in_function && !stmt.is_class_def_stmt());
+        let is_in_function =
+            stmt.is_function_def_stmt() || (was_in_function && !stmt.is_class_def_stmt());
+        self.is_in_function.set(is_in_function);
         transformer::walk_stmt(self, stmt);
+        self.is_in_function.set(was_in_function);
+
+        // Only handlers are traced, and not the code that runs when the module loads.
+        if !is_in_function {
+            return;
+        }
         let start = stmt.start();
-        let is_in_function = self.is_in_function.replace(was_in_function);
         match stmt {
-            _ if !is_in_function => {}
             Stmt::FunctionDef(function) => self.mark_function(function),
             Stmt::If(ast::StmtIf {
                 test,
@@ -285,10 +288,9 @@ impl Transformer for TraceMarkers<'_> {
                 self.mark_condition(start, test);
                 self.mark_body(body);
                 for clause in elif_else_clauses {
-                    clause
-                        .test
-                        .iter_mut()
-                        .for_each(|test| self.mark_condition(clause.range.start(), test));
+                    if let Some(test) = &mut clause.test {
+                        self.mark_condition(clause.range.start(), test);
+                    }
                     self.mark_body(&mut clause.body);
                 }
             }
@@ -296,12 +298,12 @@ impl Transformer for TraceMarkers<'_> {
                 test, body, orelse, ..
             }) => {
                 self.mark_condition(start, test);
-                [body, orelse]
-                    .into_iter()
-                    .for_each(|body| self.mark_body(body));
+                self.mark_body(body);
+                self.mark_body(orelse);
             }
             Stmt::For(ast::StmtFor { body, orelse, .. }) => {
-                [body, orelse].into_iter().for_each(|b| self.mark_body(b))
+                self.mark_body(body);
+                self.mark_body(orelse);
             }
             Stmt::With(with) => self.mark_body(&mut with.body),
             Stmt::Match(choice) => choice

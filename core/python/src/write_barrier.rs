@@ -44,12 +44,12 @@ pub(crate) fn take_writes() -> Writes {
 }
 
 fn record(object: Option<&PyObject>) {
-    WRITES.with_borrow_mut(
-        |writes| match object.filter(|_| writes.addresses.len() < WRITES_MAX) {
-            Some(object) => writes.addresses.push(object.get_id()),
-            None => writes.is_everything = true,
-        },
-    );
+    WRITES.with_borrow_mut(|writes| match object {
+        Some(object) if writes.addresses.len() < WRITES_MAX => {
+            writes.addresses.push(object.get_id());
+        }
+        _ => writes.is_everything = true,
+    });
 }
 
 /// Returns the object that is about to change. A class may stand for any of its instances, as in
@@ -74,10 +74,10 @@ pub(crate) fn note_attribute_update(
         .ctx
         .interned_str(&*name)
         .is_none_or(|name| object.class().has_attr(name));
-    let value = object
-        .dict()
-        .filter(|_| !is_computed)
-        .and_then(|dict| dict.get_item_opt(&*name, vm).ok()?);
+    let value = match object.dict() {
+        Some(dict) if !is_computed => dict.get_item_opt(&*name, vm).ok().flatten(),
+        _ => None,
+    };
     record(value.as_deref());
     note_write(object, vm)
 }

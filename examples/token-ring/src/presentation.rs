@@ -86,24 +86,7 @@ impl Presentation for TokenRing {
     });
 
     fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        let row = |(name, s): (&String, &ProcessView<'_, Self>)| {
-            let highlight = if held_token(s).is_some() {
-                Highlight::Own
-            } else {
-                Highlight::Plain
-            };
-            let waits = if s.durable.waiting.is_empty() {
-                Highlight::Plain
-            } else {
-                Highlight::Held
-            };
-            let cells = vec![
-                Cell::marked(status_and_tone(s).0, highlight),
-                Cell::marked(s.durable.waiting.len().to_string(), waits),
-                Cell::plain(s.durable.entered.to_string()),
-            ];
-            (name.clone(), cells)
-        };
+        let row = |(name, process): (&String, _)| (name.clone(), ring_cells(process));
         vec![Panel::Table {
             title: "The ring".into(),
             says: "Who has the token and who is waiting. No process is marked while it is in \
@@ -137,6 +120,27 @@ impl Presentation for TokenRing {
             ),
         ]
     }
+}
+
+/// A process's row in the table of the ring.
+fn ring_cells(process: &ProcessView<'_, TokenRing>) -> Vec<Cell> {
+    let (status, _) = status_and_tone(process);
+    let waiting = &process.durable.waiting;
+    let status_highlight = if held_token(process).is_some() {
+        Highlight::Own
+    } else {
+        Highlight::Plain
+    };
+    let waiting_highlight = if waiting.is_empty() {
+        Highlight::Plain
+    } else {
+        Highlight::Held
+    };
+    vec![
+        Cell::marked(status, status_highlight),
+        Cell::marked(waiting.len().to_string(), waiting_highlight),
+        Cell::plain(process.durable.entered.to_string()),
+    ]
 }
 
 /// The process's token, if it has one: on disk, or in the broken variant in memory.

@@ -116,7 +116,9 @@ impl Bundler<'_> {
                 .env("RUSTC_WRAPPER", "clippy-driver")
                 .arg("-Dwarnings");
         }
-        build.envs(release_flags().filter(|_| is_release));
+        if is_release {
+            build.envs(release_flags());
+        }
         build_cache::build(&mut build, &target, profile).result?;
         Ok(target
             .join(WASM_TARGET)

@@ -146,56 +146,52 @@ fn npm_packages(root: &Path) -> Result<Vec<Package>, String> {
         &root.join(EDITOR),
         &["ci", "--ignore-scripts", "--no-audit", "--no-fund"],
     ))?;
-    let package = |NpmPackage { id, folder }| {
-        let manifest = read_json(&folder.join("package.json"))?;
-        let repository = manifest["repository"]["url"]
-            .as_str()
-            .or(manifest["repository"].as_str());
-        let source = repository
-            .ok_or_else(|| format!("{id} names no repository"))?
-            .trim_start_matches("git+")
-            .into();
-        let licence = manifest["license"]
-            .as_str()
-            .unwrap_or("see the text")
-            .into();
-        Ok(Package {
-            id,
-            licence,
-            source,
-            notice: None,
-            files: licence_files(&folder)?,
-        })
-    };
-    bundled_by_npm(root)?.into_iter().map(package).collect()
+    bundled_by_npm(root)?.into_iter().map(npm_package).collect()
+}
+
+fn npm_package(NpmPackage { id, folder }: NpmPackage) -> Result<Package, String> {
+    let manifest = read_json(&folder.join("package.json"))?;
+    let repository = manifest["repository"]["url"]
+        .as_str()
+        .or(manifest["repository"].as_str())
+        .ok_or_else(|| format!("{id} names no repository"))?;
+    let licence = manifest["license"].as_str().unwrap_or("see the text");
+    Ok(Package {
+        id,
+        licence: licence.into(),
+        source: repository.trim_start_matches("git+").into(),
+        notice: None,
+        files: licence_files(&folder)?,
+    })
 }
 
 /// Searches subfolders too, where packages keep the licences of code and data that they have
 /// copied.
 fn licence_files(folder: &Path) -> Result<Vec<LicenceFile>, String> {
-    let is_licence = |file: &&PathBuf| {
-        let name = file
-            .file_name()
-            .unwrap_or_default()
-            .to_string_lossy()
-            .to_lowercase();
-        let matches = ["license", "licence", "copying", "copyright", "notice"]
-            .iter()
-            .any(|word| name.contains(word));
-        // libffi's LICENSE-BUILDTOOLS covers only its configure scripts.
-        let is_code = [".rs", ".py", ".js", ".sh", ".a", "-buildtools"]
-            .iter()
-            .any(|suffix| name.ends_with(suffix));
-        let is_test_data = file
-            .strip_prefix(folder)
-            .is_ok_and(|path| path.starts_with("tests"));
-        matches && !is_code && !is_test_data
-    };
     files::below(folder)?
         .iter()
-        .filter(is_licence)
+        .filter(|file| is_licence(folder, file))
         .map(|file| licence_file(file))
         .collect()
+}
+
+fn is_licence(folder: &Path, file: &Path) -> bool {
+    let name = file
+        .file_name()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .to_lowercase();
+    let matches = ["license", "licence", "copying", "copyright", "notice"]
+        .iter()
+        .any(|word| name.contains(word));
+    // libffi's LICENSE-BUILDTOOLS covers only its configure scripts.
+    let is_code = [".rs", ".py", ".js", ".sh", ".a", "-buildtools"]
+        .iter()
+        .any(|suffix| name.ends_with(suffix));
+    let is_test_data = file
+        .strip_prefix(folder)
+        .is_ok_and(|path| path.starts_with("tests"));
+    matches && !is_code && !is_test_data
 }
 
 fn licence_file(path: &Path) -> Result<LicenceFile, String> {

@@ -23,8 +23,12 @@ struct Package {
     name: String,
     /// Relative to the project's root, and ends with a slash.
     folder: String,
-    /// Those of its tests are marked with `true`.
-    dependencies: Vec<(String, bool)>,
+    dependencies: Vec<Dependency>,
+}
+
+struct Dependency {
+    name: String,
+    is_for_tests: bool,
 }
 
 #[derive(Debug, Default)]
@@ -68,14 +72,8 @@ impl Change {
             if file.starts_with("Cargo.") {
                 users.extend(&packages);
             }
-            let lab = owner.and_then(|owner| {
-                owner
-                    .folder
-                    .strip_prefix(&registry.folder)?
-                    .split(['-', '/'])
-                    .next()
-            });
-            let lab = lab.filter(|word| !["", "common", "test"].contains(word));
+
+            let lab = owner.and_then(|owner| lab_word(owner, registry));
             change.labs.extend(lab.map(String::from));
             let is_test = file.contains("/tests");
             if !is_test {
@@ -84,30 +82,20 @@ impl Change {
             change
                 .affected
                 .extend(users.iter().map(|package| package.name.clone()));
-            let is_in_page = users.iter().any(|package| package.name == "lightcone-web")
-                || lab.is_some() && !is_test;
-            if is_in_page
-                || ["static/", "e2e/", "index.html"]
-                    .iter()
-                    .any(|start| file.starts_with(start))
-            {
-                let words = Vec::from_iter(file.split(['/', '.', '_', '-']).chain(["smoke"]));
-                let names = specs
-                    .iter()
-                    .filter_map(|spec| spec.strip_suffix(".spec.ts"));
-                let is_related = |name: &&str| {
-                    name.split('-')
-                        .next()
-                        .is_some_and(|word| words.contains(&word))
-                };
-                change
-                    .specs
-                    .extend(names.filter(is_related).map(String::from));
+
+            let is_in_wasm = users.iter().any(|package| package.name == "lightcone-web")
+                || (lab.is_some() && !is_test);
+            let is_for_browser = ["static/", "e2e/", "index.html"]
+                .iter()
+                .any(|start| file.starts_with(start));
+            if is_in_wasm || is_for_browser {
+                change.specs.extend(related_specs(file, &specs));
             }
             change.has_scripts |= [".js", ".ts", ".py"]
                 .iter()
                 .any(|extension| file.ends_with(extension));
         }
+
         change.unaffected = packages.into_iter().map(|package| package.name).collect();
         change
             .unaffected
@@ -120,6 +108,28 @@ impl Change {
         let specs = self.specs.iter().map(|spec| format!(r"\s{spec}\.spec"));
         Vec::from_iter(specs.chain(self.labs.iter().map(|word| format!(r"\b{word}\b")))).join("|")
     }
+}
+
+/// The first word of a lab's folder, such as `raft`. The registry's other folders are no labs.
+fn lab_word<'a>(package: &'a Package, registry: &Package) -> Option<&'a str> {
+    let folder = package.folder.strip_prefix(&registry.folder)?;
+    let word = folder.split(['-', '/']).next()?;
+    (!["", "common", "test"].contains(&word)).then_some(word)
+}
+
+/// The smoke test, and the browser tests whose first word is in the file's path.
+fn related_specs(file: &str, specs: &[String]) -> Vec<String> {
+    let words = Vec::from_iter(file.split(['/', '.', '_', '-']).chain(["smoke"]));
+    let mut related = Vec::new();
+    for spec in specs {
+        if let Some(name) = spec.strip_suffix(".spec.ts")
+            && let Some(first_word) = name.split('-').next()
+            && words.contains(&first_word)
+        {
+            related.push(name.to_string());
+        }
+    }
+    related
 }
 
 fn owner<'a>(packages: &'a [Package], file: &str) -> Option<&'a Package> {
@@ -144,8 +154,7 @@ fn add_users<'a>(users: &mut Vec<&'a Package>, packages: &'a [Package], stops_at
         let is_user = |name: &String| users.iter().any(|user| user.name == *name);
         let others = packages.iter().filter(|package| !is_user(&package.name));
         let others = others.filter(|package| !stops_at_registry || package.name != REGISTRY);
-        let uses =
-            |(name, is_for_tests): &(String, bool)| *is_for_tests == of_tests && is_user(name);
+        let uses = |used: &Dependency| used.is_for_tests == of_tests && is_user(&used.name);
         Vec::from_iter(others.filter(|package| package.dependencies.iter().any(uses)))
     };
     while let found @ [_, ..] = &find_users(users, false)[..] {
@@ -155,27 +164,28 @@ fn add_users<'a>(users: &mut Vec<&'a Package>, packages: &'a [Package], stops_at
 }
 
 fn packages(root: &Path) -> Option<Vec<Package>> {
-    let read = |package: &Value| {
-        let folder = Path::new(package["manifest_path"].as_str()?)
-            .parent()?
-            .strip_prefix(root)
-            .ok()?;
-        let dependency =
-            |entry: &Value| Some((entry["name"].as_str()?.into(), entry["kind"] == "dev"));
-        Some(Package {
-            name: package["name"].as_str()?.into(),
-            folder: folder.to_string_lossy().replace('\\', "/") + "/",
-            dependencies: package["dependencies"]
-                .as_array()?
-                .iter()
-                .filter_map(dependency)
-                .collect(),
-        })
-    };
     cargo_packages(root, &["--no-deps"])?
         .iter()
-        .map(read)
+        .map(|package| read_package(root, package))
         .collect()
+}
+
+/// Reads an entry of `cargo metadata`.
+fn read_package(root: &Path, package: &Value) -> Option<Package> {
+    let manifest = Path::new(package["manifest_path"].as_str()?);
+    let folder = manifest.parent()?.strip_prefix(root).ok()?;
+    let mut dependencies = Vec::new();
+    for entry in package["dependencies"].as_array()? {
+        dependencies.push(Dependency {
+            name: entry["name"].as_str()?.into(),
+            is_for_tests: entry["kind"] == "dev",
+        });
+    }
+    Some(Package {
+        name: package["name"].as_str()?.into(),
+        folder: folder.to_string_lossy().replace('\\', "/") + "/",
+        dependencies,
+    })
 }
 
 #[cfg(test)]

@@ -161,7 +161,8 @@ pub fn checked_story(run: &Run) -> Story {
 macro_rules! define_assert_story {
     ($lab:literal, $parse:path) => {
         fn assert_story(name: &str, setup: &str, actions: &[(u32, &str)]) {
-            let (lab, actions) = ($lab, $crate::timed_actions_json(actions));
+            let lab = $lab;
+            let actions = $crate::timed_actions_json(actions);
             let text = format!(
                 r#"{{"format":"lightcone/1","lab":"{lab}","setup":{setup},
                     "network":{{"delay_ms":{{"uniform":[10,12]}}}},"acts":[{actions}],"until_ms":2000}}"#

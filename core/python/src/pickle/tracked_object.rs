@@ -178,6 +178,9 @@ impl TrackedObject {
         } else {
             (kind_of(object, pickler, vm), &[][..])
         };
+
+        // A change is the number of leading items that stay, and all items after them. So appending
+        // to a long log makes a small patch.
         let mut kept = 0;
         let mut added = Vec::new();
         let mut compare = |value: &PyObject| {
@@ -219,13 +222,11 @@ impl TrackedObject {
                 }
             }
         }
-        Ok(
-            (!is_same_class || kept < known.len() || !added.is_empty()).then_some(Change {
-                kind,
-                kept,
-                added,
-            }),
-        )
+
+        if is_same_class && kept == known.len() && added.is_empty() {
+            return Ok(None);
+        }
+        Ok(Some(Change { kind, kept, added }))
     }
 
     /// Brings the record up to date, and appends the patch for that to `patches`.

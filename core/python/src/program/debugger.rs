@@ -3,7 +3,7 @@
 use super::{Program, catch_failure};
 use crate::native::runtime_function;
 use crate::{api, json, limits};
-use lightcone_python_rpc::{Failure, SavedProcess, Step};
+use lightcone_python_rpc::{Failure, Input, SavedProcess, Step};
 use rustpython_vm::builtins::PyDictRef;
 use rustpython_vm::{PyObjectRef, PyResult, VirtualMachine};
 use std::rc::Rc;
@@ -101,23 +101,33 @@ impl Program {
             ..
         } = step;
         api::begin_call(environment, random);
-        let trace = || {
-            let objects = traced.load_for_handler(node, &input, pickle, vm)?;
-            let process = traced.activate_process(node, &input, objects, vm)?;
-            let tracer = traced.object.get_attr("tracer", vm)?;
-            vm.call_method(&tracer, "begin", ())?;
-            let handled = traced
-                .bind_handler(&process, node, &input, vm)
-                .and_then(|bound| bound.handler.call(bound.args, vm));
-            // The handler may have used up its steps, and showing a value may need some.
-            limits::reset_usage();
-            json::to_json(
-                &*vm.call_method(&tracer, "finish", (process, handled.err()))?,
-                vm,
-            )
-        };
-        let result = catch_failure(trace(), 1, vm);
+        let course = traced.trace_handler(node, &input, pickle, vm);
+        let result = catch_failure(course, 1, vm);
         api::end_call();
         result
+    }
+
+    /// Runs a handler of the traced copy, and returns its course as JSON.
+    fn trace_handler(
+        self: &Rc<Self>,
+        node: u16,
+        input: &Input,
+        pickle: &[u8],
+        vm: &VirtualMachine,
+    ) -> PyResult<String> {
+        let objects = self.load_for_handler(node, input, pickle, vm)?;
+        let process = self.activate_process(node, input, objects, vm)?;
+        let tracer = self.object.get_attr("tracer", vm)?;
+        vm.call_method(&tracer, "begin", ())?;
+
+        // An error in the handler is part of its course, so it goes to the tracer.
+        let handled = self
+            .bind_handler(&process, node, input, vm)
+            .and_then(|bound| bound.handler.call(bound.args, vm));
+
+        // The handler may have used up its steps, and showing a value may need some.
+        limits::reset_usage();
+        let course = vm.call_method(&tracer, "finish", (process, handled.err()))?;
+        json::to_json(&course, vm)
     }
 }

@@ -37,9 +37,10 @@ impl Program {
             revision,
         } = step;
         let is_start = matches!(input, Input::Start);
-        let live = self
-            .take_live(node.into(), memory.fingerprint)
-            .filter(|_| memory.pickle.is_none() && !is_start);
+        let mut live = self.take_live(node.into(), memory.fingerprint);
+        if memory.pickle.is_some() || is_start {
+            live = None;
+        }
         let pickle = if live.is_some() {
             None
         } else {
@@ -314,9 +315,8 @@ impl Program {
 /// `self.disk`, unless the program has made it a property or deleted it.
 pub(super) fn own_disk(process: &PyObject, vm: &VirtualMachine) -> Option<PyObjectRef> {
     let name = vm.ctx.intern_str("disk");
-    process
-        .dict()
-        .filter(|_| !process.class().has_attr(name))?
-        .get_item_opt(name, vm)
-        .ok()?
+    if process.class().has_attr(name) {
+        return None;
+    }
+    process.dict()?.get_item_opt(name, vm).ok()?
 }

@@ -39,21 +39,27 @@ impl Program {
         saved: &[SavedProcess],
         vm: &VirtualMachine,
     ) -> Option<RuleVerdict> {
-        let take = |(node, saved): (usize, &SavedProcess)| {
-            self.take_live(node, saved.memory.fingerprint)
-                .filter(|_| saved.is_up)
-        };
-        let live: Vec<Option<LiveProcess>> = saved.iter().enumerate().map(take).collect();
-        let is_needed = |saved: &SavedProcess| saved.is_up || rule.takes_disks;
-        if saved.iter().zip(&live).any(|(saved, live)| {
-            live.is_none() && is_needed(saved) && saved.memory.pickle.is_none()
-        }) {
-            live.into_iter()
-                .enumerate()
-                .filter_map(|(node, live)| Some((node, live?)))
-                .for_each(|(node, live)| self.keep_alive(node, live));
+        // Live objects save loading a pickle. Those of a crashed process are out of date.
+        let mut live: Vec<Option<LiveProcess>> = Vec::new();
+        let mut lacks_pickle = false;
+        for (node, saved) in saved.iter().enumerate() {
+            let mut process = self.take_live(node, saved.memory.fingerprint);
+            if !saved.is_up {
+                process = None;
+            }
+            let is_needed = saved.is_up || rule.takes_disks;
+            lacks_pickle |= is_needed && process.is_none() && saved.memory.pickle.is_none();
+            live.push(process);
+        }
+        if lacks_pickle {
+            for (node, process) in live.into_iter().enumerate() {
+                if let Some(process) = process {
+                    self.keep_alive(node, process);
+                }
+            }
             return None;
         }
+
         let uses_live = live.iter().any(Option::is_some);
         let mut borrowed = Vec::new();
         limits::reset_usage();
@@ -62,9 +68,12 @@ impl Program {
         let result = self
             .rule_arguments(rule, saved, live, &mut borrowed, vm)
             .and_then(|args| self.evaluate(rule, args, vm));
+        // Live objects may share values that copies do not. So a rule that compares identities is
+        // checked again, which uses copies now that the live objects are taken.
         if api::take_has_read_identity() && uses_live {
             return self.check_rule(rule, saved, vm);
         }
+
         let line = if result.is_err() {
             first_line(&rule.function, vm)
         } else {
@@ -72,6 +81,8 @@ impl Program {
         };
         let verdict =
             catch_failure(result, line.unwrap_or(1), vm).unwrap_or_else(RuleVerdict::Failed);
+
+        // A rule must not affect the run, so only the objects that it left unchanged stay alive.
         let writes = self.take_writes();
         for BorrowedProcess {
             node,
@@ -80,9 +91,9 @@ impl Program {
         } in borrowed
         {
             if let Some(attributes) = live.objects.process.dict() {
-                attached
-                    .iter()
-                    .for_each(|name| _ = attributes.del_item(&**name, vm));
+                for name in &attached {
+                    _ = attributes.del_item(&**name, vm);
+                }
             }
             if live.is_saved(&writes, &self.pickler, vm) {
                 self.keep_alive(node, live);

@@ -3,7 +3,7 @@
 
 use super::{Program, catch_failure};
 use crate::{api, json, limits};
-use lightcone_python_rpc::{Environment, Failure, Memory, Observations, SavedProcess};
+use lightcone_python_rpc::{Environment, Failure, Memory, Observations, Pickle, SavedProcess};
 use rustpython_vm::{PyObject, PyResult, VirtualMachine};
 
 impl Program {
@@ -20,29 +20,35 @@ impl Program {
             .iter()
             .map(|saved| saved.memory.pickle.as_ref())
             .collect::<Option<Vec<_>>>()?;
-        let content = |view: &PyObject| {
-            self.reset_globals(None, None, vm)?;
-            let processes = vm.ctx.new_dict();
-            let disks = vm.ctx.new_dict();
-            for ((name, saved), pickle) in self.names.iter().zip(saved).zip(pickles) {
-                let copy = self.load_for_reading(saved.is_up, pickle, vm)?;
-                if saved.is_up {
-                    disks.set_item(&**name, copy.get_attr("disk", vm)?, vm)?;
-                    processes.set_item(&**name, copy, vm)?;
-                } else {
-                    disks.set_item(&**name, copy, vm)?;
-                }
-            }
-            json::to_json(
-                &*vm.call_method(
-                    view,
-                    "content",
-                    (processes, disks, json::from_json(messages, vm)?),
-                )?,
-                vm,
-            )
-        };
+        let content = |view: &PyObject| self.evaluate_content(view, saved, &pickles, messages, vm);
         Some(self.with_view(environment, view, content, vm))
+    }
+
+    fn evaluate_content(
+        &self,
+        view: &PyObject,
+        saved: &[SavedProcess],
+        pickles: &[&Pickle],
+        messages: &str,
+        vm: &VirtualMachine,
+    ) -> PyResult<String> {
+        self.reset_globals(None, None, vm)?;
+        let processes = vm.ctx.new_dict();
+        let disks = vm.ctx.new_dict();
+        for ((name, saved), pickle) in self.names.iter().zip(saved).zip(pickles) {
+            let copy = self.load_for_reading(saved.is_up, pickle, vm)?;
+            if saved.is_up {
+                disks.set_item(&**name, copy.get_attr("disk", vm)?, vm)?;
+                processes.set_item(&**name, copy, vm)?;
+            } else {
+                // Only the disk is left of a crashed process.
+                disks.set_item(&**name, copy, vm)?;
+            }
+        }
+
+        let messages = json::from_json(messages, vm)?;
+        let content = vm.call_method(view, "content", (processes, disks, messages))?;
+        json::to_json(&content, vm)
     }
 
     pub(crate) fn is_past_cut(
