@@ -1,5 +1,8 @@
 //! Builds what will be published without the user's environment. RustPython writes all environment
 //! variables of its build into the binary, including any secrets.
+//!
+//! Such a build has its own target folder, because Cargo does not rebuild RustPython when the
+//! variables change.
 
 use crate::process::{cargo, run};
 use std::ffi::OsString;

@@ -20,10 +20,14 @@ use std::path::{Path, PathBuf};
 const SHEETS_MAX: u64 = 1_000;
 
 #[derive(clap::Args)]
-#[command(
-    after_help = "Example:\n  lightcone exercise vector-clocks --edition 2 -o sheet.pdf --answers \
-                  key.pdf"
-)]
+#[command(after_help = "\
+--json prints one line per sheet, with kind, level, seed, edition, scenario and these lists:
+  lanes      Each process's events, with their overall position (place) and extra facts (says)
+  messages   Sender, receiver, their events, lost and the label (says)
+  questions  id, text, the events concerned (about) and all correct answers (accept)
+
+Example:
+  lightcone exercise vector-clocks --edition 2 -o sheet.pdf --answers key.pdf")]
 pub(crate) struct Options {
     /// Base the questions on a random run of this lab or Python program
     lab: Option<String>,

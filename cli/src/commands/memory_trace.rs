@@ -31,6 +31,8 @@ fn protocol_names() -> [&'static str; PROTOCOLS.len()] {
 #[command(after_help = "\
 Each line has the form `cpu r|w hexaddress`. Dinero files, Valgrind's lackey output, CSV and gzip are also read. # starts a comment.
 
+The counters of each cache are reads, writes, rm and wm (misses), wb (write-backs), c2c (cache-to-cache transfers), mem (memory transactions), interv (interventions), inv (invalidations), flush, rdx (BusRdX) and upgr (BusUpgr). Write-through and Firefly add wt (words written through).
+
 Example:
   lightcone memory-trace trace.txt --cpus 4 --size 8192 --ways 8 --line 64")]
 pub(crate) struct Options {

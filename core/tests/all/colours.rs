@@ -14,8 +14,6 @@ const TEXT: f64 = 4.5;
 const MARK: f64 = 3.0;
 /// Minimum CIELAB distance between two tones: about four just-noticeable differences.
 const APART: f64 = 10.0;
-/// The document must list pairs closer than this, with the other cue that tells them apart.
-const NEAR: f64 = 20.0;
 const THEMES: [(&str, Theme); 3] = [
     ("light", Theme::Light),
     ("dark", Theme::Dark),
@@ -271,11 +269,12 @@ fn distance(a: &str, b: &str, seen: &[Rgb; 3]) -> f64 {
 }
 
 #[test]
-fn no_two_tones_come_too_close_and_the_document_names_the_nearest() {
+fn no_two_tones_come_too_close_and_the_document_states_the_distances() {
     let document = read("docs/diagrams.md");
     let mut close = Vec::new();
     let mut missing = Vec::new();
     for (name, theme) in &THEMES[..2] {
+        let mut row = format!("| {name} |");
         for (sight, seen) in &SEEN {
             let pairs =
                 (0..PROCESS_COLOURS).flat_map(|a| (a + 1..PROCESS_COLOURS).map(move |b| (a, b)));
@@ -286,25 +285,14 @@ fn no_two_tones_come_too_close_and_the_document_names_the_nearest() {
                     seen,
                 )
             };
-            let all: Vec<(f64, u8, u8)> = pairs.map(|(a, b)| (far((a, b)), a, b)).collect();
-            let least = all.iter().map(|p| p.0).fold(f64::MAX, f64::min);
+            let least = pairs.map(far).fold(f64::MAX, f64::min);
             if least < APART {
                 close.push(format!("{name}, {sight}: {least:.1}"));
             }
-            let near: Vec<String> = all
-                .iter()
-                .filter(|p| p.0 < NEAR)
-                .map(|(far, a, b)| format!("{a}–{b} {far:.1}"))
-                .collect();
-            let near = if near.is_empty() {
-                "none".into()
-            } else {
-                near.join(", ")
-            };
-            let line = format!("| {name} | {sight} | {least:.1} | {near} |");
-            if !document.contains(&line) {
-                missing.push(line);
-            }
+            row += &format!(" {least:.1} |");
+        }
+        if !document.contains(&row) {
+            missing.push(row);
         }
     }
     assert!(

@@ -8,7 +8,8 @@ use lightcone_protocol::InvalidValue;
 use lightcone_python_rpc::Role;
 use std::sync::{Mutex, PoisonError};
 
-/// The same lab, with its module loaded again for another value of `PROCESSES`.
+/// The same lab, with its module loaded again for another value of `PROCESSES`. The module may
+/// compute something from that value at its top level, such as a majority.
 pub(crate) fn resized(lab: &ProgramLab, json: &str) -> Result<ProgramLab, InvalidValue> {
     // Every run of a search asks again.
     static LOADED: Mutex<Vec<(String, ProgramLab)>> = Mutex::new(Vec::new());

@@ -1,4 +1,15 @@
-//! Converts the glossary from Markdown to JSON. `CONTRIBUTING.md` describes the format.
+//! Converts the glossary from Markdown to JSON.
+//!
+//! Each entry is one plain sentence of at most 45 words, which ends with its source:
+//!
+//! ```markdown
+//! - **matchIndex** (also: match index; labs: raft-lock): The highest log index known to be
+//!   replicated on a follower (Raft Figure 2).
+//! ```
+//!
+//! `also` lists other spellings, and `labs` restricts the entry to those labs. A spelling may be
+//! defined only once per lab. Terms also match with a capital or a final `s`, except single letters
+//! and words with inner capitals.
 
 use super::{Glossary, GlossaryEntry};
 use crate::guide::find_lab;
