@@ -171,15 +171,11 @@ impl<P: Presentation> ProtocolAdapter<P> {
     }
 
     fn timer_id(&mut self, timer: P::Timer) -> TimerId {
-        let index = self
-            .timers
-            .iter()
-            .position(|t| *t == timer)
-            .unwrap_or_else(|| {
-                self.timers.push(timer);
-                self.timers.len() - 1
-            });
-        index as TimerId
+        if let Some(index) = self.timers.iter().position(|known| *known == timer) {
+            return index as TimerId;
+        }
+        self.timers.push(timer);
+        (self.timers.len() - 1) as TimerId
     }
 
     /// Applies the input's write, logs its note and queues the step's effects.
@@ -190,14 +186,19 @@ impl<P: Presentation> ProtocolAdapter<P> {
             process.pending.is_empty(),
             "a process finishes its step before it handles the next input"
         );
+        // Swapping leaves `out` with an empty queue whose allocation the next step reuses.
         std::mem::swap(&mut process.pending, &mut self.out.effects);
         if let Some(write) = self.out.input_write.take() {
             P::write(&mut process.durable, write);
         }
         let next_effect = process.next_effect();
-        let note = self.out.input_note.take().map_or(NONE, |n| {
-            append_unless_replayed(&mut self.notes, &mut typed_state.note_count, n)
-        });
+
+        let note = match self.out.input_note.take() {
+            Some(note) => {
+                append_unless_replayed(&mut self.notes, &mut typed_state.note_count, note)
+            }
+            None => NONE,
+        };
         StepOutcome {
             note,
             left: next_effect,
@@ -259,18 +260,19 @@ impl<P: Presentation> ProtocolAdapter<P> {
         }
     }
 
-    /// The second checks cannot be interrupted, so they must not repeat a call that was too slow
-    /// for the first.
+    /// Whether the display checks run too. They cannot be interrupted, so they must not repeat a
+    /// call that was too slow for the ordinary checks.
     fn repeats_checks(&self) -> bool {
         self.named_ctx.is_some() && !self.interrupt().is_some_and(Interrupt::undoes_event)
     }
 
     /// The checks whose texts people read.
     fn shown_checks<'a>(&self, protocol_state: &'a dyn DynState) -> &'a Checks<P> {
-        self.display_checks(protocol_state)
-            .map_or(&TypedState::downcast(protocol_state).checks, |display| {
-                &display.checks
-            })
+        let checks = &TypedState::downcast(protocol_state).checks;
+        match self.display_checks(protocol_state) {
+            Some(display) => &display.checks,
+            None => checks,
+        }
     }
 
     fn hint_context<'a>(
@@ -423,11 +425,13 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             .state
             .as_mut()
             .expect("a running process has a state");
+
         let input = match input {
             DynInput::Message { from, message } => protocol::Input::Message {
                 from,
                 message: self.messages.at(message as usize),
             },
+            // A crash notice is not an `Input`: it goes to the lab's detector instead of `step`.
             DynInput::Crash(crash) => {
                 let detector = P::EXTENSIONS
                     .crash_detector
@@ -443,6 +447,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
                 protocol::Input::Request { id, request }
             }
         };
+
         P::step(
             &self.ctx,
             node,
@@ -462,15 +467,14 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn lost_state(&mut self, protocol_state: &mut dyn DynState, node: NodeId) -> Vec<NoteId> {
         let typed_state = TypedState::<P>::downcast_mut(protocol_state);
-        let ProcessSlot {
-            state,
-            pending: undone,
-            ..
-        } = &typed_state.processes[usize::from(node)];
-        let (Some(state), Some(detector)) = (state, P::EXTENSIONS.crash_detector) else {
+        let process = &typed_state.processes[usize::from(node)];
+        let (Some(state), Some(detector)) = (&process.state, P::EXTENSIONS.crash_detector) else {
             return Vec::new();
         };
-        let cancelled_notes: Vec<&P::Note> = undone
+
+        // The crash cancels the effects that are still pending.
+        let cancelled_notes: Vec<&P::Note> = process
+            .pending
             .iter()
             .filter_map(|effect| effect.note.as_ref())
             .collect();
@@ -492,13 +496,21 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             .pending
             .pop_front()
             .expect("the step has an effect left");
+
+        // The write and the effect happen in one call, so that no crash can separate them.
         if let Some(write) = effect.write {
             P::write(&mut process.durable, write);
         }
         let next_effect = process.next_effect();
-        let note = effect.note.map_or(NONE, |n| {
-            append_unless_replayed(&mut self.notes, &mut typed_state.note_count, n)
-        });
+        let note = match effect.note {
+            Some(note) => {
+                append_unless_replayed(&mut self.notes, &mut typed_state.note_count, note)
+            }
+            None => NONE,
+        };
+
+        // The simulator does not know the protocol's types. Messages stay in the adapter's log,
+        // and timers become ids.
         let what = match effect.what {
             EffectKind::Send { to, message } => {
                 append_unless_replayed(&mut self.messages, &mut typed_state.message_count, message);
@@ -517,13 +529,12 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             },
             EffectKind::Disarm(timer) => EffectKind::Disarm(self.timer_id(timer)),
         };
-        (
-            what,
-            StepOutcome {
-                note,
-                left: next_effect,
-            },
-        )
+
+        let outcome = StepOutcome {
+            note,
+            left: next_effect,
+        };
+        (what, outcome)
     }
 
     fn cut(&mut self, protocol_state: &dyn DynState) {
@@ -542,12 +553,8 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn request(&self, request: &RequestAction) -> Result<DynRequest, InvalidValue> {
         let args = Values::new(request.operation.args, &request.args);
-        Ok(Rc::new(P::request(
-            &self.ctx,
-            request.node,
-            request.operation.name,
-            args,
-        )?))
+        let typed_request = P::request(&self.ctx, request.node, request.operation.name, args)?;
+        Ok(Rc::new(typed_request))
     }
 
     fn random_argument(
@@ -746,6 +753,9 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     fn metered_samples(&self, records: RecordsView<'_>, id: RecordId) -> Vec<Sample> {
         let first = records.trace.first();
         let trace_revision = records.trace.revision();
+
+        // A meter only reads forward. Start a new one if the trace has changed or the previous
+        // call has passed `id`.
         let is_usable = |cursor: &MeterCursor<P>| {
             cursor.trace_revision == trace_revision && (first..=id).contains(&cursor.next)
         };
@@ -759,14 +769,16 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         let Some(mut cursor) = self.meter_cursor.take().filter(is_usable).or_else(restart) else {
             return Vec::new();
         };
+
+        // The meter must see every record on the way, but only the last one's samples are wanted.
         let cx = self.check_context(records);
         let mut samples = Vec::new();
-        for id in cursor.next..=id {
+        for next in cursor.next..=id {
             samples.clear();
-            cursor
-                .meter
-                .observe(&cx, id, records.trace.record(id), &mut samples);
+            let record = records.trace.record(next);
+            cursor.meter.observe(&cx, next, record, &mut samples);
         }
+
         self.meter_cursor.replace(Some(MeterCursor {
             next: id + 1,
             ..cursor
@@ -829,10 +841,11 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     fn band(&self, protocol_state: &dyn DynState, node: NodeId) -> Option<Band> {
         let process = Self::process(protocol_state, node);
         let band = P::BAND?;
-        process
-            .state
-            .as_ref()
-            .and_then(|_| band(&self.ctx, node, &process.view()))
+        if process.state.is_some() {
+            band(&self.ctx, node, &process.view())
+        } else {
+            None
+        }
     }
 
     fn start_hints(&self) -> Option<(RunHints, Box<dyn DynHints>)> {
@@ -1001,18 +1014,13 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             .meter
             .as_ref()
             .map_or_else(Vec::new, |meter| meter.metrics(idle_until_us));
-        metrics.extend(P::metrics(
-            &self.ctx,
-            &Self::process_views(protocol_state),
-            now_us,
-        ));
-        metrics.extend(
-            typed_state
-                .checks
-                .rules
-                .iter()
-                .flat_map(|rule_check| rule_check.check.counts()),
-        );
+
+        let views = Self::process_views(protocol_state);
+        metrics.extend(P::metrics(&self.ctx, &views, now_us));
+
+        for rule_check in &typed_state.checks.rules {
+            metrics.extend(rule_check.check.counts());
+        }
         metrics
     }
 
@@ -1023,9 +1031,11 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         ids: Range<RecordId>,
     ) -> Vec<DetectedViolation> {
         let mut violations = Vec::new();
-        let mut named = Vec::new();
+        let mut named_violations = Vec::new();
         let typed_state = TypedState::<P>::downcast_mut(protocol_state);
+
         for id in ids {
+            // Only the meter's totals are kept. `metered_samples` recomputes a record's samples.
             if let Some(meter) = &mut typed_state.meter {
                 meter.observe(
                     &self.check_context(records),
@@ -1034,6 +1044,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
                     &mut Vec::new(),
                 );
             }
+
             typed_state.checks.observe(
                 &self.check_context(records),
                 &typed_state.processes,
@@ -1047,12 +1058,14 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
                     &self.display_check_context(records),
                     &typed_state.processes,
                     id,
-                    &mut named,
+                    &mut named_violations,
                 );
             }
         }
+
+        // The display checks only contribute their wording, for `display_violation`.
         if let Some(display) = &mut typed_state.display_checks {
-            display.sentences.add(&violations, named);
+            display.sentences.add(&violations, named_violations);
         }
         violations
     }
@@ -1070,32 +1083,28 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         } = TypedState::<P>::downcast_mut(protocol_state);
         let views: Vec<ProcessView<'_, P>> = processes.iter().map(ProcessSlot::view).collect();
         let violations = checks.settled(&self.check_context(records), &views);
+
         if let Some(display) = display_checks
             && self.repeats_checks()
         {
-            display.sentences.add(
-                &violations,
-                display
-                    .checks
-                    .settled(&self.display_check_context(records), &views),
-            );
+            let cx = self.display_check_context(records);
+            let named_violations = display.checks.settled(&cx, &views);
+            display.sentences.add(&violations, named_violations);
         }
         violations
     }
 
     fn unchecked(&self, protocol_state: &dyn DynState) -> Vec<UncheckedRule> {
-        let Checks {
-            rules: guards,
-            state: state_check,
-        } = self.shown_checks(protocol_state);
-        if let Some(check) = state_check {
-            return check.unchecked(self.display_ctx());
+        let checks = self.shown_checks(protocol_state);
+        if let Some(state_check) = &checks.state {
+            return state_check.unchecked(self.display_ctx());
         }
+
         let without_check = self
             .spec
             .rules
             .iter()
-            .filter(|rule| guards.iter().all(|rule_check| rule_check.rule != rule.name));
+            .filter(|rule| checks.rules.iter().all(|check| check.rule != rule.name));
         let reason = "it does not apply with these settings";
         without_check
             .map(|rule| UncheckedRule {

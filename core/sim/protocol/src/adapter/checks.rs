@@ -29,13 +29,11 @@ impl<P: Presentation> Checks<P> {
         if let Some(check) = &mut self.state {
             let views: Vec<ProcessView<'_, P>> =
                 processes.iter().map(super::ProcessSlot::view).collect();
-            violations.extend(
-                check
-                    .observe(cx, &views, id)
-                    .into_iter()
-                    .map(|(rule, violation)| (id, rule, violation)),
-            );
+            for (rule, violation) in check.observe(cx, &views, id) {
+                violations.push((id, rule, violation));
+            }
         }
+
         for RuleCheck { rule, check } in &mut self.rules {
             if let Some(violation) = check.observe(cx, id, cx.history.trace.record(id)) {
                 violations.push((id, rule, violation));
@@ -48,23 +46,26 @@ impl<P: Presentation> Checks<P> {
         cx: &CheckContext<'_, P>,
         views: &[ProcessView<'_, P>],
     ) -> Vec<DetectedViolation> {
-        let of_rules = self
-            .rules
-            .iter_mut()
-            .filter_map(|RuleCheck { rule, check }| Some((*rule, check.settled(cx, views)?)));
-        let of_state = self
-            .state
-            .iter_mut()
-            .flat_map(|check| check.settled(cx, views));
-        of_rules
-            .chain(of_state)
-            .map(|(rule, violation)| (NONE, rule, violation))
-            .collect()
+        // These violations are found in the final state, so they belong to no record.
+        let mut violations = Vec::new();
+        for RuleCheck { rule, check } in &mut self.rules {
+            if let Some(violation) = check.settled(cx, views) {
+                violations.push((NONE, *rule, violation));
+            }
+        }
+        if let Some(check) = &mut self.state {
+            for (rule, violation) in check.settled(cx, views) {
+                violations.push((NONE, rule, violation));
+            }
+        }
+        violations
     }
 }
 
-/// A check words a violation when it finds it, so the user's names need a second set of checks.
-/// These decide nothing.
+/// A second set of checks, which explains violations with the user's names for the processes.
+///
+/// It is needed because a check writes its explanation when it finds the violation. Only the first
+/// set decides whether a rule is violated.
 #[derive(Clone)]
 pub(super) struct DisplayChecks<P: Presentation> {
     pub(super) checks: Checks<P>,
@@ -73,7 +74,16 @@ pub(super) struct DisplayChecks<P: Presentation> {
 
 /// For each violated rule, its first explanation with ids and with the user's names.
 #[derive(Clone, Default)]
-pub(super) struct Sentences(Vec<(&'static str, [String; 2])>);
+pub(super) struct Sentences {
+    explanations: Vec<RuleExplanation>,
+}
+
+#[derive(Clone)]
+struct RuleExplanation {
+    rule: &'static str,
+    with_ids: String,
+    with_names: String,
+}
 
 impl Sentences {
     pub(super) fn add(
@@ -82,15 +92,25 @@ impl Sentences {
         with_names: Vec<DetectedViolation>,
     ) {
         for ((_, rule, plain), (_, named_rule, named)) in with_ids.iter().zip(with_names) {
-            if *rule == named_rule && self.0.iter().all(|(known, _)| known != rule) {
-                self.0.push((rule, [plain.explain.clone(), named.explain]));
+            if *rule == named_rule && self.find(rule).is_none() {
+                self.explanations.push(RuleExplanation {
+                    rule,
+                    with_ids: plain.explain.clone(),
+                    with_names: named.explain,
+                });
             }
         }
     }
 
-    /// Keeps any remark that the engine has put before the check's sentence.
+    /// Rewrites an explanation with the user's names. Keeps any remark that the engine has put
+    /// before the check's sentence.
     pub(super) fn with_names(&self, rule: &str, explanation: &str) -> Option<String> {
-        let (_, [plain, named]) = self.0.iter().find(|(known, _)| *known == rule)?;
-        Some(format!("{}{named}", explanation.strip_suffix(plain)?))
+        let known = self.find(rule)?;
+        let remark = explanation.strip_suffix(&known.with_ids)?;
+        Some(format!("{remark}{}", known.with_names))
+    }
+
+    fn find(&self, rule: &str) -> Option<&RuleExplanation> {
+        self.explanations.iter().find(|known| known.rule == rule)
     }
 }

@@ -103,22 +103,27 @@ impl Sentence {
 /// may be [brief](Clause::briefly).
 #[doc(hidden)]
 pub fn write_sentences(clauses: &[(&Clause, bool)]) -> Vec<Sentence> {
-    let write = |merges_subjects_first: bool| {
-        let drafts = clauses
-            .iter()
-            .map(|&(clause, is_brief)| Draft::new(clause, is_brief));
-        let mut drafts: Vec<Draft<'_>> = drafts.collect();
-        if merges_subjects_first {
-            drafts.dedup_by(|next, draft| draft.take_subjects(next));
-        }
-        drafts.dedup_by(|next, draft| draft.take_predicate(next));
-        drafts.dedup_by(|next, draft| draft.take_subjects(next));
-        let mut sentences: Vec<Sentence> = drafts.iter().map(Draft::write).collect();
-        sentences.dedup();
-        sentences
-    };
+    // Which order of merging gives the shorter text depends on the clauses, so try both.
+    let subjects_first = merge_clauses(clauses, true);
+    let predicates_first = merge_clauses(clauses, false);
     let word_count = |all: &Vec<Sentence>| all.iter().map(Sentence::word_count).sum::<usize>();
-    std::cmp::min_by_key(write(true), write(false), word_count)
+    std::cmp::min_by_key(subjects_first, predicates_first, word_count)
+}
+
+fn merge_clauses(clauses: &[(&Clause, bool)], merges_subjects_first: bool) -> Vec<Sentence> {
+    let mut drafts: Vec<Draft<'_>> = clauses
+        .iter()
+        .map(|&(clause, is_brief)| Draft::new(clause, is_brief))
+        .collect();
+    if merges_subjects_first {
+        drafts.dedup_by(|next, draft| draft.take_subjects(next));
+    }
+    drafts.dedup_by(|next, draft| draft.take_predicate(next));
+    drafts.dedup_by(|next, draft| draft.take_subjects(next));
+
+    let mut sentences: Vec<Sentence> = drafts.iter().map(Draft::write).collect();
+    sentences.dedup();
+    sentences
 }
 
 /// A sentence that can still grow.
