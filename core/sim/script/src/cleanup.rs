@@ -5,9 +5,10 @@
 use crate::Result;
 use crate::words::{Dialect, Fragment, Word, find_keyword, find_meaning, leading_key, merge};
 use lightcone_base::json::JsonValue;
+use std::ops::Range;
 
 const BULLETS: &str = "-*+•◦▪‣·●\u{f0b7}";
-/// Word processors turn a hyphen into the others.
+/// The hyphen, and the dashes that word processors turn it into.
 pub(crate) const DASHES: [char; 13] = [
     '-', '‐', '‑', '‒', '–', '—', '―', '−', '⁃', '﹘', '﹣', '－', '─',
 ];
@@ -37,7 +38,7 @@ pub(crate) fn is_left_arrow(c: char) -> bool {
     !c.is_ascii() && "←⟵⇐⟸↤⟻⇠⇦⇽↼↜⇜↞↢⭠⬅🡐🡠🡨🡸￩\u{f0df}\u{f0e7}".contains(c)
 }
 
-/// Also one with two heads.
+/// Whether a character is an arrow to the left, to the right or in both directions.
 pub(crate) fn is_arrow(c: char) -> bool {
     is_right_arrow(c) || is_left_arrow(c) || matches!(c, '↔' | '⟷' | '⇔' | '⟺')
 }
@@ -47,7 +48,8 @@ pub(crate) fn is_arrow_word(word: &Word) -> bool {
     word.is("->") || word.to_source().strip_prefix(is_right_arrow) == Some("")
 }
 
-/// Joiners are not among these, since emoji and some alphabets need them.
+/// Whether a character has no width and can be dropped. Joiners are kept, since emoji and some
+/// alphabets need them.
 fn is_invisible(c: char) -> bool {
     !c.is_ascii() && "\u{ad}\u{200b}\u{200e}\u{200f}\u{2060}\u{feff}".contains(c)
 }
@@ -129,14 +131,13 @@ pub(crate) fn without_marker(line: Fragment<'_>) -> Fragment<'_> {
     if first.eq_ignore_ascii_case("step") && is_number(second.trim_end_matches([':', '.', ')'])) {
         return trim(after_second);
     }
+
+    // A list counts with numbers, letters or Roman numerals.
     let is_counter =
         |text: &str| is_number(text) || text.len() == 1 || text.trim_matches(['i', 'v']).is_empty();
-    let is_marker = BULLETS.contains(first)
-        || first.strip_prefix(DASHES) == Some("")
-        || first
-            .trim_start_matches('(')
-            .strip_suffix(['.', ')'])
-            .is_some_and(is_counter);
+    let counter = first.trim_start_matches('(').strip_suffix(['.', ')']);
+    let is_dash = first.strip_prefix(DASHES).is_some_and(str::is_empty);
+    let is_marker = BULLETS.contains(first) || is_dash || counter.is_some_and(is_counter);
     if is_marker && !first.starts_with(['#', '>']) && !rest.text.is_empty() {
         trim(rest)
     } else {
@@ -144,25 +145,35 @@ pub(crate) fn without_marker(line: Fragment<'_>) -> Fragment<'_> {
     }
 }
 
-/// Cuts off a comment and a final stop.
-pub(crate) fn without_ending(line: Fragment<'_>) -> Fragment<'_> {
+/// The byte at which a comment starts: `//`, or else `#`, `##` or `--` as a word before more text.
+/// The sign must follow a blank and stand outside quotes.
+fn find_comment(line: Fragment<'_>) -> Option<usize> {
     let mut quotes = Quotes::default();
-    let starts_comment = |&(at, c): &(usize, char)| {
-        if quotes.cover(c) || !matches!(c, '#' | '/' | '-') || !line.text[..at].ends_with(is_blank)
-        {
-            return false;
+    for (at, c) in line.text.char_indices() {
+        let is_quoted = quotes.cover(c);
+        if is_quoted || !matches!(c, '#' | '/' | '-') || !line.text[..at].ends_with(is_blank) {
+            continue;
         }
         let (sign, rest) = line.skip(at).split_first();
-        sign.starts_with("//") || (["#", "##", "--"].contains(&sign) && !rest.text.is_empty())
-    };
-    let comment = line.text.char_indices().find(starts_comment);
-    let end = comment.map_or(line.text.len(), |(at, _)| at);
+        if sign.starts_with("//") || (["#", "##", "--"].contains(&sign) && !rest.text.is_empty()) {
+            return Some(at);
+        }
+    }
+    None
+}
+
+/// Cuts off a comment and a final stop.
+pub(crate) fn without_ending(line: Fragment<'_>) -> Fragment<'_> {
+    let end = find_comment(line).unwrap_or(line.text.len());
     let text = line.text[..end].trim_end_matches(is_blank);
+
+    // An exclamation mark counts as a stop only after a number, as in `wait 5!`.
+    let ends_in_number = |rest: &&str| rest.rsplit([' ', '=']).next().is_some_and(is_number);
+    let exclaimed = text.strip_suffix('!').filter(ends_in_number);
+    // Keep an ellipsis, and a stop that is the whole line.
     let sentence = text
         .strip_suffix(['.', '。', ';'])
-        .or(text
-            .strip_suffix('!')
-            .filter(|rest| rest.rsplit([' ', '=']).next().is_some_and(is_number)))
+        .or(exclaimed)
         .filter(|rest| !rest.is_empty() && !rest.ends_with('.'));
     trim(line.with_text(sentence.unwrap_or(text)))
 }
@@ -194,64 +205,97 @@ fn starts_group(before: &str, rest: &str) -> bool {
             .any(|word| find_keyword(word, GROUP_KEYWORDS).is_some())
 }
 
-/// The words of a line, where `x = 1` is `x=1`, and `{A, B} {C}` is `A B | C`.
-pub(crate) fn words(line: Fragment<'_>, dialect: Dialect) -> Result<Vec<Word>> {
+/// Where a byte of a cleaned line comes from in the text as typed.
+#[derive(Clone)]
+struct Origin {
+    column: usize,
+    bytes: Range<usize>,
+}
+
+/// Whether to drop the character `c`, which stands between the cleaned text `before` and the typed
+/// text `after`.
+fn is_superfluous(before: &str, c: char, after: &str) -> bool {
+    let precedes_value = || {
+        let sign = after.trim_start_matches(is_blank).trim_start_matches(':');
+        sign.len() > 1 && sign.starts_with('=')
+    };
+    // In `x= y=1`, the space separates two settings.
+    let follows_sign =
+        || before.ends_with('=') && !before.ends_with("==") && leading_key(after).is_none();
+
+    if c.is_whitespace() {
+        // Of several spaces, only the last is kept.
+        after.starts_with(char::is_whitespace) || precedes_value() || follows_sign()
+    } else if c == ':' {
+        // `x := 1`
+        precedes_value()
+    } else {
+        is_invisible(c)
+    }
+}
+
+/// A line with plain spaces and dashes and without the brackets of groups, and the origin of each
+/// of its bytes.
+fn clean_line(line: Fragment<'_>) -> (String, Vec<Origin>) {
     let mut clean = String::new();
     let mut quotes = Quotes::default();
     let mut is_in_group = false;
-    // For each byte of `clean`, the column and the bytes that it comes from.
     let mut origins = Vec::new();
     for (column, (at, c)) in (line.column..).zip(line.text.char_indices()) {
         let after = &line.text[at + c.len_utf8()..];
-        let precedes_value = || {
-            let sign = after.trim_start_matches(is_blank).trim_start_matches(':');
-            sign.len() > 1 && sign.starts_with('=')
-        };
-        match c {
-            _ if quotes.cover(c) => clean.push(c),
-            _ if is_invisible(c) => {}
-            _ if c.is_whitespace() && after.starts_with(char::is_whitespace) => {}
-            _ if (c.is_whitespace() || c == ':') && precedes_value() => {}
-            _ if c.is_whitespace()
-                && clean.ends_with('=')
-                && !clean.ends_with("==")
-                && leading_key(after).is_none() => {}
-            _ if c.is_whitespace() => clean.push(' '),
-            _ if DASHES.contains(&c)
-                && after.starts_with(|c: char| c == '>' || c.is_ascii_digit()) =>
-            {
-                clean.push('-')
-            }
-            '{' | '[' | '('
-                if clean.ends_with([' ', '|', ',']) && starts_group(&clean, &line.text[at..]) =>
-            {
-                is_in_group = true
-            }
-            ',' if is_in_group => clean.push(' '),
-            '}' | ']' | ')' if is_in_group => {
-                let next = after
-                    .trim_start_matches([' ', ','])
-                    .trim_start_matches("and ");
-                is_in_group = next.starts_with(['{', '[', '(']);
-                clean.push_str(if is_in_group { " | " } else { " " });
-            }
-            _ => clean.push(c),
+        let is_quoted = quotes.cover(c);
+        if !is_quoted && is_superfluous(&clean, c, after) {
+            continue;
         }
+
+        if is_quoted {
+            clean.push(c);
+        } else if c.is_whitespace() || (is_in_group && c == ',') {
+            clean.push(' ');
+        } else if DASHES.contains(&c) && after.starts_with(|c: char| c == '>' || c.is_ascii_digit())
+        {
+            // The dash belongs to an arrow or a number.
+            clean.push('-');
+        } else if matches!(c, '{' | '[' | '(')
+            && clean.ends_with([' ', '|', ','])
+            && starts_group(&clean, &line.text[at..])
+        {
+            is_in_group = true;
+        } else if is_in_group && matches!(c, '}' | ']' | ')') {
+            // A bar separates this group from the next, if there is one.
+            let next = after
+                .trim_start_matches([' ', ','])
+                .trim_start_matches("and ");
+            is_in_group = next.starts_with(['{', '[', '(']);
+            clean.push_str(if is_in_group { " | " } else { " " });
+        } else {
+            clean.push(c);
+        }
+
         let start = line.offset + at;
-        origins.resize(clean.len(), (column, start..start + c.len_utf8()));
+        let bytes = start..start + c.len_utf8();
+        origins.resize(clean.len(), Origin { column, bytes });
     }
+    (clean, origins)
+}
+
+/// The words of a line, where `x = 1` is `x=1`, and `{A, B} {C}` is `A B | C`.
+pub(crate) fn words(line: Fragment<'_>, dialect: Dialect) -> Result<Vec<Word>> {
+    let (clean, origins) = clean_line(line);
+
+    // Errors and words must point into the text as typed, not into the cleaned line.
     let mut words = Fragment::of(&clean).words(dialect).map_err(|mut error| {
         let place = clean.char_indices().nth(error.column - 1);
-        error.column = place.map_or(line.column, |(at, _)| origins[at].0);
+        error.column = place.map_or(line.column, |(at, _)| origins[at].column);
         error.line = line.line;
         error
     })?;
     for word in &mut words {
-        let (column, first) = &origins[word.span.start];
-        let (_, last) = &origins[word.span.end - 1];
+        let first = &origins[word.span.start];
+        let last = &origins[word.span.end - 1];
         word.line = line.line;
-        word.column = *column;
-        word.span = first.start..last.end;
+        word.column = first.column;
+        word.span = first.bytes.start..last.bytes.end;
     }
     Ok(words)
 }
@@ -262,6 +306,8 @@ pub(crate) fn scale(number: &str, power: i8) -> Option<String> {
     if !is_number(&[whole, fraction].concat()) {
         return None;
     }
+
+    // Pad with enough zeros for any unit, and move the decimal point.
     let padded = format!("0000{whole}{fraction}000");
     let (whole, fraction) = padded.split_at((whole.len() + 4).checked_add_signed(power.into())?);
     let scaled = format!(
@@ -286,11 +332,14 @@ pub(crate) fn convert_unit(text: &str) -> Option<String> {
 pub(crate) fn without_units(words: Vec<Word>) -> Vec<Word> {
     let mut result: Vec<Word> = Vec::new();
     for mut word in words {
+        // `two seconds` becomes `2 seconds`.
         if let Some(last) = result.last_mut().filter(|last| last.key.is_none())
             && let Some(number) = spelled_number(&last.text)
         {
             last.text = number.to_string();
         }
+
+        // The unit is either a separate word, as in `2 s`, or attached, as in `2s`.
         if let Some(last) = result.last_mut()
             && let Some(amount) = convert_unit(&format!("{} {}", last.text, word.to_source()))
         {

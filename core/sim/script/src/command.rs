@@ -118,7 +118,12 @@ pub(crate) fn list_members(word: &Word) -> Vec<Word> {
 fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
     let first = words[0].value();
     let node = vocabulary.find(&first);
-    let keyword = find_meaning(&words[0].to_source(), &VERBS).filter(|_| !words[0].is_quoted());
+    let keyword = if words[0].is_quoted() {
+        None
+    } else {
+        find_meaning(&words[0].to_source(), &VERBS)
+    };
+
     if vocabulary.find_exactly(&first).is_none() && !words[0].is_quoted() {
         if let Some(verb) = keyword {
             return verb;
@@ -129,7 +134,9 @@ fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
             return Verb::Http;
         }
     }
-    // A process may be called `until`, and the command must still work.
+
+    // The first word may be a process, so try the second as the verb. If that fails, fall back on
+    // the keyword: a process may be called `until`, and the command must still work.
     let without_operation = keyword.unwrap_or(Verb::Request(None));
     let Some(second) = words.get(1).map(Word::value) else {
         return without_operation;
@@ -416,13 +423,11 @@ impl Command {
                     delay: Some(crate::header::read_delay(delay)?),
                     ..LinkChange::default()
                 };
-                Effect::Actions(
-                    [(a, b), (b, a)]
-                        .map(|(from, to)| Action::Link { from, to, change })
-                        .into(),
-                )
+                let link = |from, to| Action::Link { from, to, change };
+                Effect::Actions(vec![link(a, b), link(b, a)])
             }
             (Verb::TIMEOUT, [process]) => Effect::Timeout(resolve(process)?, None),
+            // The command has the wrong number of arguments.
             (Verb::Hold | Verb::Continue | Verb::Wait | Verb::Until | Verb::Delay, _) => {
                 return first.error(format!(
                     "expected a command such as: {}",
@@ -445,13 +450,15 @@ impl Command {
             (Verb::Message(fate), _) => {
                 Effect::Message(self.read_query(fate, vocabulary, resolve)?)
             }
-            _ => match self
-                .read_action(vocabulary, resolve, number)
-                .map_err(|error| self.with_form(error, vocabulary))?
-            {
-                Action::Timeout { node, timer } => Effect::Timeout(node, Some(timer)),
-                action => Effect::Actions(vec![action]),
-            },
+            _ => {
+                let action = self
+                    .read_action(vocabulary, resolve, number)
+                    .map_err(|error| self.with_form(error, vocabulary))?;
+                match action {
+                    Action::Timeout { node, timer } => Effect::Timeout(node, Some(timer)),
+                    action => Effect::Actions(vec![action]),
+                }
+            }
         })
     }
 

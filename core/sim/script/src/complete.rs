@@ -52,14 +52,18 @@ pub fn complete(
         word_start,
         completions: Vec::new(),
     };
+
+    // The line with the caret is unfinished, so only the others decide the lab and its processes.
     let (current, others): (Vec<_>, Vec<_>) = lines(text)
         .into_iter()
         .partition(|line| (line_start..=head.len()).contains(&line.whole.offset));
     let line = Fragment::of(head).skip(line_start);
-    let kind = current
-        .first()
-        .filter(|_| word_start > line.offset)
-        .map_or(LineKind::Body, |line| line.kind);
+    // While the first word is being typed, it does not yet tell the kind of the line.
+    let kind = match current.first() {
+        Some(typed) if word_start > line.offset => typed.kind,
+        _ => LineKind::Body,
+    };
+
     match (kind, Script::without_statements(labs, &others, previous)) {
         (LineKind::Header("lab"), _) => {
             for id in lab_ids(labs) {
@@ -177,11 +181,14 @@ impl Completer<'_> {
 
     fn complete_body(&mut self, line: Fragment<'_>, script: &Script, text: &str) -> Option<()> {
         let vocabulary = &script.vocabulary;
-        let row = line
-            .split_label()
-            .filter(|_| script.scenario.lab.script_profile().rows.is_some())
-            .map(|(_, rest)| rest);
-        let rest = row.or_else(|| Some(split_time(line, vocabulary).ok()?.1))?;
+
+        // Skip a row's label or the line's time, and find the command that the caret is in.
+        let has_rows = script.scenario.lab.script_profile().rows.is_some();
+        let row = if has_rows { line.split_label() } else { None };
+        let rest = match row {
+            Some((_, events)) => events,
+            None => split_time(line, vocabulary).ok()?.1,
+        };
         let words = rest.words(Dialect::Script).ok()?;
         let command = words
             .rsplit(|word| word.is_comma() || word.is("&"))
@@ -193,17 +200,18 @@ impl Completer<'_> {
         let start = command
             .first()
             .map_or(self.head.len(), |first| first.span.start);
+
         let names: Vec<String> = vocabulary.names.iter().map(|name| literal(name)).collect();
         let offer_names =
             |completer: &mut Self| names.iter().for_each(|name| completer.offer(name, ""));
         let is_arrival = |word: &Word| find_meaning(&word.text, &MESSAGE_VERBS).is_some();
         if row.is_some() {
             match finished[..] {
-                [.., last] if is_arrival(last) => script
-                    .rows
-                    .sent_messages()
-                    .take(MESSAGES_MAX)
-                    .for_each(|name| self.offer(literal(&name), "")),
+                [.., last] if is_arrival(last) => {
+                    for name in script.rows.sent_messages().take(MESSAGES_MAX) {
+                        self.offer(literal(&name), "");
+                    }
+                }
                 [.., last] if last.is("to") || last.is("from") => offer_names(self),
                 [] | [_] if !finished.iter().any(|word| word.is("send")) => {
                     self.offer("send", "Sends a message, as in: b send m1");
@@ -213,6 +221,8 @@ impl Completer<'_> {
             }
             return Some(());
         }
+
+        // Offer what the console would offer, and then the words that only scripts have.
         let cx = ParseContext {
             names: &names,
             ..vocabulary.context()
@@ -238,13 +248,10 @@ impl Completer<'_> {
                 let from = command
                     .get(2)
                     .map_or(self.head.len(), |what| what.span.start);
-                let waiting = run
-                    .in_transit_to(vocabulary.find(&receiver.value())?)
-                    .into_iter()
-                    .take(MESSAGES_MAX);
-                waiting.for_each(|message| {
-                    self.offer_from(from, message_reference(&run, message), "In transit")
-                });
+                let waiting = run.in_transit_to(vocabulary.find(&receiver.value())?);
+                for message in waiting.into_iter().take(MESSAGES_MAX) {
+                    self.offer_from(from, message_reference(&run, message), "In transit");
+                }
             }
             _ => {}
         }

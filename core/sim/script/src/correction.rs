@@ -65,6 +65,9 @@ pub fn correct(
             .as_ref()
             .is_ok_and(|script| script.vocabulary.is_process(word))
     };
+
+    // Try to respell the word at the error, or to read the line as a setting. A line that cannot
+    // be split into words may lack a closing quote or bracket.
     let mut candidates = Vec::new();
     match typed.words(Dialect::Script) {
         Ok(words) => {

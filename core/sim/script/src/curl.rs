@@ -129,26 +129,30 @@ pub(crate) struct Call {
     is_simultaneous: bool,
 }
 
+/// The kind of the option `name`, which is all or a part of `word`.
+fn option_kind(name: &str, word: &Word) -> Result<OptionKind> {
+    let found = OPTIONS
+        .iter()
+        .find(|(_, names)| names.split(' ').any(|known| known == name));
+    match found {
+        Some((kind, _)) => Ok(*kind),
+        None => word.error(format!(
+            "curl's option {} is not supported; a request needs only -X, a URL and -d",
+            cite(name)
+        )),
+    }
+}
+
 /// The kind of an option such as `--data` or `-sXPOST`, and any value that is attached to it.
 fn read_option(word: &Word) -> Result<(OptionKind, &str)> {
-    let kind_of = |name: &str| -> Result<OptionKind> {
-        let found = OPTIONS
-            .iter()
-            .find(|(_, names)| names.split(' ').any(|known| known == name));
-        match found {
-            Some((kind, _)) => Ok(*kind),
-            None => word.error(format!(
-                "curl's option {} is not supported; a request needs only -X, a URL and -d",
-                cite(name)
-            )),
-        }
-    };
     if word.text.starts_with("--") {
         let (name, value) = word.text.split_once('=').unwrap_or((&word.text, ""));
-        return Ok((kind_of(name)?, value));
+        return Ok((option_kind(name, word)?, value));
     }
+
+    // Short flags can be combined. The first option that takes a value takes the rest of the word.
     for (at, letter) in word.text.char_indices().skip(1) {
-        let kind = kind_of(&format!("-{letter}"))?;
+        let kind = option_kind(&format!("-{letter}"), word)?;
         if kind != OptionKind::Flag {
             return Ok((kind, &word.text[at + 1..]));
         }

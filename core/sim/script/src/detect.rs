@@ -13,7 +13,7 @@ use lightcone_base::decode::truncate_to_bytes;
 use lightcone_scenario::Labs;
 use lightcone_split::split_point;
 
-/// Bytes at the start of a text that decide.
+/// Only this many bytes at the start of a text are examined.
 const HEAD_BYTES: usize = 8_000;
 
 /// The text of the `lab` line.
@@ -42,9 +42,10 @@ pub fn title(text: &str) -> Option<&str> {
 pub fn is_script(labs: Labs, text: &str) -> bool {
     let mut lines = lines(truncate_to_bytes(text, HEAD_BYTES));
     if text.len() > HEAD_BYTES && lines.len() > 1 {
-        // It is cut off.
+        // Ignore the last line, which may be cut off.
         lines.pop();
     }
+
     // Mermaid's settings can span several lines.
     if lines
         .first()
@@ -58,6 +59,7 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
     let Some(first) = lines.first().map(|line| line.whole.text) else {
         return false;
     };
+    // Mermaid may start with front matter between two such lines.
     if first == "---" {
         let after_front_matter = lines[1..]
             .iter()
@@ -65,14 +67,18 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
             .nth(1);
         return after_front_matter.is_some_and(|line| is_diagram_start(line.whole.text));
     }
+    let is_markup_or_json = first.starts_with(['<', '{']);
+    if is_markup_or_json {
+        return false;
+    }
+
     let body: Vec<Line<'_>> = body(&lines).collect();
-    !first.starts_with(['<', '{'])
-        && (is_diagram_start(first)
-            || has_header(labs, &lines)
-            || is_demo(&body)
-            || are_arrows(&body)
-            || are_compact_rows(&body)
-            || are_rows_or_commands(labs, &body))
+    is_diagram_start(first)
+        || has_header(labs, &lines)
+        || is_demo(&body)
+        || are_arrows(&body)
+        || are_compact_rows(&body)
+        || are_rows_or_commands(labs, &body)
 }
 
 fn has_header(labs: Labs, lines: &[Line<'_>]) -> bool {
@@ -81,22 +87,27 @@ fn has_header(labs: Labs, lines: &[Line<'_>]) -> bool {
         line.kind == LineKind::Header("lab")
             && (is_program_file(line.rest.text) || !labs_called(labs, line.rest.text).is_empty())
     };
-    // Further down, `lab: mesi` is more likely to be YAML.
-    leading.any(|line| {
-        names_lab(line) || ["lab", "title", "names"].contains(&line.whole.split_first().0)
-    }) || lines
-        .iter()
-        .any(|line| line.whole.text.starts_with("lab ") && names_lab(line))
+    let starts_with_header = leading.any(|line| {
+        let (first_word, _) = line.whole.split_first();
+        names_lab(line) || ["lab", "title", "names"].contains(&first_word)
+    });
+
+    // Further down, only `lab mesi` counts, because `lab: mesi` is more likely to be YAML.
+    starts_with_header
+        || lines
+            .iter()
+            .any(|line| line.whole.text.starts_with("lab ") && names_lab(line))
 }
 
-/// A demo may start its services first. A log that mentions curl mostly has other lines.
+/// Whether at least a third of the lines call curl. A demo may start its services first, while a
+/// log that mentions curl mostly has other lines.
 fn is_demo(body: &[Line<'_>]) -> bool {
     let is_call = |line: &&Line<'_>| curl::command_of(line.whole).is_some();
     let calls = body.iter().filter(is_call).count();
     calls > 0 && calls * 3 >= body.len()
 }
 
-/// Clocks and JSON are what logs are made of.
+/// Whether a line seems to contain a clock or JSON, which suggests a log.
 fn has_data(line: &Line<'_>) -> bool {
     line.whole.text.contains(['{', '['])
 }

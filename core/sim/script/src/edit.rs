@@ -21,7 +21,7 @@ use lightcone_scenario::{Labs, Scenario};
 use lightcone_trace::PlannedAction;
 use std::ops::Range;
 
-/// Of spans that overlap, the first counts.
+/// Replaces several spans of a text. If spans overlap, only the first is replaced.
 pub(crate) fn replace_spans(text: &str, mut replacements: Vec<(Range<usize>, String)>) -> String {
     replacements.sort_by_key(|(span, _)| span.start);
     let mut result = String::new();
@@ -56,41 +56,33 @@ fn line_around(text: &str, offset: usize) -> Range<usize> {
 /// `offset` is the start of a line, or the end of the text.
 fn insert_line(text: &str, offset: usize, line: &str) -> String {
     let (before, after) = text.split_at(offset);
-    format!(
-        "{before}{}{line}\n{after}",
-        if before.is_empty() || before.ends_with('\n') {
-            ""
-        } else {
-            "\n"
-        }
-    )
+    let is_at_line_start = before.is_empty() || before.ends_with('\n');
+    let line_break = if is_at_line_start { "" } else { "\n" };
+    format!("{before}{line_break}{line}\n{after}")
 }
 
 /// Adds a line at the end, but inside a Markdown fence.
 fn append_line(text: &str, line: &str) -> String {
-    insert_line(
-        text,
-        fragments(text)
-            .last()
-            .map_or(text.len(), |last| line_around(text, last.offset).end),
-        line,
-    )
+    let offset = match fragments(text).last() {
+        Some(last) => line_around(text, last.offset).end,
+        None => text.len(),
+    };
+    insert_line(text, offset, line)
 }
 
+/// Adds a line after the header lines at the top, or before the first line if there are none.
 fn add_header_line(text: &str, line: &str) -> String {
     let lines = lines(text);
     let leading = lines.iter().take_while(|line| line.kind != LineKind::Body);
     let last = leading
         .filter(|line| matches!(line.kind, LineKind::Header(_)))
         .last();
-    let start = lines
-        .first()
-        .map_or(0, |first| line_around(text, first.whole.offset).start);
-    insert_line(
-        text,
-        last.map_or(start, |last| line_around(text, last.whole.offset).end),
-        line,
-    )
+    let offset = match (last, lines.first()) {
+        (Some(last), _) => line_around(text, last.whole.offset).end,
+        (None, Some(first)) => line_around(text, first.whole.offset).start,
+        (None, None) => 0,
+    };
+    insert_line(text, offset, line)
 }
 
 /// Replaces all lines with a keyword by one, or by none if the value is empty.
@@ -121,10 +113,10 @@ fn update_settings(mut text: String, old: &Scenario, new: &Scenario) -> Result<S
         let is_key = |typed: &String| crate::header::find_key(typed, &[key]).is_some();
         let is_choice =
             |word: &_| crate::header::choice_key(new.lab.spec().setup, word) == Some(key);
-        text = match words
+        let existing = words
             .into_iter()
-            .find(|word| word.key.iter().any(is_key) || is_choice(word))
-        {
+            .find(|word| word.key.iter().any(is_key) || is_choice(word));
+        text = match existing {
             Some(word) => replace_span(&text, word.span, &format!("{key}={value}")),
             None => add_header_line(&text, &format!("set {key}={value}")),
         };
@@ -137,11 +129,11 @@ fn update_settings(mut text: String, old: &Scenario, new: &Scenario) -> Result<S
 pub fn with_current_settings(labs: Labs, scenario: &Scenario) -> Result<String> {
     let mut text = scenario.last_script().unwrap_or_default().to_string();
     let written = Script::without_statements(labs, &lines(&text), Some(scenario))?.scenario;
-    for (old, (keyword, value)) in header_lines(labs, &written)
-        .into_iter()
-        .zip(header_lines(labs, scenario))
-    {
-        if old.1 != value {
+
+    let old_lines = header_lines(labs, &written);
+    let new_lines = header_lines(labs, scenario);
+    for ((_, old_value), (keyword, value)) in old_lines.into_iter().zip(new_lines) {
+        if old_value != value {
             text = set_header_line(&text, keyword, &value);
         }
     }
@@ -202,6 +194,8 @@ pub fn updated_script(labs: Labs, scenario: &Scenario) -> Option<CompiledScript>
     if fits(&compiled) {
         return Some(compiled);
     }
+
+    // Try adding the actions that the script lacks, each with its exact time, and a new end.
     let mut text = compiled.text().to_string();
     if let Some(last) = fragments(compiled.text()).last()
         && last.split_first().0 == "until"
@@ -211,10 +205,8 @@ pub fn updated_script(labs: Labs, scenario: &Scenario) -> Option<CompiledScript>
     let vocabulary = Vocabulary::of(scenario);
     let mut added = Vec::new();
     for planned in scenario.acts.get(compiled.scenario.acts.len()..)? {
-        added.push(with_time(
-            planned.when,
-            &write_action(&planned.act, &vocabulary),
-        ));
+        let command = write_action(&planned.act, &vocabulary);
+        added.push(with_time(planned.when, &command));
     }
     added.push(format!("until {}", millis_text(scenario.until_us)));
     text = append_line(&text, &added.join("\n"));

@@ -33,7 +33,7 @@ use std::ops::Range;
 
 /// The Raft paper has 1,000 runs for each curve.
 const RUNS_MAX: u64 = 100_000;
-/// More cannot be told apart in grey.
+/// More curves could not be told apart when printed in grey.
 const CURVES_MAX: usize = 8;
 const KEYWORDS: [&str; 4] = ["vary", "repeat", "measure", "chart"];
 
@@ -105,6 +105,7 @@ impl Experiment {
             log_axes: LogAxes::default(),
             available: Vec::new(),
         };
+
         let directives = directives(&lines);
         let with = |wanted| {
             directives
@@ -121,6 +122,8 @@ impl Experiment {
                 return line.error(format!("an experiment has at most {limit}"));
             }
         }
+
+        // The `vary` lines come first, because the other lines depend on the groups.
         for line in with("vary") {
             experiment
                 .variations
@@ -154,13 +157,14 @@ impl Experiment {
 
     fn read_chart(&mut self, line: Option<Fragment<'_>>) -> Result<()> {
         let fits = self.group_count() <= CURVES_MAX;
-        // Ranges have no place on an axis.
+        // Show distributions by default if the values are ranges, which have no place on an axis.
         if fits && self.repetitions > 1 && self.variations.iter().all(Variation::has_ranges) {
             self.chart = ChartKind::Distribution;
         }
         let Some(line) = line else {
             return Ok(());
         };
+
         let usage = "expected chart median or chart distribution, and optionally log-x or log-y";
         let words = arguments(line)?;
         for word in &words {
@@ -213,6 +217,8 @@ impl Experiment {
                 ));
             }
         }
+
+        // Check the groups backwards, so that `base` ends up as the first one's scenario.
         for group in (0..self.group_count()).rev() {
             let text = replace_spans(&self.text, self.replacements(group));
             self.base = self.check_script(&text).map_err(|mut error| {
@@ -225,6 +231,8 @@ impl Experiment {
                 }
                 error
             })?;
+
+            // Put this group's measures first, followed by those that only later groups have.
             let mut own = measures(&self.base);
             self.available.retain(|measure| !own.contains(measure));
             own.append(&mut self.available);
@@ -235,23 +243,29 @@ impl Experiment {
 
     fn check_script(&self, text: &str) -> Result<Scenario> {
         let script = Script::parse(self.labs, text, Some(&self.base))?;
-        for statement in script
-            .statements
-            .iter()
-            .filter(|one| !one.has_role(&script.vocabulary))
-        {
-            if let Err(error) = statement.command.read_without_roles(&script.vocabulary) {
-                let word = statement.first_word();
-                let meant = KEYWORDS
-                    .iter()
-                    .find(|keyword| strsim::osa_distance(keyword, &word.text) <= 1);
-                if KEYWORDS.contains(&word.text.as_str()) {
-                    return word.error(format!("remove the colon after {}", word.text));
-                }
-                return meant.map_or(Err(error), |keyword| {
-                    word.error(format!("expected {keyword}, found {}", cite(&word.text)))
-                });
+        for statement in &script.statements {
+            // A role can only be resolved during a run.
+            if statement.has_role(&script.vocabulary) {
+                continue;
             }
+            let Err(error) = statement.command.read_without_roles(&script.vocabulary) else {
+                continue;
+            };
+
+            // The line may be meant as one of the experiment's own.
+            let word = statement.first_word();
+            if KEYWORDS.contains(&word.text.as_str()) {
+                return word.error(format!("remove the colon after {}", word.text));
+            }
+            let meant = KEYWORDS
+                .iter()
+                .find(|keyword| strsim::osa_distance(keyword, &word.text) <= 1);
+            return match meant {
+                Some(keyword) => {
+                    word.error(format!("expected {keyword}, found {}", cite(&word.text)))
+                }
+                None => Err(error),
+            };
         }
         Ok(script.scenario)
     }
@@ -307,15 +321,13 @@ impl Experiment {
             .wrapping_add((run / self.group_count()) as u64)
     }
 
-    /// The last `vary` line changes fastest.
+    /// The value of each `vary` line in a run. The last line's value changes fastest.
     fn values(&self, run: usize) -> impl Iterator<Item = (&Variation, &Word)> {
         let mut stride = self.group_count();
         self.variations.iter().map(move |variation| {
             stride /= variation.values.len();
-            (
-                variation,
-                &variation.values[run / stride % variation.values.len()],
-            )
+            let index = run / stride % variation.values.len();
+            (variation, &variation.values[index])
         })
     }
 
@@ -340,11 +352,14 @@ impl Experiment {
                 .filter(is_replaced)
                 .map(|line| (line.whole.span(), "#".into())),
         );
+
+        // The seed takes the place of the first `measure` line, so that lines keep their numbers.
         let measure = directives(&lines)
             .into_iter()
             .find(|(keyword, _)| *keyword == "measure");
-        replacements
-            .extend(measure.map(|(_, line)| (line.span(), format!("seed {}", self.seed(run)))));
+        if let Some((_, line)) = measure {
+            replacements.push((line.span(), format!("seed {}", self.seed(run))));
+        }
         replacements.extend(self.replacements(run));
         replace_spans(&self.text, replacements)
     }
@@ -396,7 +411,7 @@ impl Experiment {
         table
             .columns
             .extend(self.measures.iter().map(|(key, _)| key.clone()));
-        // Only when needed, so that released tables keep their columns.
+        // Add the column for bounds only when needed, so that released tables keep their columns.
         let has_bounds = results
             .outcomes
             .iter()
@@ -405,6 +420,7 @@ impl Experiment {
         if has_bounds {
             table.columns.push("bounds".into());
         }
+
         for (run, outcome) in (0..self.group_count()).flat_map(|group| results.runs_of(group)) {
             let mut row = Vec::from_iter(self.values(run).map(|(_, value)| value.value()));
             row.push(self.seed(run).to_string());

@@ -74,6 +74,13 @@ pub(crate) struct Header {
     pub(crate) names: Vec<Word>,
 }
 
+/// A setting that counts processes and has no `set` line, so that it may still grow.
+struct OpenSize {
+    param: &'static Param,
+    count: u64,
+    max: u64,
+}
+
 pub(crate) fn words_after(lines: &[Line<'_>], keyword: &'static str) -> Result<Vec<Word>> {
     let mut words = Vec::new();
     for line in with_keyword(lines, keyword) {
@@ -151,6 +158,9 @@ pub(crate) fn read_lab(
         return Ok(Demo::find(lines).lab(labs)?.unwrap_or(labs.native[0]));
     };
     let id = text.text.to_lowercase();
+
+    // Prefer the previous scenario's lab, which is the only way to reach a program that the user
+    // has opened from a file.
     let attached = previous.map(|previous| previous.lab).filter(|lab| {
         lab.summary().id == id || (is_program_file(&id) && lab.spec().program.is_some())
     });
@@ -160,6 +170,8 @@ pub(crate) fn read_lab(
     if let Some(lab) = attached.or_else(|| labs.find(&id)) {
         return Ok(lab);
     }
+
+    // The text is no id, but it may be another name for a lab.
     match &labs_called(labs, &id)[..] {
         [] => {}
         [only] => {
@@ -170,6 +182,8 @@ pub(crate) fn read_lab(
         }
         several => return text.error(unknown("lab", text.text, several)),
     }
+
+    // List only ids of the same form as the typed one, and an example with that name.
     let mut all = lab_ids(labs);
     all.retain(|known| {
         known.contains('/') == id.contains('/') || known.ends_with(&format!("/{id}"))
@@ -240,7 +254,10 @@ pub(crate) fn map_keys<'a>(
     };
     let mut object = JsonValue::parse(payload.json()).ok()?.object().ok()?;
     let mut mapped = JsonObject::new();
-    object.keys().iter().find_map(|key| replacement(key))?;
+    if object.keys().iter().all(|key| replacement(key).is_none()) {
+        return None;
+    }
+
     for key in object.keys() {
         mapped.raw(
             replacement(&key).unwrap_or(&key),
@@ -258,6 +275,30 @@ fn set_count(setup: &mut Setup, param: &Param, count: u64) {
     setup.fields.set(param.name, value);
 }
 
+/// Reads the `break` lines. A switch that is named twice counts once.
+fn read_switches(lines: &[Line<'_>], scenario: &mut Scenario) -> Result<()> {
+    let spec = scenario.lab.spec();
+    let switches: Vec<&str> = spec.switches.iter().map(|switch| switch.name).collect();
+    for word in words_after(lines, "break")? {
+        let Some(name) = switches.iter().find(|name| word.is(name)) else {
+            return word.error(unknown("switch", &word.text, &switches));
+        };
+        if !scenario.setup.broken.contains(name) {
+            scenario.setup.broken.push(name);
+        }
+    }
+    Ok(())
+}
+
+/// Whether a word such as `loss=0.1` sets the network, without the prefix `network.`.
+fn is_short_network_setting(word: &Word, params: &[Param]) -> bool {
+    let Some(key) = &word.key else {
+        return false;
+    };
+    let is_own_setting = params.iter().any(|param| word.has_key(param.name));
+    !is_own_setting && !key.contains('.') && find_key(key, &NETWORK_KEYS).is_some()
+}
+
 impl Header {
     pub(crate) fn read(
         labs: Labs,
@@ -271,66 +312,50 @@ impl Header {
             }
             scenario.title = title.text.into();
         }
-        scenario.set_subtitle(
-            single_line(lines, "subtitle")?
-                .map(read_sentence)
-                .transpose()?,
-        );
+        let subtitle = single_line(lines, "subtitle")?
+            .map(read_sentence)
+            .transpose()?;
+        scenario.set_subtitle(subtitle);
         scenario.set_replacements(&read_labels(lines)?);
         if let Some(seed) = single_line(lines, "seed")? {
             scenario.seed = seed.to_word().read(|doc| doc.int(0, u64::MAX))?;
         }
-        let switches: Vec<&str> = scenario
-            .lab
-            .spec()
-            .switches
-            .iter()
-            .map(|switch| switch.name)
-            .collect();
-        for word in words_after(lines, "break")? {
-            match switches.iter().find(|name| word.is(name)) {
-                Some(name) if scenario.setup.broken.contains(name) => {}
-                Some(name) => scenario.setup.broken.push(name),
-                None => {
-                    return word.error(unknown("switch", &word.text, &switches));
-                }
-            }
-        }
+        read_switches(lines, &mut scenario)?;
+
         let mut header = Header {
             scenario,
             settings: Vec::new(),
             names: words_after(lines, "names")?,
         };
-        let first_command = body(lines)
-            .next()
-            .map_or(usize::MAX, |line| line.whole.line);
+        header.read_settings(lines)?;
+        Ok(header)
+    }
+
+    fn read_settings(&mut self, lines: &[Line<'_>]) -> Result<()> {
+        let spec = self.scenario.lab.spec();
+        let first_command = body(lines).next();
         for word in words_after(lines, "set")? {
-            let is_own = |param: &Param| word.has_key(param.name);
-            let is_short = word
-                .key
-                .as_ref()
-                .is_some_and(|key| !key.contains('.') && find_key(key, &NETWORK_KEYS).is_some());
-            if is_short
-                && word.line > first_command
-                && !header.scenario.lab.spec().setup.iter().any(is_own)
-            {
+            // Below a command, `loss=0.1` looks like a change at that moment, which it is not.
+            let follows_command = first_command.is_some_and(|line| word.line > line.whole.line);
+            if follows_command && is_short_network_setting(&word, spec.setup) {
                 return word.error(format!(
                     "a setting holds for the whole run; move it to the top, or write: network {}",
                     word.to_source()
                 ));
             }
-            header.set(word)?;
+            self.set(word)?;
         }
-        // `lab MOESI` names a variant as well as a lab.
-        let spec = header.scenario.lab.spec();
+
+        // `lab MOESI` names a variant as well as a lab. A `set` line takes precedence.
         for word in words_after(lines, "lab")? {
             if !spec.id.contains(&word.text.to_lowercase())
-                && choice_key(spec.setup, &word).is_some_and(|key| header.setting(key).is_none())
+                && let Some(key) = choice_key(spec.setup, &word)
+                && self.setting(key).is_none()
             {
-                header.set(word)?;
+                self.set(word)?;
             }
         }
-        Ok(header)
+        Ok(())
     }
 
     pub(crate) fn setting(&self, name: &str) -> Option<&Word> {
@@ -344,16 +369,19 @@ impl Header {
             .map(|param| param.name)
             .chain(NETWORK_KEYS)
             .collect();
-        let Some(key) = word.key.as_deref().or(choice_key(params, &word)) else {
+
+        // Find the setting. A choice such as `moesi` needs no key, and a noun such as `nodes`
+        // stands for the lab's main size.
+        let Some(typed_key) = word.key.as_deref().or(choice_key(params, &word)) else {
             return word.error(format!(
                 "expected KEY=VALUE, where KEY is one of {}",
                 keys.join(", ")
             ));
         };
         let sizes = self.scenario.lab.script_profile().size_settings;
-        let size = find_keyword(key, SIZE_NOUNS).and(sizes.first().copied());
-        let Some(key) = find_key(key, &keys).or(size) else {
-            return word.error(unknown("setting", key, &keys));
+        let size = find_keyword(typed_key, SIZE_NOUNS).and(sizes.first().copied());
+        let Some(key) = find_key(typed_key, &keys).or(size) else {
+            return word.error(unknown("setting", typed_key, &keys));
         };
         if let Some(earlier) = self.setting(key) {
             return word.error(format!(
@@ -361,45 +389,49 @@ impl Header {
                 earlier.line
             ));
         }
-        let network = &mut self.scenario.network;
-        match params.iter().find(|param| param.name == key) {
-            Some(param) => self
-                .scenario
-                .setup
-                .fields
-                .set(param.name, read_setting(param, &word)?),
-            None if key == "network.delay" => network.delay = read_delay(&word)?,
-            None if key == "network.loss" => {
-                network.loss_ppm = word.read(|doc| doc.probability())?
+
+        if let Some(param) = params.iter().find(|param| param.name == key) {
+            let value = read_setting(param, &word)?;
+            self.scenario.setup.fields.set(param.name, value);
+        } else {
+            let network = &mut self.scenario.network;
+            match key {
+                "network.delay" => network.delay = read_delay(&word)?,
+                "network.loss" => network.loss_ppm = word.read(|doc| doc.probability())?,
+                "network.duplicate" => {
+                    network.duplicate_ppm = word.read(|doc| doc.probability())?
+                }
+                _ => network.fifo = word.read(|doc| doc.bool())?,
             }
-            None if key == "network.duplicate" => {
-                network.duplicate_ppm = word.read(|doc| doc.probability())?
-            }
-            None => network.fifo = word.read(|doc| doc.bool())?,
         }
+
+        // Store the exact key, by which `setting` finds the word again.
         word.key = Some(key.into());
         self.settings.push(word);
         Ok(())
     }
 
-    /// The settings that count processes and have no `set` line, each with its value and its
-    /// maximum.
-    fn open_sizes(&self) -> Vec<(&'static Param, u64, u64)> {
+    fn open_sizes(&self) -> Vec<OpenSize> {
         let Scenario { lab, setup, .. } = &self.scenario;
         let params = lab.spec().setup;
         let sizes = lab.script_profile().size_settings;
-        let size =
-            |param: &'static Param| match (param.takes, setup.fields.value(params, param.name)) {
-                (ParamType::Int { max, .. }, Value::Int(count)) => Some((param, count, max)),
+
+        let mut open = Vec::new();
+        for param in params {
+            if !sizes.contains(&param.name) || self.setting(param.name).is_some() {
+                continue;
+            }
+            let (count, max) = match (param.takes, setup.fields.value(params, param.name)) {
+                (ParamType::Int { max, .. }, Value::Int(count)) => (count, max),
                 // A program may list its processes instead, so its count is JSON.
-                (_, Value::Json(count)) => Some((param, count.json().parse().ok()?, PROCESSES_MAX)),
-                _ => None,
+                (_, Value::Json(json)) if let Ok(count) = json.json().parse() => {
+                    (count, PROCESSES_MAX)
+                }
+                _ => continue,
             };
-        params
-            .iter()
-            .filter(|param| sizes.contains(&param.name) && self.setting(param.name).is_none())
-            .filter_map(size)
-            .collect()
+            open.push(OpenSize { param, count, max });
+        }
+        open
     }
 
     /// The ids with one size changed. Other settings are left out, since they may only fit the
@@ -421,11 +453,8 @@ impl Header {
 
     /// The ids that the first size allows at its maximum.
     pub(crate) fn possible_ids(&self) -> Vec<String> {
-        self.ids_with(
-            self.open_sizes()
-                .first()
-                .map(|&(param, _, max)| (param, max)),
-        )
+        let largest = self.open_sizes().first().map(|size| (size.param, size.max));
+        self.ids_with(largest)
     }
 
     /// The ids that processes with one of these roles can have, if the run grows.
@@ -436,7 +465,7 @@ impl Header {
         let largest = self
             .open_sizes()
             .into_iter()
-            .map(|(param, _, max)| Some((param, max)));
+            .map(|size| Some((size.param, size.max)));
         let ids_of_role = |size| {
             let mut ids = self.ids_with(size);
             ids.retain(|id| Some(name_stem(id)) == stem);
@@ -451,13 +480,13 @@ impl Header {
 
     /// Sets the number of the lab's main processes, unless the script does.
     pub(crate) fn set_size(&mut self, count: usize) {
-        if let Some(&(param, _, max)) = self.open_sizes().first() {
+        if let Some(&OpenSize { param, max, .. }) = self.open_sizes().first() {
             set_count(&mut self.scenario.setup, param, max.min(count as u64));
         }
     }
 
-    /// Adds processes until each of these ids, and each name of a `names` line, has one.
-    pub(crate) fn grow_to_include(&mut self, mut wanted: BTreeSet<String>) {
+    /// Adds processes until each name of a `names` line has one, if only one size can grow.
+    fn grow_to_fit_names(&mut self) {
         let ids = self.ids_with(None);
         // A fourth name is for a fourth cache, unless it is "Bus".
         let is_other_role = |word: &&Word| {
@@ -469,25 +498,42 @@ impl Header {
             .iter()
             .filter(|word| word.key.is_none() && !is_other_role(word))
             .count();
-        if let [(_, count, _)] = self.open_sizes()[..]
+        if let [OpenSize { count, .. }] = self.open_sizes()[..]
             && name_count as u64 > count
         {
             self.set_size(name_count);
         }
+    }
+
+    /// Adds processes until each of these ids, and each name of a `names` line, has one.
+    pub(crate) fn grow_to_include(&mut self, mut wanted: BTreeSet<String>) {
+        self.grow_to_fit_names();
+
+        // The user's names are not ids, but the key of `S5=Eve` is one.
         for word in &self.names {
             wanted.remove(&word.value());
         }
         wanted.extend(self.names.iter().filter_map(|word| word.key.clone()));
+
+        // Keep only the missing ids that resemble an existing one. Trying a size loads a program
+        // again, which is too slow to do for a misspelt word.
         let has = |ids: &[String], name: &str| ids.iter().any(|id| id.eq_ignore_ascii_case(name));
         let ids = self.ids_with(None);
-        // Trying a size loads a program again, which a misspelt word is not worth.
         wanted.retain(|name| {
             !has(&ids, name) && ids.iter().any(|id| name_stem(id) == name_stem(name))
         });
+
         if let Some(roles) = self.grown_roles(&wanted) {
             self.scenario.setup.fields.set(ROLES_SETTING, roles);
         }
-        for (param, current, max) in self.open_sizes() {
+
+        // Try each larger count, and keep it only if it adds a wanted id.
+        for OpenSize {
+            param,
+            count: current,
+            max,
+        } in self.open_sizes()
+        {
             for count in current + 1..=max {
                 if wanted.is_empty() {
                     return;
@@ -524,11 +570,8 @@ impl Header {
             .take_while(|id| starts_outside.get(*id) == Some(&true))
             .count();
         if outside > 0 && self.setting(MEMBERS_SETTING).is_none() {
-            set_count(
-                &mut self.scenario.setup,
-                param,
-                (peers.count() - outside) as u64,
-            );
+            let member_count = peers.count() - outside;
+            set_count(&mut self.scenario.setup, param, member_count as u64);
         }
     }
 
@@ -546,6 +589,7 @@ impl Header {
         if wanted.is_empty() || self.setting(ROLES_SETTING).is_some() {
             return None;
         }
+
         let mut roles = JsonValue::parse(default).ok()?.object().ok()?;
         let mut grown = JsonObject::new();
         for role in roles.keys() {
@@ -553,19 +597,19 @@ impl Header {
                 .iter()
                 .filter_map(|name| name.strip_prefix(&role)?.parse().ok())
                 .filter(|n| *n <= PROCESSES_MAX);
-            grown.int(
-                &role,
-                numbers.fold(roles.take(&role)?.int(0, u64::MAX).ok()?, u64::max),
-            );
+            let default_count = roles.take(&role)?.int(0, u64::MAX).ok()?;
+            grown.int(&role, numbers.fold(default_count, u64::max));
         }
         Payload::from_json(&grown.end()).ok().map(Value::Json)
     }
 
     /// Checks the settings together, and gives the processes their names.
     pub(crate) fn finish(mut self) -> Result<Scenario> {
-        // A scenario that is read from a link has its fields in this order.
-        let mut fields = Fields::default();
+        // A mistake in the names is reported last, after any mistake in the settings.
         let names = self.read_names();
+
+        // Put the fields in the lab's order, as in a scenario that is read from a link.
+        let mut fields = Fields::default();
         for param in self.scenario.lab.spec().setup {
             if let Some(value) = self.scenario.setup.fields.explicit_value(param.name) {
                 let with_ids = names
@@ -576,14 +620,14 @@ impl Header {
             }
         }
         self.scenario.setup.fields = fields;
+
         if let Err(invalid) = self.scenario.lab.machine(&self.scenario.setup) {
+            // The script may not mention the setting at fault. Then point at another, or at line 1.
             let start = Fragment::of("").to_word();
-            return self
-                .setting(invalid.name)
-                .or(self.settings.first())
-                .unwrap_or(&start)
-                .error(invalid.to_string());
+            let place = self.setting(invalid.name).or(self.settings.first());
+            return place.unwrap_or(&start).error(invalid.to_string());
         }
+
         self.scenario.set_user_names(names?);
         Ok(self.scenario)
     }
@@ -594,13 +638,15 @@ impl Header {
             .lab
             .machine(&self.scenario.setup)
             .map_or_else(|_| self.ids_with(None), |machine| machine.names().to_vec());
+
+        // `P2=Bob` names that process. A name without a key takes the next process in order.
         let mut names = BTreeMap::new();
         let mut in_order = ids.iter();
         for word in &self.names {
-            let id = word
-                .key
-                .as_ref()
-                .map_or_else(|| in_order.next(), |key| ids.iter().find(|id| *id == key));
+            let id = match &word.key {
+                Some(key) => ids.iter().find(|id| *id == key),
+                None => in_order.next(),
+            };
             let Some(id) = id else {
                 return word.error(format!(
                     "there is no process for {}; the run has {}",
@@ -612,6 +658,8 @@ impl Header {
                 return word.error(format!("{id} has the name {} already", cite(&earlier)));
             }
         }
+
+        // A process without a name is called by its id, so a name can clash with an id too.
         let count = |name: String| {
             ids.iter()
                 .filter(|id| *names.get(*id).unwrap_or(id) == name)

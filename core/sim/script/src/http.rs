@@ -116,7 +116,8 @@ fn collection_with_ids(value: &JsonValue<'_>, vocabulary: &Vocabulary) -> Option
 fn is_process_key(key: &str, route: &HttpRoute, vocabulary: &Vocabulary) -> bool {
     let operation = vocabulary.machine.spec().operation(route.operation);
     let mut params = operation.iter().flat_map(|operation| operation.args);
-    matches!(route.performer, HttpTarget::Client { key: own, .. } if own == key)
+    let names_client = matches!(route.performer, HttpTarget::Client { key: own, .. } if own == key);
+    names_client
         || params.any(|param| {
             param.name == key
                 && matches!(param.takes, ParamType::Node(_) | ParamType::NodeOr { .. })
@@ -160,6 +161,7 @@ fn target_with_ids(target: &str, route: &HttpRoute, vocabulary: &Vocabulary) -> 
             }
         });
     let mut result = join(segments, "/");
+
     for (i, pair) in query.split_terminator('&').enumerate() {
         result.push(if i == 0 { '?' } else { '&' });
         if let HttpTarget::Client { key, .. } = route.performer
@@ -190,8 +192,11 @@ pub(crate) fn use_ids(words: &mut [Word], vocabulary: &Vocabulary) {
 /// What the lines so far do to the queues, if nothing goes wrong.
 #[derive(Default)]
 struct Ledger {
+    /// How many messages each producer has produced.
     counts: BTreeMap<NodeId, u32>,
+    /// The ids of each queue's messages that have not been consumed.
     ready: BTreeMap<String, VecDeque<String>>,
+    /// The consumer of each other message, by the message's id.
     consumers: BTreeMap<String, NodeId>,
     latest_consumer: Option<NodeId>,
     /// Only the run knows the messages of a workload.
@@ -238,9 +243,13 @@ impl Ledger {
             .keys()
             .take(LISTED_IDS_MAX)
             .map(|id| quote(id));
-        let advice = match join(ids, " or ").as_str() {
-            "" => "no earlier line consumes one".into(),
-            ids => format!("use {ids}, or leave out message_id for the latest"),
+        let advice = if self.consumers.is_empty() {
+            "no earlier line consumes one".into()
+        } else {
+            format!(
+                "use {}, or leave out message_id for the latest",
+                join(ids, " or ")
+            )
         };
         body.error(format!("there is no message {}; {advice}", cite(id)))
     }
@@ -263,6 +272,7 @@ pub(crate) fn resolve_acks(
     {
         return Ok(None);
     }
+
     let mut ledger = Ledger::default();
     let mut choices = Vec::new();
     for Statement { command, .. } in statements {
@@ -271,11 +281,12 @@ pub(crate) fn resolve_acks(
             match effect {
                 Ok(Effect::Actions(actions)) => ledger.record(&actions[0], vocabulary),
                 Ok(_) => {}
-                // This line's own error comes first.
+                // Stop, so that this line's error is reported and not one that it causes later.
                 Err(_) => break,
             }
             continue;
         }
+
         let id = command
             .words
             .get(3)
@@ -286,6 +297,7 @@ pub(crate) fn resolve_acks(
         {
             ledger.check_id(id, &command.words[3])?;
         }
+
         let holder = id.and_then(|id| ledger.consumers.get(&id).copied());
         if command.is_curl
             && named_client(command, vocabulary).is_none()
@@ -301,8 +313,15 @@ pub(crate) fn resolve_acks(
             }
         }
     }
+
+    if choices.is_empty() {
+        return Ok(None);
+    }
     choices.truncate(LISTED_IDS_MAX);
-    Ok((!choices.is_empty()).then(|| format!("without a consumer_id, {}", choices.join(", "))))
+    Ok(Some(format!(
+        "without a consumer_id, {}",
+        choices.join(", ")
+    )))
 }
 
 /// Keeps curl from waiting for the visibility timeout between a demo's `/consume` and its `/ack`.

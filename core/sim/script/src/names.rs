@@ -79,10 +79,8 @@ pub(crate) fn check_processes(names: &[Word]) -> Result<Vec<String>> {
     let mut notes = Vec::new();
     for word in names {
         let name = word.value();
-        match spellings
-            .insert(fold(&name), name.clone())
-            .filter(|first| *first != name)
-        {
+        let earlier = spellings.insert(fold(&name), name.clone());
+        match earlier.filter(|first| *first != name) {
             Some(first) if plain(&first) == plain(&name) => {
                 return word.error(twin_problem(&first, word));
             }
@@ -102,15 +100,14 @@ fn naming_argument(command: &Command) -> Option<(&'static Param, Option<usize>)>
         .args
         .iter()
         .find(|param| NAMING_PARAMS.contains(&param.name))?;
-    Some((
-        param,
-        (2..command.words.len()).find(|&i| command.param_at(i) == Some(param)),
-    ))
+    let index = (2..command.words.len()).find(|&i| command.param_at(i) == Some(param));
+    Some((param, index))
 }
 
 /// Reads the `tea` of `p1 produce tea` as the payload, if the other lines only consume from the
 /// default queue. Returns a note for each such word that no other line uses as a queue.
 pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
+    // Sort the words in a queue's place into certain queues and possible payloads.
     let mut doubtful = Vec::new();
     let mut queues = BTreeSet::new();
     let mut has_consumer = false;
@@ -122,6 +119,7 @@ pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
         };
         let produces = operation.name == "produce";
         has_consumer |= ["consume", "drain"].contains(&operation.name);
+
         let default = param.default.unwrap_or_default();
         let Some(word) = index
             .map(|i| &command.words[i])
@@ -129,7 +127,8 @@ pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
         else {
             continue;
         };
-        // A printed run has times. A phrase, whose verb has no bytes, says what the queue is.
+        // The word is certainly a queue if it has a key, if the line has a time as in a printed
+        // run, or if it comes from a phrase, which is recognised by its verb having no bytes.
         let is_explicit = word.key.is_some() || time.is_some() || command.words[1].span.is_empty();
         let lacks_payload = command.words.len() == 3;
         if produces && !is_explicit && lacks_payload {
@@ -138,6 +137,7 @@ pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
             queues.insert(word.value());
         }
     }
+
     doubtful.retain(|(name, ..)| !queues.contains(name));
     let mut notes = Vec::new();
     for (name, default, Command { words, .. }) in doubtful {
@@ -171,6 +171,7 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
         let line = command.words[0].line;
         let mut default = command.words[0].with_text(param.default.unwrap_or("it"));
         let word = index.map_or(&mut default, |i| &mut command.words[i]);
+
         let is_noun = is_any(word, NOUNS) && !names.is_empty();
         if (word.is("it") || is_noun) && !names.contains(&word.text) {
             word.text = match (names.first(), param.default) {
@@ -184,16 +185,21 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
                 }
             };
         }
+
+        // A new name is probably a slip if it respells an earlier one, or in these cases.
         let name = word.value();
-        if !name.is_empty() && names.insert(name.clone()) {
-            if let Some(first) = spellings.insert(fold(&name), name.clone())
+        if !name.is_empty() && !names.contains(&name) {
+            let is_lock_mode = is_any(word, "shared|exclusive");
+            let is_omitted_after_others = index.is_none() && !names.is_empty();
+            let was_payload = param.name == QUEUE_PARAM && payloads.contains(&name);
+
+            names.insert(name.clone());
+            let other_spelling = spellings.insert(fold(&name), name.clone());
+            if let Some(first) = other_spelling
                 && index.is_some()
             {
                 notes.push(format!("in line {line}, {}", twin_problem(&first, word)));
-            } else if is_any(word, "shared|exclusive")
-                || (index.is_none() && names.len() > 1)
-                || (param.name == QUEUE_PARAM && payloads.contains(&name))
-            {
+            } else if is_lock_mode || is_omitted_after_others || was_payload {
                 notes.push(format!(
                     "line {line} uses the {} {}, which no earlier line does",
                     param.name,
@@ -201,6 +207,7 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
                 ));
             }
         }
+
         for (i, word) in command.words.iter().enumerate() {
             if command
                 .param_at(i)
@@ -230,12 +237,15 @@ pub(crate) fn find_ambiguities(statements: &[Statement], vocabulary: &Vocabulary
             Verb::Request(Some(operation)) if time.is_none() => {
                 let arguments = Vec::from_iter(command.words[2..].iter().map(Word::value));
                 let request = (operation.name, arguments);
-                asks_again = latest_requests.insert(subject, request.clone()) == Some(request)
+                let previous = latest_requests.insert(subject, request.clone());
+                let is_from_phrase = command.words[1].span.is_empty();
+                asks_again = previous == Some(request)
                     && ["acquire", "lock"].contains(&operation.name)
-                    && command.words[1].span.is_empty();
+                    && is_from_phrase;
             }
             _ => {}
         }
+
         let is_left_out = subject.is_some()
             && sides.iter().any(|word| word.is("|"))
             && sides
@@ -251,6 +261,7 @@ pub(crate) fn find_ambiguities(statements: &[Statement], vocabulary: &Vocabulary
             (_, [name, ..]) if asks_again => {
                 format!("{} asks for the lock once more", name.value())
             }
+            // The key, lock or queue has the name of a process.
             (Some((param, Some(i))), words)
                 if vocabulary
                     .find_exactly(words[i].value().trim_start_matches('/'))
@@ -262,9 +273,11 @@ pub(crate) fn find_ambiguities(statements: &[Statement], vocabulary: &Vocabulary
                     param.name
                 )
             }
+            // `put x x+1`
             (Some(_), [.., value]) if !value.is_quoted() && value.text.contains('+') => {
                 format!("{} is text, and is not calculated", cite(&value.text))
             }
+            // `wait 2`
             (_, [_, digit])
                 if command.verb == Verb::Wait
                     && digit.span.len() == 1
@@ -299,17 +312,18 @@ pub(crate) fn find_late_interruption(script: &Script) -> Option<String> {
     let process = |statement: &Statement| {
         vocabulary.find(&statement.command.process_words(vocabulary).next()?.value())
     };
+
+    let interrupts = |consume: &Statement, next: &Statement| {
+        name(consume) == "consume"
+            && matches!(name(next), "ack" | "nack" | "crash")
+            && process(consume) == process(next)
+            && next.time.is_none()
+            && !next.is_simultaneous
+    };
     let mut pairs = statements
         .windows(2)
         .take_while(|pair| pair[0].command.verb != Verb::Hold);
-    let pair = pairs.find(|pair| {
-        matches!(
-            (name(&pair[0]), name(&pair[1])),
-            ("consume", "ack" | "nack" | "crash")
-        ) && process(&pair[0]) == process(&pair[1])
-            && pair[1].time.is_none()
-            && !pair[1].is_simultaneous
-    })?;
+    let pair = pairs.find(|pair| interrupts(&pair[0], &pair[1]))?;
     Some(format!(
         "line {} also acknowledges what it consumes; to prevent that, add: set auto_ack=false",
         pair[0].first_word().line

@@ -80,12 +80,12 @@ pub(crate) struct Script {
     pub(crate) scenario: Scenario,
     pub(crate) vocabulary: Vocabulary,
     pub(crate) rows: Rows,
-    /// Those of the rows are in an order in which they can happen.
+    /// The statements that come from rows are sorted into an order in which they can happen.
     pub(crate) statements: Vec<Statement>,
     /// A sentence before the first command, which is about the start-up.
     pub(crate) opening_sentence: Option<String>,
     pub(crate) event_names: BTreeMap<EventKey, String>,
-    /// Doubts about names.
+    /// Remarks for the user, such as a name that is probably a slip.
     pub(crate) notes: Vec<String>,
 }
 
@@ -93,7 +93,8 @@ impl Script {
     pub(crate) fn parse(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<Script> {
         let lines = lines(text);
         let mut script = Script::without_statements(labs, &lines, previous)?;
-        // A program may have a process of such a name.
+
+        // Refuse an experiment's keyword, unless a program has a process with that name.
         if let Some((keyword, line)) = directives(&lines).first()
             && script.vocabulary.find(keyword).is_none()
         {
@@ -101,20 +102,23 @@ impl Script {
                 "{keyword} belongs to an experiment, which has a measure line and many runs"
             ));
         }
+
         script.read_body(&lines)?;
-        script
-            .notes
-            .extend(names::find_payloads(&mut script.statements));
-        script.notes.extend(names::resolve(&mut script.statements)?);
-        script.notes.extend(http::resolve_acks(
-            &mut script.statements,
-            &script.vocabulary,
-        )?);
-        http::pace_deliveries(&mut script.statements, &script.vocabulary);
-        script.notes.extend(names::find_ambiguities(
-            &script.statements,
-            &script.vocabulary,
-        ));
+
+        // Some words can only be understood by comparing the statements with each other.
+        let Script {
+            statements,
+            vocabulary,
+            notes,
+            ..
+        } = &mut script;
+        notes.extend(names::find_payloads(statements));
+        notes.extend(names::resolve(statements)?);
+        notes.extend(http::resolve_acks(statements, vocabulary)?);
+        http::pace_deliveries(statements, vocabulary);
+
+        // Point out what is valid, but probably not what the user meant.
+        notes.extend(names::find_ambiguities(statements, vocabulary));
         script.notes.extend(names::find_late_interruption(&script));
         Ok(script)
     }
@@ -129,8 +133,10 @@ impl Script {
             let (event, _, name) = read_event_name(line, &self.vocabulary)?;
             self.event_names.insert(event, name.name()?);
         }
-        // The statement that a sentence would be about.
+
+        // The index of the statement that a sentence would be about.
         let mut latest = None;
+        // For each row's line number, the index of its last statement.
         let mut row_ends = BTreeMap::new();
         // A shell does not wait for a call that ends in `&`.
         let mut follows_background_call = false;
@@ -140,6 +146,7 @@ impl Script {
                     let follows_command =
                         self.statements.last().is_some_and(|last| !last.is_in_row);
                     if self.rows.starts_at(line) {
+                        // The rows' events interleave, so the first row adds those of all rows.
                         for statement in self.rows.lower(&self.vocabulary)? {
                             row_ends.insert(statement.first_word().line, self.statements.len());
                             self.statements.push(statement);
@@ -153,29 +160,16 @@ impl Script {
                 }
                 LineKind::Body => {
                     for mut statement in read_statements(line.whole, &self.vocabulary)? {
-                        if std::mem::take(&mut follows_background_call) {
-                            statement.is_simultaneous |=
-                                statement.command.is_curl && statement.time.is_none();
-                        }
-                        if statement.is_simultaneous {
-                            let Some(last) = self.statements.last().filter(|last| !last.is_in_row)
-                            else {
-                                return line.whole.error(
-                                    "there is no command above whose time this one could share",
-                                );
-                            };
-                            statement.time = last.time;
-                        }
-                        if is_row_verb(&statement.first_word().text)
-                            && line.whole.split_label().is_some()
+                        if follows_background_call
+                            && statement.command.is_curl
+                            && statement.time.is_none()
                         {
-                            return line.whole.error(
-                                "this lab has no rows; start each command with its process, in \
-                                 the order in which they happen",
-                            );
+                            statement.is_simultaneous = true;
                         }
+                        follows_background_call = false;
+
                         latest = Some(self.statements.len());
-                        self.statements.push(statement);
+                        self.add_command(statement, line)?;
                     }
                     follows_background_call =
                         curl::command_of(line.whole).is_some() && line.whole.text.ends_with(" &");
@@ -191,24 +185,53 @@ impl Script {
                 LineKind::Comment | LineKind::Header(_) => {}
             }
         }
+
+        self.check_action_count()?;
+        for (number, statement) in (1..).zip(&mut self.statements) {
+            statement.number = number;
+        }
+        Ok(())
+    }
+
+    /// Adds a statement from a line that is not a row.
+    fn add_command(&mut self, mut statement: Statement, line: &Line<'_>) -> Result<()> {
+        if statement.is_simultaneous {
+            let Some(last) = self.statements.last().filter(|last| !last.is_in_row) else {
+                return line
+                    .whole
+                    .error("there is no command above whose time this one could share");
+            };
+            statement.time = last.time;
+        }
+
+        let looks_like_row =
+            is_row_verb(&statement.first_word().text) && line.whole.split_label().is_some();
+        if looks_like_row {
+            return line.whole.error(
+                "this lab has no rows; start each command with its process, in the order in \
+                 which they happen",
+            );
+        }
+
+        self.statements.push(statement);
+        Ok(())
+    }
+
+    fn check_action_count(&self) -> Result<()> {
         let mut actions = self.statements.iter().filter(|statement| {
             !matches!(
                 statement.command.verb,
                 Verb::Hold | Verb::Continue | Verb::Wait | Verb::Until
             )
         });
-        // A scenario with the most actions is printed with its end.
-        if let Some(excess) = self
-            .statements
-            .get(ACTIONS_MAX + 1)
-            .or(actions.nth(ACTIONS_MAX))
-        {
-            return excess.first_word().error(too_many_actions());
+        // One extra statement is allowed, because a scenario with the most actions is printed with
+        // an `until` line.
+        let excess_statement = self.statements.get(ACTIONS_MAX + 1);
+        let excess_action = actions.nth(ACTIONS_MAX);
+        match excess_statement.or(excess_action) {
+            Some(excess) => excess.first_word().error(too_many_actions()),
+            None => Ok(()),
         }
-        for (number, statement) in (1..).zip(&mut self.statements) {
-            statement.number = number;
-        }
-        Ok(())
     }
 
     /// Finds the settings and the processes. Mistakes in commands do not matter yet.
@@ -223,39 +246,23 @@ impl Script {
                 with_thousands(LINES_MAX as u64)
             ));
         }
+
         let mut header = Header::read(labs, lines, previous)?;
         let rows = Rows::find(lines, &header)?;
         rows.add_processes(&mut header);
-        // Where a command has its processes does not depend on how many there are.
-        let provisional = Vocabulary::of(&textbook_scenario(header.scenario.lab));
-        let mut named = BTreeSet::new();
-        // For each process that joins or leaves, whether it starts outside.
-        let mut starts_outside = BTreeMap::new();
-        let mut seen = BTreeSet::new();
-        for line in body(lines).filter(|line| !rows.has_line(line) && seen.insert(line.whole.text))
-        {
-            for statement in read_statements(line.whole, &provisional).unwrap_or_default() {
-                let words = statement.command.process_words(&provisional);
-                named.extend(words.flat_map(list_members).map(|word| word.value()));
-                if let Verb::Request(Some(operation)) = statement.command.verb
-                    && ["join", "leave"].contains(&operation.name)
-                {
-                    let id = statement.first_word().value().to_lowercase();
-                    // A printed run has exact times and sizes, and may well contain a refused join.
-                    let may_be_printed = statement.time.is_some()
-                        && (provisional.find(&id).is_some() || header.has_size());
-                    starts_outside
-                        .entry(id)
-                        .or_insert(operation.name == "join" && !may_be_printed);
-                }
-            }
-        }
+
+        // The run grows to include every process that a command or a curl address refers to.
+        let Mentions {
+            mut named,
+            starts_outside,
+        } = Mentions::find(lines, &rows, &header);
         let demo = Demo::find(lines);
         let addresses = demo.assign_nodes(&header)?;
         named.extend(addresses.values().cloned());
         header.grow_to_include(named.clone());
         let mut notes = demo.complete_header(&mut header, &addresses, named)?;
         header.leave_outside(&starts_outside);
+
         notes.extend(names::check_processes(&header.names)?);
         let scenario = header.finish()?;
         Ok(Script {
@@ -274,6 +281,55 @@ impl Script {
     }
 }
 
+/// What the commands say about processes, before the number of processes is known.
+struct Mentions {
+    named: BTreeSet<String>,
+    /// For each process that joins or leaves, whether it starts as a non-member.
+    starts_outside: BTreeMap<String, bool>,
+}
+
+impl Mentions {
+    fn find(lines: &[Line<'_>], rows: &Rows, header: &Header) -> Mentions {
+        // Which words of a command are processes does not depend on how many processes there are,
+        // so the lab's default run is enough to find them.
+        let provisional = Vocabulary::of(&textbook_scenario(header.scenario.lab));
+
+        let mut named = BTreeSet::new();
+        let mut starts_outside = BTreeMap::new();
+        let mut seen = BTreeSet::new();
+        for line in body(lines) {
+            if rows.has_line(&line) {
+                continue;
+            }
+            let is_new = seen.insert(line.whole.text);
+            if !is_new {
+                continue;
+            }
+
+            for statement in read_statements(line.whole, &provisional).unwrap_or_default() {
+                let words = statement.command.process_words(&provisional);
+                named.extend(words.flat_map(list_members).map(|word| word.value()));
+
+                if let Verb::Request(Some(operation)) = statement.command.verb
+                    && ["join", "leave"].contains(&operation.name)
+                {
+                    let id = statement.first_word().value().to_lowercase();
+                    // A printed run has exact times and sizes, and may well contain a refused join.
+                    let may_be_printed = statement.time.is_some()
+                        && (provisional.find(&id).is_some() || header.has_size());
+                    starts_outside
+                        .entry(id)
+                        .or_insert(operation.name == "join" && !may_be_printed);
+                }
+            }
+        }
+        Mentions {
+            named,
+            starts_outside,
+        }
+    }
+}
+
 pub(crate) fn too_many_actions() -> String {
     format!(
         "a script can have at most {} actions",
@@ -287,6 +343,8 @@ fn split_moment(text: Fragment<'_>) -> Option<(Word, Fragment<'_>)> {
         .into_iter()
         .find(|prefix| text.text.starts_with(prefix));
     let text = text.skip(prefix.map_or(0, str::len));
+
+    // The time is one word or, as in `2 s`, two. Without a unit, it is the first word.
     let mut ends = text
         .text
         .match_indices(|c: char| c.is_whitespace() || ":,".contains(c))
@@ -298,23 +356,44 @@ fn split_moment(text: Fragment<'_>) -> Option<(Word, Fragment<'_>)> {
         .find_map(|end| Some((end, convert_unit(&text.text[..end])?)));
     let (end, amount) =
         with_unit.or_else(|| ends.next().map(|end| (end, text.text[..end].into())))?;
+    if !amount.starts_with(|c: char| c.is_ascii_digit()) {
+        return None;
+    }
+
     let rest = text.skip(end);
-    let command = rest.skip(rest.text.starts_with([':', ',']).into());
-    amount
-        .starts_with(|c: char| c.is_ascii_digit())
-        .then(|| (text.to_word().with_text(amount), command))
+    let has_separator = rest.text.starts_with([':', ',']);
+    let command = rest.skip(usize::from(has_separator));
+    Some((text.to_word().with_text(amount), command))
 }
 
 /// Splits the time from `crash S1 at 2s`. A bare number could be an address or a process.
 fn split_final_time(line: Fragment<'_>) -> Option<(Word, Fragment<'_>)> {
     let (command, moment) = line.text.rsplit_once(" at ")?;
     let (time, rest) = split_moment(line.skip(line.text.len() - moment.len()))?;
-    let is_clear = rest.text.is_empty()
-        && time.text != moment.trim()
-        && !moment.contains(['"', '”'])
-        && !command.contains([',', ';'])
-        && !command.contains(" then ");
-    is_clear.then(|| (time, line.with_text(command)))
+
+    let is_bare_number = time.text == moment.trim();
+    if !rest.text.is_empty() || is_bare_number || moment.contains(['"', '”']) {
+        return None;
+    }
+    let has_several_commands = command.contains([',', ';']) || command.contains(" then ");
+    if has_several_commands {
+        return None;
+    }
+    Some((time, line.with_text(command)))
+}
+
+/// Splits the time from a line that starts with neither `at` nor `after`, such as `t=40, heal` or
+/// `crash S1 at 2s`.
+fn split_informal_time(line: Fragment<'_>) -> Result<(Option<ActionTime>, Fragment<'_>)> {
+    let opening_time = if line.text.starts_with("t=") {
+        split_moment(line)
+    } else {
+        None
+    };
+    match opening_time.or_else(|| split_final_time(line)) {
+        Some((time, command)) => Ok((Some(ActionTime::At(time.time_us()?)), command)),
+        None => Ok((None, line)),
+    }
 }
 
 /// Splits `at 40:` or `after 57:` from the rest of a line.
@@ -323,19 +402,14 @@ pub(crate) fn split_time<'a>(
     vocabulary: &Vocabulary,
 ) -> Result<(Option<ActionTime>, Fragment<'a>)> {
     let (first, rest) = line.split_first();
+    // A process may be called "At" or "After". The word is still a keyword if a number follows.
     let is_process = vocabulary.find_exactly(first).is_some()
         && !rest.text.starts_with(|c: char| c.is_ascii_digit());
-    let Some(keyword) = find_keyword(first, ["at", "after"]).filter(|_| !is_process) else {
-        let opening_time = if first.starts_with("t=") {
-            split_moment(line)
-        } else {
-            None
-        };
-        return Ok(match opening_time.or_else(|| split_final_time(line)) {
-            Some((time, command)) => (Some(ActionTime::At(time.time_us()?)), command),
-            None => (None, line),
-        });
+    let keyword = match find_keyword(first, ["at", "after"]) {
+        Some(keyword) if !is_process => keyword,
+        _ => return split_informal_time(line),
     };
+
     if keyword == "at"
         && let Some((time, command)) = split_moment(rest)
     {
@@ -348,6 +422,7 @@ pub(crate) fn split_time<'a>(
     {
         return Ok((None, line));
     }
+
     let Some((number, _)) = rest.text.split_once(':') else {
         return rest.error(format!(
             "expected a number, a colon and a command, as in: {}",
@@ -397,9 +472,12 @@ pub(crate) fn read_statements(
     {
         return Ok(vec![wait]);
     }
-    let is_process = vocabulary.find_exactly(line.split_first().0).is_some();
-    if let Some(rest) =
-        without_meanwhile(line).filter(|rest| !is_process || rest.offset == line.offset)
+
+    // Do not strip an opening "Meanwhile" that is the name of a process.
+    let (first_word, _) = line.split_first();
+    let is_process = vocabulary.find_exactly(first_word).is_some();
+    if let Some(rest) = without_meanwhile(line)
+        && (!is_process || rest.offset == line.offset)
     {
         let words = cleanup::words(rest, Dialect::Script)?;
         let mut statements = split_commands(&words, None, vocabulary)?;
@@ -408,6 +486,7 @@ pub(crate) fn read_statements(
             return Ok(statements);
         }
     }
+
     let (time, rest) = split_time(line, vocabulary)?;
     let separated = cleanup::words(rest, Dialect::Script)
         .and_then(|words| split_commands(&words, time, vocabulary));
@@ -417,7 +496,9 @@ pub(crate) fn read_statements(
     if !rest.text.contains([',', ';', '&']) {
         return separated;
     }
-    // A single command may have these signs in a payload without quotes.
+
+    // A single command may have these signs in a payload without quotes. Read the line that way
+    // if doing so gives a valid command and splitting it does not.
     let whole = rest.words(Dialect::SingleCommand).map(|words| Statement {
         time,
         command: Command::exact(words.clone(), vocabulary),
@@ -435,44 +516,58 @@ pub(crate) fn read_statements(
     }
 }
 
+/// Whether a word can be part of a list of processes, as in `S1, S2 | S3 and the rest`.
+fn is_list_word(word: &Word, vocabulary: &Vocabulary) -> bool {
+    word.split_sides().iter().all(|side| {
+        side.is("|") || is_any(side, "and|from|vs|/|the|rest") || vocabulary.is_process(side)
+    })
+}
+
+/// Whether the words end inside the brackets of a call, such as `put(x`.
+fn has_open_call(words: &[Word]) -> bool {
+    let has_bracket = |word: &&Word| !word.is_quoted() && word.text.contains(['(', ')']);
+    words
+        .iter()
+        .rfind(has_bracket)
+        .is_some_and(|last| !last.text.contains(')'))
+}
+
+/// Whether the comma between `before` and `after` is part of one command, as in
+/// `partition S1, S2 | S3` and `put(x, 1)`.
+fn is_inner_comma(before: &[Word], after: &[Word], vocabulary: &Vocabulary) -> bool {
+    after.iter().all(|word| is_list_word(word, vocabulary))
+        || before
+            .iter()
+            .all(|word| word.is_comma() || vocabulary.is_process(word))
+        || has_open_call(before)
+}
+
+/// Splits words at the commas that separate commands.
+fn split_at_commas(words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec<Word>> {
+    let is_opening = |word| is_any(word, OPENING_WORDS) && !is_list_word(word, vocabulary);
+    let mut clauses = Vec::<Vec<Word>>::new();
+    for part in words.split(Word::is_comma).filter(|part| !part.is_empty()) {
+        match clauses.last_mut() {
+            // Skip the first word of `Finally, …`.
+            None if matches!(part, [word] if is_opening(word)) => {}
+            Some(last) if is_inner_comma(last, part, vocabulary) => {
+                last.push(part[0].with_text(","));
+                last.extend_from_slice(part)
+            }
+            _ => clauses.push(part.to_vec()),
+        }
+    }
+    clauses
+}
+
 fn split_commands(
     words: &[Word],
     mut time: Option<ActionTime>,
     vocabulary: &Vocabulary,
 ) -> Result<Vec<Statement>> {
-    let mut instants = Vec::<Vec<Word>>::new();
+    let clauses = split_at_commas(words, vocabulary);
     let mut statements = Vec::new();
-    let is_listed = |word: &Word| {
-        word.split_sides().iter().all(|side| {
-            side.is("|") || is_any(side, "and|from|vs|/|the|rest") || vocabulary.is_process(side)
-        })
-    };
-    let is_in_call = |words: &[Word]| {
-        let has_bracket = |word: &&Word| !word.is_quoted() && word.text.contains(['(', ')']);
-        words
-            .iter()
-            .rfind(has_bracket)
-            .is_some_and(|last| !last.text.contains(')'))
-    };
-    for part in words.split(Word::is_comma).filter(|part| !part.is_empty()) {
-        match instants.last_mut() {
-            // `Finally, …`
-            None if matches!(part, [word] if is_any(word, OPENING_WORDS) && !is_listed(word)) => {}
-            // `partition S1, S2 | S3` and `put(x, 1)`
-            Some(last)
-                if part.iter().all(is_listed)
-                    || last
-                        .iter()
-                        .all(|word| word.is_comma() || vocabulary.is_process(word))
-                    || is_in_call(last) =>
-            {
-                last.push(part[0].with_text(","));
-                last.extend_from_slice(part)
-            }
-            _ => instants.push(part.to_vec()),
-        }
-    }
-    for instant in instants
+    for instant in clauses
         .iter()
         .flat_map(|words| split_sequence(words, vocabulary))
     {
@@ -486,6 +581,7 @@ fn split_commands(
                 ..Statement::new(command, vocabulary)
             });
         }
+        // The line's time applies only to its first instant.
         time = None;
     }
     Ok(statements)

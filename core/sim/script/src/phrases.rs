@@ -18,6 +18,15 @@ const NAME_BYTES_MAX: usize = 2;
 
 pub(crate) const OPENING_WORDS: &str = "then|now|next|first|finally|later|let";
 
+/// At the end of a line, these say that its commands happen in one instant.
+const CONCURRENT_ENDINGS: [&str; 5] = [
+    "at the same time",
+    "at once",
+    "concurrently",
+    "simultaneously",
+    "together",
+];
+
 /// Commands that every lab has.
 const COMMANDS: &[(&str, &str)] = &[
     ("crash|kill|fail @p+", "crash @p"),
@@ -143,12 +152,14 @@ fn join_mentions(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
             .filter(|last| last.key.is_none() && word.key.is_none())
         {
             // The only client's id has no number, but `client 1` may start a line all the same.
+            let is_numbered_subject = result.len() == 1 && is_number(&word.text);
             let is_noun = vocabulary.is_process_noun(&last.text)
-                && (vocabulary.find(&last.text).is_none()
-                    || (result.len() == 1 && is_number(&word.text)));
-            let is_filler = is_noun
-                || last.is("the")
-                || (is_any(last, "current|new|lock") && vocabulary.role(&word).is_some());
+                && (vocabulary.find(&last.text).is_none() || is_numbered_subject);
+            let describes_role =
+                is_any(last, "current|new|lock") && vocabulary.role(&word).is_some();
+            let is_filler = is_noun || last.is("the") || describes_role;
+
+            // `client A` is one name in two words. In `process P1`, the first word is dropped.
             let joined = merge(last, &word, format!("{}{}", last.text, word.text));
             word = if is_noun
                 && vocabulary.find(&word.text).is_none()
@@ -171,13 +182,11 @@ fn join_mentions(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
 fn split_call(words: Vec<Word>) -> Vec<Word> {
     let is_call =
         |word: &Word| word.text.starts_with(char::is_alphabetic) && word.text.contains('(');
-    if !words.iter().take(2).any(is_call)
-        || words
-            .iter()
-            .any(|word| word.key.is_some() || word.text.contains('"'))
-    {
+    let is_plain = |word: &Word| word.key.is_none() && !word.text.contains('"');
+    if !words.iter().take(2).any(is_call) || !words.iter().all(is_plain) {
         return words;
     }
+
     let mut result = Vec::new();
     for word in &words {
         let mut start = word.span.start;
@@ -222,18 +231,23 @@ fn split_arrow(word: &Word) -> Vec<Word> {
 /// Drops the words and signs that only make a sentence of a command.
 fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     let mut words = without_tag(words.to_vec());
+
+    // `Then crash S1 again`
     while words.len() > 1 && is_any(&words[0], OPENING_WORDS) && !vocabulary.is_process(&words[0]) {
         words.remove(0);
     }
     if words.len() > 2 {
         words.pop_if(|word| is_any(word, "again|too"));
     }
+
+    // `C1: put x 1`
     for word in words.iter_mut().take(2).filter(|word| word.text.len() > 1) {
         if word.text.ends_with(':') {
             word.text.pop();
             word.span.end -= 1;
         }
     }
+
     // `@node1` is `at node1`.
     if let [_, .., last] = &words[..]
         && let Some(mut process) = last.text.strip_prefix('@').map(|name| last.with_text(name))
@@ -243,10 +257,13 @@ fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
         words.pop();
         words.extend([implied(&process, "at"), process]);
     }
+
     if words[0].is("delay") {
         words = words.iter().flat_map(split_arrow).collect();
     }
     let mut words = join_mentions(&split_call(words), vocabulary);
+
+    // `C2 also tries to lock`
     if words.len() > 2 && is_any(&words[1], "also|then|now") {
         words.remove(1);
     }
@@ -276,6 +293,8 @@ fn request(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
         .id_for(&subject.value())
         .and_then(|id| vocabulary.find(&id));
     let operations = vocabulary.operations_of(node);
+
+    // Set the options aside, so that they do not disturb the phrase. `via S2` becomes `via=S2`.
     let is_option = |word: &Word| {
         operations
             .clone()
@@ -294,10 +313,14 @@ fn request(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
             rest.truncate(rest.len() - 2);
         }
     }
+
     // A program's own word means what the program says, whatever it means in the gallery.
-    let own = vocabulary
-        .operation(node, &rest.first()?.text)
-        .filter(|_| vocabulary.is_program);
+    let verb = rest.first()?;
+    let own = if vocabulary.is_program {
+        vocabulary.operation(node, &verb.text)
+    } else {
+        None
+    };
     let is_taken = |name: &str| {
         own.is_none_or(|own| own.name == name) && operations.clone().any(|known| known.name == name)
     };
@@ -309,6 +332,8 @@ fn request(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
         .find(|meant| {
             is_taken(&meant[0].text) || meant[0].is("timeout") || meant[0].is("receive")
         })?;
+
+    // In a phrase's result, `~` stands for the server that this client usually uses.
     for word in meant
         .iter_mut()
         .filter(|word| word.is("~") && word.span.is_empty())
@@ -334,7 +359,9 @@ fn request_without_subject(words: &[Word], vocabulary: &Vocabulary) -> Option<Ve
         request(&command, vocabulary)
             .or_else(|| (is_operation && is_exact(&command, vocabulary)).then_some(command))
     });
-    requests.next().filter(|_| requests.next().is_none())
+    let first = requests.next()?;
+    let is_ambiguous = requests.next().is_some();
+    if is_ambiguous { None } else { Some(first) }
 }
 
 /// In `transfer S2` and `send P2 m from P1`, the process after the verb is its object instead.
@@ -372,9 +399,12 @@ pub(crate) fn rephrase(typed: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     if typed.len() > WORDS_MAX {
         return typed.to_vec();
     }
+
+    // Set a final `as NAME` aside. It is put back at the end.
     let mut words = essentials(typed, vocabulary);
     let has_name = matches!(&words[..], [_, _, .., keyword, _] if keyword.is("as"));
     let name = words.split_off(words.len() - if has_name { 2 } else { 0 });
+
     let mut converted = without_units(words.clone());
     let is_request = words.get(1).is_some_and(|verb| {
         vocabulary.is_program && vocabulary.operation(None, &verb.text).is_some()
@@ -383,13 +413,25 @@ pub(crate) fn rephrase(typed: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
         find_meaning(&words[0].text, &VERBS).is_some() && !vocabulary.is_process(&words[0]);
     let mut fronted = words.clone();
     front_subject(&mut fronted, vocabulary);
-    let meant = first_fit(COMMANDS, &converted, vocabulary)
-        .filter(|_| !is_request)
-        .or_else(|| request(&fronted, vocabulary).filter(|_| !is_keyword))
-        .or_else(|| first_fit(ARRIVALS, &words, vocabulary))
-        .or_else(|| first_fit(ARRIVALS, &fronted, vocabulary))
-        .or_else(|| request_without_subject(&words, vocabulary).filter(|_| !is_keyword));
-    let meant = match meant {
+
+    // Try each kind of phrase in turn. A program's operation is never read as a general command,
+    // and a keyword is never read as a request.
+    let mut phrased = None;
+    if !is_request {
+        phrased = first_fit(COMMANDS, &converted, vocabulary);
+    }
+    if phrased.is_none() && !is_keyword {
+        phrased = request(&fronted, vocabulary);
+    }
+    if phrased.is_none() {
+        phrased = first_fit(ARRIVALS, &words, vocabulary)
+            .or_else(|| first_fit(ARRIVALS, &fronted, vocabulary));
+    }
+    if phrased.is_none() && !is_keyword {
+        phrased = request_without_subject(&words, vocabulary);
+    }
+
+    let meant = match phrased {
         Some(meant) => meant,
         None if is_any(&words[0], "partition|split") => {
             // Without a bar, `S1 and S2` may be one side or two.
@@ -452,6 +494,7 @@ pub(crate) fn split_sequence(words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec
     }
     commands.push(current);
     commands.retain(|command| !command.is_empty());
+
     let in_order = |command: Vec<Word>| {
         split_wait(&command, vocabulary)
             .or_else(|| split_predicates(&command, vocabulary))
@@ -501,6 +544,8 @@ fn split_predicates(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<W
     if words.len() > WORDS_MAX || read(words).is_some() || !vocabulary.is_process(first.first()?) {
         return None;
     }
+
+    // The second command repeats the first one's process and verb, or only its process.
     let shared_count = match (read(&first)?, second) {
         (Verb::Message(_) | Verb::Request(_), [word])
             if first.len() == 3 && word.text.len() <= NAME_BYTES_MAX =>
@@ -547,6 +592,28 @@ fn split_subjects(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<Wor
     Some(commands)
 }
 
+/// One command for each process of `crash S1 and S2`.
+fn split_fault(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<Word>>> {
+    if !(3..=WORDS_MAX).contains(&words.len()) {
+        return None;
+    }
+    let process_count = words
+        .iter()
+        .filter(|word| vocabulary.is_process(word))
+        .count();
+    if process_count < 2 {
+        return None;
+    }
+
+    let meant = first_fit(COMMANDS, &essentials(words, vocabulary), vocabulary)?;
+    let (verb, processes) = meant.split_first()?;
+    if processes.len() < 2 || !is_any(verb, "crash|restart|pause|resume|timeout") {
+        return None;
+    }
+    let command = |process: &Word| vec![implied(process, &verb.text), process.clone()];
+    Some(processes.iter().map(command).collect())
+}
+
 /// Splits the commands of one instant: at `&` and `while`, at `and` if the line says that they are
 /// concurrent, and for each process of `crash S1 and S2`.
 pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec<Word>> {
@@ -560,50 +627,43 @@ pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<
             .map(<[Word]>::to_vec)
             .collect();
     }
-    let mut separators = "&";
-    for ending in [
-        "at the same time",
-        "at once",
-        "concurrently",
-        "simultaneously",
-        "together",
-    ] {
+
+    let mut is_concurrent = false;
+    for ending in CONCURRENT_ENDINGS {
         let (rest, end) = words.split_at(words.len().saturating_sub(ending.split(' ').count()));
-        if end
+        let has_ending = end
             .iter()
             .zip(ending.split(' '))
-            .all(|(word, expected)| word.is(expected))
-            && rest.iter().any(|word| is_any(word, "and|&|,"))
-        {
+            .all(|(word, expected)| word.is(expected));
+        if has_ending && rest.iter().any(|word| is_any(word, "and|&|,")) {
             words = rest;
-            separators = "&|and";
+            is_concurrent = true;
         }
     }
-    if (3..=WORDS_MAX).contains(&words.len())
-        && words
-            .iter()
-            .filter(|word| vocabulary.is_process(word))
-            .count()
-            > 1
-        && let Some(meant) = first_fit(COMMANDS, &essentials(words, vocabulary), vocabulary)
-        && meant.len() > 2
-        && is_any(&meant[0], "crash|restart|pause|resume|timeout")
-    {
-        let command = |process: &Word| vec![implied(process, &meant[0].text), process.clone()];
-        return meant[1..].iter().map(command).collect();
+
+    if let Some(commands) = split_fault(words, vocabulary) {
+        return commands;
     }
+
     let has = |choices| words.iter().any(|word| is_any(word, choices));
-    // `S1 and S2 are cut off` is one partition.
+    // `P1 and P2 multicast` has two subjects, but `S1 and S2 are cut off` is one partition.
+    let may_have_subjects = || !has("are|get|&") && !is_exact(words, vocabulary);
     if has("and|,")
-        && (separators != "&" || has("both") || !has("are|get|&") && !is_exact(words, vocabulary))
+        && (is_concurrent || has("both") || may_have_subjects())
         && let Some(commands) = split_subjects(words, vocabulary)
     {
         return commands;
     }
-    // `while P2 is down` describes a state, which has begun earlier.
-    if has("while") && !has("&|is|are|has|wait") && !is_exact(words, vocabulary) {
-        separators = "while";
-    }
+
+    // Do not split at `while P2 is down`, which describes a state that has begun earlier.
+    let splits_at_while = has("while") && !has("&|is|are|has|wait") && !is_exact(words, vocabulary);
+    let separators = if splits_at_while {
+        "while"
+    } else if is_concurrent {
+        "&|and"
+    } else {
+        "&"
+    };
     words
         .split(|word| is_any(word, separators))
         .map(<[Word]>::to_vec)

@@ -305,19 +305,21 @@ impl Rows {
             .process_words()
             .filter(|word| seen.insert(word.value()))
             .collect();
+
+        // If all new words are ids, such as P1 and P3, the highest decides the size. Otherwise they
+        // are the user's names for the processes.
         let ids = header.possible_ids();
         let numbers: Option<Vec<usize>> = new
             .iter()
             .map(|word| Some(ids.iter().position(|id| *id == word.value())? + 1))
             .collect();
-        if numbers.is_none() {
-            header.names.extend(new.into_iter().cloned());
-        }
-        header.set_size(
-            numbers
-                .into_iter()
-                .flatten()
-                .fold(header.names.len(), usize::max),
-        );
+        let size = match numbers {
+            Some(numbers) => numbers.into_iter().fold(header.names.len(), usize::max),
+            None => {
+                header.names.extend(new.into_iter().cloned());
+                header.names.len()
+            }
+        };
+        header.set_size(size);
     }
 }

@@ -50,10 +50,12 @@ enum Next {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Ending {
     PlayedOut,
-    /// By `until`, a final `wait` or the latest possible time, perhaps before a workload's last request.
+    /// At `until`, after a final `wait`, or at the latest possible time.
     Stated {
+        /// Whether the run ends before a workload's last request.
         cuts_load: bool,
     },
+    /// A limit stopped the last lookahead before the run had played out.
     Limit,
 }
 
@@ -68,10 +70,11 @@ struct Scheduler<'a> {
     next: Next,
     /// Whether the settings give an initial state, and only faults have happened to it.
     is_in_given_state: bool,
-    /// The time of the latest `at` line so far, and the end of the last workload. Nothing has
-    /// played out before either.
+    /// The time of the latest `at` line so far. The run cannot have played out before it.
     busy_until_us: u64,
+    /// The end of the last workload. The run cannot have played out before it either.
     load_until_us: u64,
+    /// The `at` lines that have not been performed yet, sorted by time.
     agenda: VecDeque<(u64, Instant<'a>)>,
     until_us: Option<u64>,
     /// Whether `until` stands below commands. Further commands then continue the run.
@@ -160,6 +163,7 @@ fn add_statements<'a>(
         }
     }
     agenda.sort_by_key(|(us, _)| *us);
+
     let needs_checks = |statement: &Statement| {
         matches!(statement.time, Some(ActionTime::After(_)))
             || matches!(
@@ -197,9 +201,11 @@ fn add_statements<'a>(
         notes: script.notes.clone(),
     };
     scheduler.builder.set_holding(holds_from_start(script), 0);
+
     for instant in script.instants() {
         scheduler.current = instant[0].first_word().clone();
         scheduler.add(instant)?;
+
         // An `until` in the first line only sets the end of the run.
         let is_end = |verb| verb == Verb::Until && !scheduler.is_end_provisional;
         scheduler.is_in_given_state &=
@@ -223,11 +229,14 @@ impl<'a> Scheduler<'a> {
 
     fn add(&mut self, instant: Instant<'a>) -> Result<()> {
         match instant[0].time {
+            // The instant is in the agenda already. It only affects when later lines start.
             Some(ActionTime::At(us)) => {
                 self.busy_until_us = self.busy_until_us.max(us);
-                self.until_us
-                    .take_if(|until_us| self.is_end_provisional && *until_us <= us);
-                if !matches!(self.next, Next::At(next_us) if us < next_us) {
+                if self.is_end_provisional && self.until_us.is_some_and(|until_us| until_us <= us) {
+                    self.until_us = None;
+                }
+                let is_during_wait = matches!(self.next, Next::At(next_us) if us < next_us);
+                if !is_during_wait {
                     self.next = Next::AfterPrevious;
                 }
                 Ok(())
@@ -245,14 +254,22 @@ impl<'a> Scheduler<'a> {
     }
 
     fn add_in_sequence(&mut self, instant: Instant<'a>) -> Result<()> {
-        self.until_us
-            .take_if(|until_us| self.is_end_provisional && self.next == Next::At(*until_us));
+        // A command that starts at a provisional end continues the run.
+        if self.is_end_provisional
+            && let Some(until_us) = self.until_us
+            && self.next == Next::At(until_us)
+        {
+            self.until_us = None;
+        }
+
         let follows_command = self.next == Next::AfterPrevious;
-        // Nobody has a role before the start-up.
+        // No process has a role before the start-up, so a command for `leader` waits for it.
         let has_role = |statement: &Statement| statement.has_role(&self.script.vocabulary);
         if self.next == Next::AfterStartUp && instant.iter().any(has_role) {
             self.next = Next::AfterPrevious;
         }
+
+        // Find the time, and first perform the `at` lines that are due before it.
         let configures = verbs(instant).all(Verb::only_configures);
         self.wait_reason = None;
         let mut at_us = self.start_us(instant, configures)?;
@@ -264,19 +281,22 @@ impl<'a> Scheduler<'a> {
             }
             self.perform_agenda_before(at_us, instant[0].number)?;
         }
+
         let first = self.placements.len();
         self.perform_instant(instant, at_us)?;
-        // Waiting for the start-up surprises nobody.
+        // Explain only a wait for an earlier command. Users expect the wait for the start-up.
         if follows_command {
             self.placements[first].waited_for = self.describe_wait();
         }
-        self.next = match self.next {
-            Next::AfterStartUp if configures => Next::AfterStartUp,
-            _ if configures && !self.builder.is_holding() => Next::AtOnce,
-            _ if let Some(us) = instant.last().and_then(|last| last.next_in_us) => {
-                Next::At(at_us + us)
-            }
-            _ => Next::AfterPrevious,
+
+        self.next = if configures && self.next == Next::AfterStartUp {
+            Next::AfterStartUp
+        } else if configures && !self.builder.is_holding() {
+            Next::AtOnce
+        } else if let Some(us) = instant.last().and_then(|last| last.next_in_us) {
+            Next::At(at_us + us)
+        } else {
+            Next::AfterPrevious
         };
         Ok(())
     }
@@ -308,10 +328,11 @@ impl<'a> Scheduler<'a> {
     /// When commands without a time of their own start.
     fn start_us(&mut self, instant: Instant<'_>, configures: bool) -> Result<u64> {
         let at_once_us = self.now_us.max(self.busy_until_us);
-        // An election would repair the logs that the exercise asks about.
+        // Skip the start-up: an election would repair the logs that the exercise asks about.
         if at_once_us == 0 && self.acts_on_given_state(instant) {
             return Ok(0);
         }
+
         let is_hold = |verb| verb == Verb::Hold;
         let at_us = match self.next {
             Next::AfterStartUp if configures || verbs(instant).any(is_hold) => at_once_us,
@@ -320,6 +341,7 @@ impl<'a> Scheduler<'a> {
             Next::AfterPrevious if verbs(instant).all(Verb::changes_message) => at_once_us,
             _ => self.next_start_us()?,
         };
+
         let starts_holding = verbs(instant).all(is_hold) && !self.builder.is_holding();
         if starts_holding && self.next == Next::AfterPrevious {
             return self.quiet_moment_from(at_us);
@@ -335,6 +357,7 @@ impl<'a> Scheduler<'a> {
         // A sentence is about what happens meanwhile, not about the command before.
         self.add_sentence(statement, from_us + 1);
         self.place(statement, ActionTime::At(from_us), Outcome::Nothing);
+
         let effect = self.read(statement)?;
         if self.is_end_provisional {
             self.until_us = None;
@@ -350,7 +373,7 @@ impl<'a> Scheduler<'a> {
                 }
             }
             Effect::Wait(Some((min_us, max_us))) => {
-                // No workload has this index.
+                // Use an index that no workload has, so that the wait gets its own random numbers.
                 let bits = random_u64(
                     self.script.scenario.seed,
                     Purpose::Workload,
@@ -365,22 +388,27 @@ impl<'a> Scheduler<'a> {
                 };
                 Next::At(start_us + in_range(bits, min_us, max_us))
             }
+            // A `wait` without a duration lets the run play out, starting from `from_us`.
             _ => {
                 self.busy_until_us = from_us;
                 self.busy_until_us = self.played_out_us()?;
                 Next::AfterPrevious
             }
         };
-        match self.next {
-            Next::At(us) if us > TIME_US_MAX => self.current.error(format!(
+
+        if let Next::At(us) = self.next
+            && us > TIME_US_MAX
+        {
+            return self.current.error(format!(
                 "a run lasts at most {} ms",
                 millis_text(TIME_US_MAX)
-            )),
-            _ => Ok(()),
+            ));
         }
+        Ok(())
     }
 
-    /// Statements of one time happen in the order of their numbers.
+    /// Performs the `at` lines that are due before `until_us`. Lines at exactly that time are
+    /// performed if they stand above the statement with this `number`.
     fn perform_agenda_before(&mut self, until_us: u64, number: usize) -> Result<()> {
         let is_due = |(at_us, instant): &mut (u64, Instant<'_>)| {
             (*at_us, instant[0].number) < (until_us, number)
@@ -404,6 +432,9 @@ impl<'a> Scheduler<'a> {
             if self.builder.is_holding() {
                 return Ok(self.now_us);
             }
+
+            // An `at` line that is due before the next command could start has consequences too,
+            // so perform it and look ahead again.
             let end_us = self.look_ahead_us()?;
             if let Some(&(due_us, _)) = self.agenda.front()
                 && due_us < end_us + self.gap_us()
@@ -424,6 +455,7 @@ impl<'a> Scheduler<'a> {
             Err(problem) => return self.current.error(problem),
         };
         self.memo.record(self.builder.scenario(), now_us, end);
+
         self.is_cut_short = end.is_cut_short;
         self.wait_reason = self.wait_reason.or(end.wait_reason);
         if end.is_cut_short
@@ -448,8 +480,8 @@ impl<'a> Scheduler<'a> {
         Ok(start_us.min(TIME_US_MAX))
     }
 
-    /// A stray heartbeat would be the oldest message, and take the place of the one that a
-    /// `receive` means.
+    /// Advances to a moment with no message in transit, if one comes soon. Otherwise a stray
+    /// heartbeat would be the oldest message, and take the place of the one that a `receive` means.
     fn quiet_moment_from(&mut self, from_us: u64) -> Result<u64> {
         self.advance_to(from_us)?;
         for _ in 0..QUIET_ATTEMPTS {
@@ -463,14 +495,21 @@ impl<'a> Scheduler<'a> {
 
     fn end_us(&mut self) -> Result<u64> {
         self.perform_agenda_before(u64::MAX, usize::MAX)?;
-        Ok(match (self.until_us, self.next) {
-            (Some(us), _) | (None, Next::At(us)) => us,
-            (None, _) => match self.played_out_us()? {
-                end_us if self.builder.is_holding() => end_us + TICK_US / 2,
-                0 if self.script.statements.is_empty() => EMPTY_RUN_US,
-                end_us => end_us + self.gap_us(),
-            },
-        })
+        if let Some(us) = self.until_us {
+            return Ok(us);
+        }
+        if let Next::At(us) = self.next {
+            return Ok(us);
+        }
+
+        let played_out_us = self.played_out_us()?;
+        if self.builder.is_holding() {
+            Ok(played_out_us + TICK_US / 2)
+        } else if played_out_us == 0 && self.script.statements.is_empty() {
+            Ok(EMPTY_RUN_US)
+        } else {
+            Ok(played_out_us + self.gap_us())
+        }
     }
 
     /// Notes the first line after the end, and a line that follows an event that never happens.
@@ -484,6 +523,7 @@ impl<'a> Scheduler<'a> {
                 ActionTime::After(id) => last_anchor = last_anchor.max(Some((id, line))),
             }
         }
+
         if let Some(line) = first_late {
             self.notes.push(format!(
                 "line {line} does not happen, because the run ends at {} ms",
@@ -519,10 +559,10 @@ impl<'a> Scheduler<'a> {
             .sort_by_key(|placement| placement.span.start);
         self.note_held_messages()?;
         self.note_unreached_lines(until_us);
-        let ending = if self.until_us.is_some()
-            || matches!(self.next, Next::At(_))
-            || until_us == TIME_US_MAX
-        {
+
+        let is_end_stated =
+            self.until_us.is_some() || matches!(self.next, Next::At(_)) || until_us == TIME_US_MAX;
+        let ending = if is_end_stated {
             Ending::Stated {
                 cuts_load: self.load_until_us > until_us,
             }
@@ -531,6 +571,7 @@ impl<'a> Scheduler<'a> {
         } else {
             Ending::PlayedOut
         };
+
         let mut scenario = self.builder.finish(until_us);
         self.event_names.extend(self.script.event_names.clone());
         scenario.set_event_names(self.event_names);

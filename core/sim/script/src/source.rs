@@ -85,7 +85,7 @@ pub(crate) fn fragments<'a>(text: &'a str) -> impl Iterator<Item = Fragment<'a>>
         .filter(is_content)
 }
 
-/// A call of curl is one line, however many it takes in the text.
+/// Classifies each line. A call of curl becomes one line, even if it spans several in the text.
 fn classify_all(text: &str) -> Vec<Line<'_>> {
     let mut lines = Vec::new();
     let mut call_end = None;
@@ -106,7 +106,9 @@ fn classify_all(text: &str) -> Vec<Line<'_>> {
             None => lines.push(line),
         }
     }
-    if call_end.is_some() {
+
+    let has_curl = call_end.is_some();
+    if has_curl {
         lines.retain(|line| !curl::is_echo(line.whole));
     }
     lines
@@ -114,7 +116,9 @@ fn classify_all(text: &str) -> Vec<Line<'_>> {
 
 pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
     let mut lines = classify_all(text);
-    // A process that the user has called "Lab" is an exact match, unlike the keyword.
+
+    // If the user has called a process "Lab", a line that starts with exactly that spelling is a
+    // command and not a header line.
     let name_words = with_keyword(&lines, "names")
         .flat_map(|line| line.rest.words(Dialect::Script).unwrap_or_default());
     let names: Vec<String> = name_words
@@ -124,9 +128,11 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
     for line in &mut lines {
         let first = line.whole.split_first().0.trim_end_matches(':');
         if !is_reserved(first) && names.iter().any(|name| name == first) {
-            (line.kind, line.rest) = (LineKind::Body, line.whole);
+            line.kind = LineKind::Body;
+            line.rest = line.whole;
         }
     }
+
     if let Some(parts) = lines.first().and_then(split_heading) {
         lines.splice(..1, parts);
     }
@@ -145,21 +151,24 @@ fn split_heading<'a>(line: &Line<'a>) -> Option<[Line<'a>; 2]> {
         .rest
         .skip(text.len() - settings.len())
         .with_text(settings.trim().trim_end_matches(')'));
+    let is_heading = matches!(line.kind, LineKind::Body | LineKind::Header("lab"));
+    if !is_heading || !settings.text.contains(char::is_numeric) {
+        return None;
+    }
+
     let part = |keyword, rest| Line {
         kind: LineKind::Header(keyword),
         rest,
         ..*line
     };
-    let is_heading = matches!(line.kind, LineKind::Body | LineKind::Header("lab"));
-    (is_heading && settings.text.contains(char::is_numeric)).then(|| {
-        [
-            part("lab", line.rest.with_text(name.trim_end())),
-            part("set", settings),
-        ]
-    })
+    Some([
+        part("lab", line.rest.with_text(name.trim_end())),
+        part("set", settings),
+    ])
 }
 
-/// Above the commands, a lab's name alone chooses the lab, or else its variant, such as `MOESI`.
+/// Turns the lines above the commands that only name a lab into header lines. Such a line chooses
+/// the lab or, if the lab is chosen already, its variant, such as `MOESI`.
 fn mark_headings(lines: &mut [Line<'_>]) {
     let mut has_lab = with_keyword(lines, "lab").next().is_some();
     for line in lines.iter_mut().filter(|line| line.kind == LineKind::Body) {
@@ -194,6 +203,10 @@ fn header_keyword(word: &str) -> Option<&'static str> {
         .or(word.eq_ignore_ascii_case("name").then_some("names"))
 }
 
+fn is_setting_noun(word: &str) -> bool {
+    find_keyword(word, SETTING_NOUNS).is_some()
+}
+
 /// The keyword and the value of `lab mesi`, `Lab: mesi` or `3 servers`.
 fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
     let key = line
@@ -203,13 +216,15 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
     if !key.starts_with(char::is_alphanumeric) {
         return None;
     }
+
     let after_key = line.skip(key.len());
     let has_sign = after_key.text.starts_with([':', '=']);
     let value = trim(after_key.skip(has_sign.into()));
-    // As in `title =1+1`, but not in `title=Sums` or `title = Sums`.
+    // The sign belongs to the text in `title =1+1`, but not in `title=Sums` or `title = Sums`.
     let is_sign_in_text = has_sign
         && line.text[key.len()..].starts_with(is_blank)
         && !after_key.text[1..].starts_with(is_blank);
+
     let parts: Vec<&str> = without_ending(value)
         .text
         .split(|c| is_blank(c) || matches!(c, ',' | '('))
@@ -218,41 +233,50 @@ fn split_header(line: Fragment<'_>) -> Option<(&'static str, Fragment<'_>)> {
         |part: &&str| is_row_verb(part) || crate::notation::compact::split_event(part).is_some();
     // A row's process may be called Lab or Server.
     let is_row = has_sign && !is_reserved(key) && parts.iter().any(is_event);
-    let is_noun = |word| find_keyword(word, SETTING_NOUNS).is_some();
+    let ends_with_row_verb = || {
+        parts
+            .last()
+            .is_some_and(|last| is_row_verb(last) && *last != "local")
+    };
     let is_amount = value.text.starts_with(|c: char| c.is_ascii_digit());
+
     match (header_keyword(key), key.to_lowercase().as_str()) {
-        // This is the student's own name.
+        // `Name: Alice` gives the student's own name.
         (_, "name") if has_sign => None,
         (Some(keyword @ ("title" | "subtitle")), _) if is_sign_in_text => {
             Some((keyword, after_key))
         }
         (Some(keyword @ ("title" | "subtitle" | "names")), _) => Some((keyword, value)),
-        (Some("lab"), _)
-            if parts
-                .last()
-                .is_some_and(|last| is_row_verb(last) && *last != "local") =>
-        {
-            Some(("lab", value))
-        }
+        // A lab's name may end in a row's verb, as in `Lab: causal multicast`.
+        (Some("lab"), _) if ends_with_row_verb() => Some(("lab", value)),
         _ if is_row => None,
         (Some(keyword), _) => Some((keyword, value)),
+        // `Processes: Alice, Bob`
         (_, "processes" | "participants") if !is_amount && !value.text.starts_with(['[', '{']) => {
             Some(("names", value))
         }
+        // `Use MOESI`
         (_, "use") if !has_sign && parts.len() <= 2 && !is_event(&parts[0]) => Some(("set", value)),
-        (_, "there") if matches!(parts[..], ["are", _, noun] if is_noun(noun)) => {
+        // `There are 3 servers`
+        (_, "there") if matches!(parts[..], ["are", _, noun] if is_setting_noun(noun)) => {
             Some(("set", value.split_first().1))
         }
+        // `Protocol: MOESI`
         (_, "protocol" | "algorithm") if parts.len() == 1 => Some(("set", line)),
         _ => {
-            let is_setting = (is_noun(key)
+            // `Servers: 3` or `Loss: 10%`, but not `Process 1 …`
+            let is_noun_then_amount = is_setting_noun(key)
                 && key.ends_with('s')
                 && is_amount
-                && !key.eq_ignore_ascii_case("process"))
-                || ((is_number(key) || spelled_number(key).is_some())
-                    && !has_sign
-                    && is_noun(parts[0]))
-                || (after_key.text.starts_with('=') && leading_key(&format!("{key}=")).is_some());
+                && !key.eq_ignore_ascii_case("process");
+            // `3 servers` or `three servers`
+            let is_count = is_number(key) || spelled_number(key).is_some();
+            let is_count_then_noun = is_count && !has_sign && is_setting_noun(parts[0]);
+            // `servers=3`
+            let is_assignment =
+                after_key.text.starts_with('=') && leading_key(&format!("{key}=")).is_some();
+
+            let is_setting = is_noun_then_amount || is_count_then_noun || is_assignment;
             is_setting.then_some(("set", line))
         }
     }
@@ -273,6 +297,8 @@ fn classify(typed: Fragment<'_>) -> Line<'_> {
         None if whole.text.starts_with('>') => (LineKind::Sentence, whole.skip(1)),
         None => (LineKind::Body, whole),
     };
+
+    // Free text keeps its final stop and anything that looks like a comment.
     match kind {
         LineKind::Comment | LineKind::Sentence | LineKind::Header("title" | "subtitle") => {
             Line { kind, whole, rest }

@@ -50,6 +50,20 @@ const LINKING_WORDS: [&str; 11] = [
     "local",
 ];
 
+/// Words that are not keywords, but have a meaning in a header line or an English sentence.
+const PROSE_WORDS: [&str; 10] = [
+    "name",
+    "processes",
+    "participants",
+    "protocol",
+    "algorithm",
+    "and",
+    "then",
+    "use",
+    "while",
+    "it",
+];
+
 /// An example of each keyword of scripts, and its meaning.
 pub(crate) const KEYWORDS: [(&str, &str); 16] = [
     (
@@ -108,31 +122,17 @@ pub(crate) fn command_keywords() -> impl Iterator<Item = &'static str> + Clone {
 
 /// A user's text as one word that is never taken for a keyword or a number.
 pub(crate) fn literal(text: &str) -> String {
-    let is_bare = text.starts_with(char::is_alphanumeric)
+    let is_one_word = text.starts_with(char::is_alphanumeric)
         && text
             .chars()
             .all(|c| c.is_alphanumeric() || "_-./'".contains(c))
-        && !text.ends_with('.')
-        && JsonValue::parse(text).is_err()
-        && find_keyword(
-            text,
-            command_keywords()
-                .chain(HEADER_KEYWORDS)
-                .chain(LINKING_WORDS)
-                .chain([
-                    "name",
-                    "processes",
-                    "participants",
-                    "protocol",
-                    "algorithm",
-                    "and",
-                    "then",
-                    "use",
-                    "while",
-                    "it",
-                ]),
-        )
-        .is_none();
+        && !text.ends_with('.');
+    let reserved = command_keywords()
+        .chain(HEADER_KEYWORDS)
+        .chain(LINKING_WORDS)
+        .chain(PROSE_WORDS);
+    let is_bare =
+        is_one_word && JsonValue::parse(text).is_err() && find_keyword(text, reserved).is_none();
     if is_bare { text.into() } else { quote(text) }
 }
 
@@ -188,15 +188,14 @@ impl Vocabulary {
     }
 
     pub(crate) fn find(&self, text: &str) -> Option<NodeId> {
-        let is_id = |(id, name): (&String, &String)| id == name && id.eq_ignore_ascii_case(text);
-        self.find_exactly(text).or_else(|| {
-            self.machine
-                .names()
-                .iter()
-                .zip(&self.names)
-                .position(is_id)
-                .map(|node| node as NodeId)
-        })
+        if let Some(node) = self.find_exactly(text) {
+            return Some(node);
+        }
+
+        // Case does not matter in the id of a process that the user has not named.
+        let mut processes = self.machine.names().iter().zip(&self.names);
+        let node = processes.position(|(id, name)| id == name && id.eq_ignore_ascii_case(text))?;
+        Some(node as NodeId)
     }
 
     /// The ids of the processes that a noun such as `server` or `s` stands for.
@@ -233,12 +232,14 @@ impl Vocabulary {
         let folded = fold(text);
         let id = match self.ids_called(&folded)[..] {
             [only] if folded.len() > 1 => only.clone(),
-            // Those who only make requests are all alike, unlike servers.
+            // Processes that only make requests are all alike, so `client` means the first one.
+            // With several servers, `server` needs a number.
             [first, ..] if ["client", "consumer", "reader"].contains(&folded.as_str()) => {
                 first.clone()
             }
             _ => self.numbered_id(text)?,
         };
+
         // Once the user has named a process, its number may no longer be its position.
         let is_renamed = self
             .machine
@@ -249,6 +250,7 @@ impl Vocabulary {
         (!is_renamed).then_some(id)
     }
 
+    /// The id for a noun with a number or a letter, such as `server7` or `clientB`.
     fn numbered_id(&self, text: &str) -> Option<String> {
         let folded = fold(text);
         let mut noun = folded.trim_end_matches(|c: char| c.is_ascii_digit());
@@ -259,20 +261,26 @@ impl Vocabulary {
             noun = folded.strip_suffix(|c| matches!(c, 'a'..='h'))?;
             folded.bytes().last()? - b'a' + 1
         };
-        // Short words such as `pa`, `a` and `1` are not processes.
+
+        // Short words such as `pa`, `a` and `1` are not processes, but a capital `A` may be one.
         let is_clear = if has_number {
             !noun.is_empty()
         } else {
             noun.len() > 2 || (noun.is_empty() && text != folded)
         };
-        let sample = *self.ids_called(noun).first().filter(|_| is_clear)?;
+        if !is_clear {
+            return None;
+        }
+
+        // Write the number in the style of the first process that the noun stands for.
+        let sample = *self.ids_called(noun).first()?;
         let prefix = id_prefix(sample);
         match &sample[prefix.len()..] {
             "" if number == 1 => Some(sample.clone()),
-            "A" => Some(format!(
-                "{prefix}{}",
-                ('A'..='Z').nth(number.checked_sub(1)?.into())?
-            )),
+            "A" => {
+                let letter = ('A'..='Z').nth(number.checked_sub(1)?.into())?;
+                Some(format!("{prefix}{letter}"))
+            }
             suffix => (suffix.is_empty() || is_number(suffix)).then(|| format!("{prefix}{number}")),
         }
     }
@@ -295,11 +303,14 @@ impl Vocabulary {
     }
 
     pub(crate) fn role(&self, word: &Word) -> Option<DynamicRole> {
-        let role = ROLES
+        let (_, role) = ROLES
             .iter()
-            .find(|(name, _)| word.text.eq_ignore_ascii_case(name));
-        role.filter(|_| self.find(&word.text).is_none())
-            .map(|(_, role)| *role)
+            .find(|(name, _)| word.text.eq_ignore_ascii_case(name))?;
+        // A process that is called "leader" takes precedence over the role.
+        if self.find(&word.text).is_some() {
+            return None;
+        }
+        Some(*role)
     }
 
     pub(crate) fn process(&self, word: &Word) -> Result<NodeId> {
@@ -327,7 +338,7 @@ impl Vocabulary {
         let spec = self.machine.spec();
         let lower = text.to_lowercase();
         let abbreviated = || {
-            // In the store, `r` is a read.
+            // Skip `replicate`, so that `r` means `read` in the store.
             self.operations_of(node)
                 .filter(|operation| self.is_program || operation.name != "replicate")
                 .find(|operation| operation.name.to_lowercase().starts_with(&lower))

@@ -124,15 +124,19 @@ impl Demo {
                 clients.push((name, role, call.body.as_ref().unwrap_or(&call.target)));
             }
         }
+
         let user_names = header.read_names()?;
         in_use.extend(user_names.keys().cloned());
         let mut known: BTreeSet<String> = user_names.into_values().collect();
         let mut wanted = BTreeSet::new();
         let mut clauses = Vec::new();
         for (name, role, place) in clients {
-            if !known.insert(name.clone()) {
+            let is_new = known.insert(name.clone());
+            if !is_new {
                 continue;
             }
+
+            // A name that is an id stands for that process. Any other takes the first free client.
             let ids = header.possible_ids_of(&[role]);
             if ids.contains(&name) {
                 wanted.insert(name);
@@ -175,6 +179,7 @@ impl Demo {
             note += &format!("; in order of appearance, {}", join_with_and(clients));
         }
         let mut notes = vec![note];
+
         let is_ack =
             |call: &&Call| route_of(call, lab).is_some_and(|route| route.operation == "ack");
         let Some(ack) = self.0.iter().find(is_ack) else {

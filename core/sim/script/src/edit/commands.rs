@@ -101,15 +101,19 @@ fn compile_dropping(
                 .find(|span| span.start >= from && is_dropped(&text[span.clone()])),
             (Ok(_), None) => None,
         };
-        let Some(span) = impossible.filter(|_| dropped.len() < DROPPED_MAX) else {
+
+        if let Some(span) = impossible
+            && dropped.len() < DROPPED_MAX
+        {
+            dropped.push(text[span.clone()].to_string());
+            text = remove_command(&text, span);
+        } else {
             return Ok(EditedScript {
                 compiled: result?,
                 dropped,
                 added: None,
             });
-        };
-        dropped.push(text[span.clone()].to_string());
-        text = remove_command(&text, span);
+        }
     }
 }
 

@@ -56,10 +56,12 @@ pub fn rename_process(
     if vocabulary.name(node) != name && vocabulary.names.iter().any(|other| other == name) {
         return Fragment::of("").error(format!("another process is called {}", cite(name)));
     }
+
     let mut names = scenario.user_names();
     names.insert(vocabulary.id(node).into(), name.into());
     scenario.set_user_names(names);
 
+    // Find the words that mention the process, in commands, rows and `event` lines.
     let lines = lines(text);
     let in_events: Vec<Word> = with_keyword(&lines, "event")
         .flat_map(|line| read_event_name(line, vocabulary))
@@ -75,31 +77,31 @@ pub fn rename_process(
         .chain(&in_events)
         .filter(|word| !word.span.is_empty())
         .filter(|word| word.has_key("nodes") || vocabulary.find(&word.value()) == Some(node));
-    let renamed = |word: &Word| {
-        let member = |member: Word| {
+
+    let mut replacements = Vec::new();
+    for word in mentions {
+        let member_text = |member: Word| {
             if vocabulary.find(&member.value()) == Some(node) {
                 literal(name)
             } else {
                 member.text
             }
         };
-        let members = join(list_members(word).into_iter().map(member), ",");
-        let gap = if members.starts_with('"') && text[..word.span.start].ends_with('|') {
-            " "
-        } else {
-            ""
-        };
+        let members = join(list_members(word).into_iter().map(member_text), ",");
+        let needs_gap = members.starts_with('"') && text[..word.span.start].ends_with('|');
+        let gap = if needs_gap { " " } else { "" };
         let mut renamed = word.clone();
         renamed.text = format!("{gap}{members}");
-        (word.span.clone(), renamed.to_source())
-    };
-    let mut replacements: Vec<_> = mentions.map(renamed).collect();
+        replacements.push((word.span.clone(), renamed.to_source()));
+    }
     for statement in &script.statements {
         if let Some(span) = client_span(text, statement, vocabulary, node) {
             replacements.push((span, name.into()));
         }
     }
     let mut text = replace_spans(text, replacements);
+
+    // The labels of rows name their processes, so such a script needs no new `names` line.
     if script.rows.is_empty() || with_keyword(&lines, "names").next().is_some() {
         let [.., (keyword, names)] = header_lines(labs, &scenario);
         text = set_header_line(&text, keyword, &names);

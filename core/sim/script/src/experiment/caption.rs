@@ -17,19 +17,19 @@ pub(super) fn describe(experiment: &Experiment) -> String {
     let lines = lines(&experiment.text);
     let base = &experiment.base;
     let mut sentences = vec![base.lab.spec().title.to_string()];
+
+    // State the sizes, the delay and the loss even if the script does not set them.
     let mut settings = words_after(&lines, "set").unwrap_or_default();
-    for key in [
-        base.lab.script_profile().size_settings,
-        &["network.delay", "network.loss"],
-    ]
-    .concat()
-    {
+    let sizes = base.lab.script_profile().size_settings;
+    for key in [sizes, &["network.delay", "network.loss"]].concat() {
         if let Some(value) = current_value(base, key) {
             let mut word = Fragment::of(&value).to_word();
             word.key = Some(key.into());
             settings.push(word);
         }
     }
+
+    // State each setting once, and skip those that the experiment varies.
     let mut told = Vec::from_iter(
         experiment
             .variations
@@ -37,11 +37,11 @@ pub(super) fn describe(experiment: &Experiment) -> String {
             .map(|variation| variation.quantity.clone()),
     );
     for word in settings {
-        match word
+        let setting = word
             .key
             .as_ref()
-            .and_then(|key| find_setting(base.lab, key))
-        {
+            .and_then(|key| find_setting(base.lab, key));
+        match setting {
             Some(setting) if told.contains(&setting) => {}
             Some(setting) => {
                 let value = if word.text.contains('$') {
@@ -55,28 +55,23 @@ pub(super) fn describe(experiment: &Experiment) -> String {
             None => sentences.push(capitalised(&describe_word(base.lab.spec(), &word))),
         }
     }
+
     let directives = directives(&lines);
     let commands = body(&lines).filter(|line| {
         directives
             .iter()
             .all(|(_, other)| other.line != line.whole.line)
     });
+    let switches = join_words(&words_after(&lines, "break").unwrap_or_default());
+    let described = commands.map(|line| describe_command(base.lab.spec(), line.whole));
     let lists = [
-        (
-            "Broken on purpose",
-            join_words(&words_after(&lines, "break").unwrap_or_default()),
-        ),
-        (
-            "In each run",
-            join(
-                commands.map(|line| describe_command(base.lab.spec(), line.whole)),
-                "; ",
-            ),
-        ),
+        ("Broken on purpose", switches),
+        ("In each run", join(described, "; ")),
     ];
     for (heading, list) in lists.iter().filter(|(_, list)| !list.is_empty()) {
         sentences.push(format!("{heading}: {}", shorten(list, COMMANDS_CHARS_MAX)));
     }
+
     for (_, measure) in &experiment.measures {
         if measure.covers_whole_run(base) {
             sentences.push(format!(
@@ -85,6 +80,7 @@ pub(super) fn describe(experiment: &Experiment) -> String {
             ));
         }
     }
+
     let each = ["", " for each value", " for each pair of values"][experiment.variations.len()];
     let runs = with_thousands(experiment.repetitions);
     sentences.push(format!("Runs: {runs}{each}, from seed {}.", base.seed));

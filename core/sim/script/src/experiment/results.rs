@@ -208,6 +208,8 @@ impl Results {
         let Quantity { name, unit, .. } = &self.measures[measure];
         let statistics = self.statistics(measure);
         let has_unanswered = self.outcomes.iter().any(|outcome| outcome.unanswered > 0);
+        let has_failed = self.outcomes.iter().any(|outcome| outcome.failed > 0);
+
         let mut columns = Vec::from_iter(
             self.factors
                 .iter()
@@ -217,17 +219,18 @@ impl Results {
         if has_unanswered {
             columns.push("Unanswered requests".into());
         }
-        let has_failed = self.outcomes.iter().any(|outcome| outcome.failed > 0);
         if has_failed {
             columns.push("Failed requests".into());
         }
         columns.extend(statistics.iter().map(|(heading, _)| heading.to_string()));
-        let row = |group| {
+
+        let mut rows = Vec::new();
+        for group in 0..self.group_count() {
             let mut cells = self.labels(group);
             let values = self.distribution(measure, group);
             cells.push(share_text(values.samples.len(), values.run_count));
-            let unanswered = self.runs_of(group).map(|(_, outcome)| outcome.unanswered);
             if has_unanswered {
+                let unanswered = self.runs_of(group).map(|(_, outcome)| outcome.unanswered);
                 cells.push(with_thousands(unanswered.sum()));
             }
             if has_failed {
@@ -241,13 +244,14 @@ impl Results {
                         .map_or("–".into(), |(value, _)| values.text(value, unit)),
                 );
             }
-            cells
-        };
+            rows.push(cells);
+        }
+
         TextTable {
             title: name.clone(),
             says: String::new(),
             columns,
-            rows: (0..self.group_count()).map(row).collect(),
+            rows,
         }
     }
 

@@ -28,14 +28,12 @@ pub(crate) fn split_event(word: &str) -> Option<(&'static str, usize)> {
         .strip_prefix(['s', 'S', 'r', 'R'])?
         .parse()
         .ok()?;
-    Some((
-        if word.starts_with(['s', 'S']) {
-            "send"
-        } else {
-            "recv"
-        },
-        number,
-    ))
+    let verb = if word.starts_with(['s', 'S']) {
+        "send"
+    } else {
+        "recv"
+    };
+    Some((verb, number))
 }
 
 fn read_row(line: Line<'_>) -> Option<CompactRow<'_>> {
@@ -65,6 +63,8 @@ fn compile_reading(
     let replacement =
         |row: &CompactRow<'_>| (row.rest.span(), join(row.events.iter().map(event), ", "));
     let script = crate::edit::replace_spans(text, rows.iter().map(replacement).collect());
+
+    // An error points into the rewritten row. Counting the commas before it gives the typed event.
     compile_script(labs, &script, previous).map_err(|error| {
         let before = split_lines(&script)
             .nth(error.line - 1)
@@ -119,6 +119,8 @@ pub(super) fn compile(
     if header.scenario.lab.script_profile().rows.is_none() || are_commands(lines, &header) {
         return None;
     }
+
+    // Try both readings of the numbers. Prefer messages, and add a note if the choice matters.
     let by_message = compile_reading(labs, text, &rows, previous, &|_, number| {
         format!("m{number}")
     });

@@ -14,22 +14,23 @@ fn payload(words: &[Word], vocabulary: &Vocabulary) -> Option<Word> {
     let says_more = |word: &Word| {
         is_any(word, CONNECTIVES) || vocabulary.is_process(word) || word.text.starts_with('(')
     };
-    match words {
-        _ if words.iter().any(says_more) => None,
-        [only] if only.is("it") => None,
-        [only] if only.key.is_none() && !only.text.starts_with('\'') => Some(only.clone()),
-        _ if words.iter().any(|word| {
-            word.is_quoted() || word.is_comma() || word.text.starts_with(['[', '{'])
-        }) =>
-        {
-            None
-        }
-        _ => Some(merge(
-            &words[0].with_text(""),
-            words.last()?,
-            quote(join_words(words).trim_matches('\'')),
-        )),
+    if words.iter().any(says_more) {
+        return None;
     }
+    match words {
+        [only] if only.is("it") => return None,
+        [only] if only.key.is_none() && !only.text.starts_with('\'') => return Some(only.clone()),
+        _ => {}
+    }
+
+    // Only plain words can be joined into one quoted text.
+    let has_syntax =
+        |word: &Word| word.is_quoted() || word.is_comma() || word.text.starts_with(['[', '{']);
+    if words.iter().any(has_syntax) {
+        return None;
+    }
+    let text = quote(join_words(words).trim_matches('\''));
+    Some(merge(&words[0].with_text(""), words.last()?, text))
 }
 
 /// What one part of a pattern makes of exactly these words.
@@ -42,6 +43,7 @@ fn bind_part<'a>(part: &'a str, words: &[Word], vocabulary: &Vocabulary) -> Opti
             (value, word.with_text(&word.text)),
         ]);
     }
+
     let members = words
         .iter()
         .filter(|word| words.len() == 1 || !is_any(word, "and|,"));
@@ -66,6 +68,8 @@ fn bind<'a>(pattern: &[&'a str], words: &[Word], vocabulary: &Vocabulary) -> Opt
     } else {
         words.len().min(1)
     };
+
+    // Give this part as few words as possible, and none only as a last resort.
     for len in 1..=longest {
         if let Some(first) = bind_part(required, &words[..len], vocabulary)
             && let Some(rest) = bind(later, &words[len..], vocabulary)
@@ -73,8 +77,12 @@ fn bind<'a>(pattern: &[&'a str], words: &[Word], vocabulary: &Vocabulary) -> Opt
             return Some([first, rest].concat());
         }
     }
-    part.ends_with('?')
-        .then(|| bind(later, words, vocabulary))?
+    let is_optional = part.ends_with('?');
+    if is_optional {
+        bind(later, words, vocabulary)
+    } else {
+        None
+    }
 }
 
 /// The words of `meaning`, if `words` fit the pattern.
@@ -86,9 +94,10 @@ pub(super) fn rewrite(
     let bindings = bind(&Vec::from_iter(pattern.split(' ')), words, vocabulary)?;
     let mut result = Vec::new();
     for part in meaning.split(' ') {
-        let (key, value) = part
-            .split_once('=')
-            .map_or((None, part), |(key, value)| (Some(key), value));
+        let (key, value) = match part.split_once('=') {
+            Some((key, value)) => (Some(key), value),
+            None => (None, part),
+        };
         let start = result.len();
         if value.starts_with(['$', '#', '@']) {
             let bound = bindings.iter().filter(|(name, _)| *name == value);

@@ -11,6 +11,13 @@ use std::collections::{BTreeMap, BTreeSet};
 /// An event's process and its index there.
 type Place = (usize, usize);
 
+/// An event of a row, with the name of its message.
+#[derive(Clone)]
+struct NamedEvent<'a> {
+    event: &'a RowEvent,
+    message: String,
+}
+
 struct Message {
     send: Place,
     receivers: BTreeSet<usize>,
@@ -19,8 +26,8 @@ struct Message {
 struct Graph<'a> {
     vocabulary: &'a Vocabulary,
     sends_to_all: bool,
-    /// The events of each process, each with the name of its message.
-    events: Vec<Vec<(&'a RowEvent, String)>>,
+    /// The events of each process.
+    events: Vec<Vec<NamedEvent<'a>>>,
     messages: BTreeMap<String, Message>,
 }
 
@@ -42,15 +49,19 @@ impl Rows {
             messages: BTreeMap::new(),
         };
         for row in self.by_line.values() {
-            let named = row
-                .events
-                .iter()
-                .map(|event| (event, event.message.whole_value()));
+            let named = row.events.iter().map(|event| NamedEvent {
+                event,
+                message: event.message.whole_value(),
+            });
             graph.events[usize::from(vocabulary.process(&row.label)?)].extend(named);
         }
+
         graph.name_anonymous_messages();
         graph.find_sends()?;
         graph.find_receivers()?;
+
+        // Each round is one instant, in which every process that is not waiting for a send does
+        // its next event. `done` counts the events of each process so far.
         let mut done = vec![0; graph.events.len()];
         let mut statements = Vec::new();
         loop {
@@ -60,7 +71,8 @@ impl Rows {
             };
             let ready: Vec<usize> = (0..done.len()).filter(is_ready).collect();
             if ready.is_empty() {
-                return graph.check_for_cycle(&done).map(|()| statements);
+                graph.check_for_cycle(&done)?;
+                return Ok(statements);
             }
             for (i, node) in ready.into_iter().enumerate() {
                 statements.push(Statement {
@@ -77,9 +89,9 @@ impl<'a> Graph<'a> {
     fn places(&self, is_wanted: fn(&RowEvent) -> bool) -> Vec<(Place, &'a RowEvent, String)> {
         let mut places = Vec::new();
         for (node, events) in self.events.iter().enumerate() {
-            for (i, (event, name)) in events.iter().enumerate() {
+            for (i, NamedEvent { event, message }) in events.iter().enumerate() {
                 if is_wanted(event) {
-                    places.push(((node, i), *event, name.clone()));
+                    places.push(((node, i), *event, message.clone()));
                 }
             }
         }
@@ -99,11 +111,12 @@ impl<'a> Graph<'a> {
                 .map(usize::from)
                 .filter(|peer| *peer != node)
         };
-        // Otherwise, the user has named messages after processes.
+        // If only some messages have a process's name, the user has named them after processes.
         let names_only_peers = !self.sends_to_all
             && places
                 .iter()
                 .all(|(place, _, name)| peer(*place, name).is_some());
+
         let used: BTreeSet<&String> = places.iter().map(|(_, _, name)| name).collect();
         let mut unused = (1..)
             .map(|n: usize| format!("m{n}"))
@@ -121,6 +134,8 @@ impl<'a> Graph<'a> {
             if !names_only_peers && !has_preposition {
                 continue;
             }
+
+            // The nth send on a link and the nth arrival on it get the same name.
             let link = if event.is_arrival() {
                 (peer, node)
             } else {
@@ -130,7 +145,7 @@ impl<'a> Graph<'a> {
                 .entry((link, node))
                 .and_modify(|count| *count += 1)
                 .or_insert(1);
-            self.events[node][i].1 = names
+            self.events[node][i].message = names
                 .entry((link, count))
                 .or_insert_with(|| unused.next().unwrap_or_default())
                 .clone();
@@ -150,9 +165,10 @@ impl<'a> Graph<'a> {
                 receivers: receivers.collect::<Result<_>>()?,
             };
             if let Some(earlier) = self.messages.insert(name.clone(), message) {
+                let (sender, _) = earlier.send;
                 return event.message.error(format!(
                     "{} sends {name} already; give each message its own name",
-                    self.name(earlier.send.0)
+                    self.name(sender)
                 ));
             }
         }
@@ -162,26 +178,29 @@ impl<'a> Graph<'a> {
     fn find_receivers(&mut self) -> Result<()> {
         let mut arrivals = BTreeSet::new();
         for (place, event, name) in self.places(RowEvent::is_arrival) {
+            let (receiver, _) = place;
             let Some(message) = self.messages.get_mut(&name) else {
                 let send = if name == event.message.whole_value() {
                     name
                 } else {
-                    self.name(place.0).into()
+                    self.name(receiver).into()
                 };
                 return event.message.error(format!(
                     "{} has no send; add “send {send}” to its sender's row",
                     self.describe(place)
                 ));
             };
-            let sender = message.send.0;
+
+            let (sender, _) = message.send;
             if !self.sends_to_all {
-                message.receivers.insert(place.0);
-            } else if sender == place.0 && message.receivers.is_empty() {
+                message.receivers.insert(receiver);
+            } else if sender == receiver && message.receivers.is_empty() {
                 return event.first.error(format!(
                     "{} delivers its own multicast at once; leave this receive out",
                     self.name(sender)
                 ));
             }
+
             if let Some(other) = event
                 .peers
                 .iter()
@@ -189,10 +208,11 @@ impl<'a> Graph<'a> {
             {
                 return other.error(format!("{name} comes from {}", self.name(sender)));
             }
-            if !arrivals.insert((place.0, name.clone())) {
+            let is_first_arrival = arrivals.insert((receiver, name.clone()));
+            if !is_first_arrival {
                 return event.message.error(format!(
                     "{name} reaches {} twice; give each message its own name",
-                    self.name(place.0)
+                    self.name(receiver)
                 ));
             }
         }
@@ -201,29 +221,29 @@ impl<'a> Graph<'a> {
 
     /// Such as "B's receive of m2 (f)".
     fn describe(&self, (node, i): Place) -> String {
-        let (event, message) = &self.events[node][i];
+        let NamedEvent { event, message } = &self.events[node][i];
         let name = event
             .name
             .as_ref()
             .map(|name| format!(" ({})", name.value()))
             .unwrap_or_default();
-        format!(
-            "{}'s {} of {message}{name}",
-            self.name(node),
-            if event.is_arrival() {
-                "receive"
-            } else {
-                "send"
-            }
-        )
+        let noun = if event.is_arrival() {
+            "receive"
+        } else {
+            "send"
+        };
+        format!("{}'s {noun} of {message}{name}", self.name(node))
     }
 
     /// The send that has to happen before a process's next event can.
     fn awaited_send(&self, node: usize, done: &[usize]) -> Option<Place> {
-        let (_, name) = self.events[node]
-            .get(done[node])
-            .filter(|(event, _)| event.is_arrival())?;
-        Some(self.messages[name].send).filter(|&(sender, i)| done[sender] <= i)
+        let next = self.events[node].get(done[node])?;
+        if !next.event.is_arrival() {
+            return None;
+        }
+        let (sender, index) = self.messages[&next.message].send;
+        let is_sent = index < done[sender];
+        if is_sent { None } else { Some((sender, index)) }
     }
 
     fn check_for_cycle(&self, done: &[usize]) -> Result<()> {
@@ -234,21 +254,23 @@ impl<'a> Graph<'a> {
         let Some(&(node, _)) = sends.first() else {
             return Ok(());
         };
-        let clause = |&send: &Place| {
-            format!(
-                "{} is before {}",
-                self.describe((send.0, done[send.0])),
-                self.describe(send)
-            )
+
+        let clause = |&(sender, index): &Place| {
+            let receive = self.describe((sender, done[sender]));
+            let send = self.describe((sender, index));
+            format!("{receive} is before {send}")
         };
         let clauses = join_with_and(sends.iter().map(clause));
-        self.events[node][done[node]].0.first.error(format!(
+        self.events[node][done[node]].event.first.error(format!(
             "these events form a cycle: {clauses}; put one of the sends first"
         ))
     }
 
     fn statement(&self, (node, i): Place) -> Result<Statement> {
-        let (event, name) = &self.events[node][i];
+        let NamedEvent {
+            event,
+            message: name,
+        } = &self.events[node][i];
         let process = |node: &usize| literal(self.name(*node));
         let message = literal(name);
         let command = match event.kind {
@@ -259,8 +281,8 @@ impl<'a> Graph<'a> {
                 } else {
                     "receive"
                 };
-                let sender = process(&self.messages[name].send.0);
-                vec![verb.into(), message, "from".into(), sender]
+                let (sender, _) = self.messages[name].send;
+                vec![verb.into(), message, "from".into(), process(&sender)]
             }
             EventKind::Send => {
                 let receivers: Vec<String> =
@@ -282,6 +304,7 @@ impl<'a> Graph<'a> {
                 }
             }
         };
+
         let texts = std::iter::once(process(&node)).chain(command);
         let words = texts.map(|text| event.first.with_text(text)).collect();
         let mut statement = Statement::new(words, self.vocabulary);

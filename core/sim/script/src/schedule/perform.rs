@@ -16,7 +16,7 @@ use lightcone_spec::DELAY_US_MIN;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, ActionTime, MessageChange, NodeId, PlannedAction};
 
-/// Later refusals usually have the same cause.
+/// Refusals are noted only up to this many notes, because later ones usually have the same cause.
 const NOTES_MAX: usize = 5;
 /// Equal commands in one instant are told apart among this many.
 const SIMULTANEOUS_MAX: usize = 64;
@@ -44,7 +44,7 @@ fn resolve(word: &Word, vocabulary: &Vocabulary, run: Option<&Run>) -> Result<No
 impl Scheduler<'_> {
     pub(super) fn read(&mut self, statement: &Statement) -> Result<Effect> {
         let vocabulary = &self.script.vocabulary;
-        // Only a role is worth simulating the run so far.
+        // Simulating the run so far is slow, and only needed to find out who has a role.
         let mut run = None;
         if statement.has_role(vocabulary) {
             run = Some(self.run()?);
@@ -93,7 +93,8 @@ impl Scheduler<'_> {
         if statement.command.verb == Verb::TIMEOUT
             && let Effect::Timeout(node, timer) = self.read(statement)?
         {
-            return Ok(self.find_timer(node, timer, statement.first_word())?.0);
+            let (deadline_us, _) = self.find_timer(node, timer, statement.first_word())?;
+            return Ok(deadline_us);
         }
         Ok(0)
     }
@@ -107,6 +108,7 @@ impl Scheduler<'_> {
         if !arrivals.is_empty() {
             at_us = at_us.max(self.now_us + DELAY_US_MIN);
         }
+
         let first = self.placements.len();
         self.now_us = self.now_us.max(at_us.saturating_sub(GRID_US));
         for statement in &arrivals {
@@ -116,18 +118,20 @@ impl Scheduler<'_> {
         for statement in &others {
             self.perform(statement, ActionTime::At(at_us))?;
         }
+
         for (i, statement) in arrivals.iter().chain(&others).enumerate() {
-            self.inspect(statement, first + i)?;
+            self.record_result(statement, first + i)?;
         }
         Ok(())
     }
 
     /// Names a statement's event and notes its refusal.
-    fn inspect(&mut self, statement: &Statement, index: usize) -> Result<()> {
+    fn record_result(&mut self, statement: &Statement, index: usize) -> Result<()> {
         // A script in which every line has its time needs no simulation.
         if statement.command.event_name.is_none() && statement.time.is_some() {
             return Ok(());
         }
+
         let placement = self.placements[index].clone();
         let run = self.run()?;
         let refusal = placement
@@ -137,6 +141,7 @@ impl Scheduler<'_> {
             .event(run)
             .map(|id| *run.trace().record(id))
             .filter(|record| record.kind.ticks());
+
         if self.notes.len() < NOTES_MAX {
             self.notes.extend(refusal);
         }
@@ -214,10 +219,8 @@ impl Scheduler<'_> {
                 return word.error("this command cannot follow after; use at, or no time");
             }
             (Effect::Timeout(node, timer), _) => {
-                vec![Action::Timeout {
-                    node,
-                    timer: self.find_timer(node, timer, word)?.1,
-                }]
+                let (_, timer) = self.find_timer(node, timer, word)?;
+                vec![Action::Timeout { node, timer }]
             }
             (Effect::Message(query), ActionTime::At(at_us)) => {
                 return self.decide_message(&query, at_us, word);
@@ -234,14 +237,16 @@ impl Scheduler<'_> {
                 return word.error("this command stands alone, without at or &");
             }
         };
+
         let outcome = actions
             .first()
             .cloned()
             .map_or(Outcome::Nothing, Outcome::Action);
         if matches!(time, ActionTime::After(_)) {
-            // This may change the past.
+            // An action after an event may change the past, which the payload index describes.
             self.payloads = Default::default();
         }
+
         for act in actions {
             match &act {
                 Action::Settle if matches!(time, ActionTime::At(_)) => {
@@ -249,6 +254,8 @@ impl Scheduler<'_> {
                 }
                 Action::Workload(load) if !self.builder.is_holding() => {
                     let scenario = self.builder.scenario();
+                    // The gaps between a workload's requests depend on its index among the
+                    // workloads.
                     let earlier = scenario
                         .acts
                         .iter()
@@ -272,11 +279,14 @@ impl Scheduler<'_> {
                  one",
             );
         }
+
+        // The run borrows the whole scheduler, so take the index out for the search.
         let mut payloads = std::mem::take(&mut self.payloads);
         let run = self.run()?;
         let message = query.find(run, &mut payloads, query.what.as_ref().unwrap_or(word))?;
         let which = selector(run, message);
         self.payloads = payloads;
+
         let surgery = match query.fate {
             MessageFate::Receive => MessageChange::DeliverIn(at_us - self.now_us),
             MessageFate::Lose => MessageChange::Drop,

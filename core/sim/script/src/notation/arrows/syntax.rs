@@ -154,7 +154,7 @@ impl<'a> Arrow<'a> {
         }
         if let Some(left) = self.left.trim_end().strip_suffix(')')
             && let Some((left, content)) = left.rsplit_once('(')
-            && (content.is_empty() || self.has_left_head && is_slant(content))
+            && (content.is_empty() || (self.has_left_head && is_slant(content)))
         {
             self.left = left;
         }
