@@ -43,7 +43,7 @@ pub struct StoryStep {
     pub clauses: Vec<Clause>,
     /// The clauses after merging.
     pub sentences: Vec<Sentence>,
-    /// Those that it tells a part of.
+    /// The episodes that the step tells, in whole or in part.
     pub episodes: Vec<EpisodeId>,
     /// Whether it stands for a repetition.
     pub is_folded: bool,
@@ -109,7 +109,8 @@ impl Story {
     pub fn step_of(&self, record: RecordId) -> Option<usize> {
         let step = self.step_at(record)?;
         let episode = self.log.owner(record).map(|id| self.log.episode(id));
-        (episode.is_some_and(grouping::is_told) || self.steps[step].cites(record)).then_some(step)
+        let is_told = episode.is_some_and(grouping::is_told) || self.steps[step].cites(record);
+        is_told.then_some(step)
     }
 
     /// The last step that begins at or before a record.
@@ -200,7 +201,8 @@ impl StoryBuilder {
         }
     }
 
-    /// The causal narrator reads whole handlers, so it starts again if its last one has grown.
+    /// Whether the last handler that the causal narrator read has grown since. The narrator reads
+    /// whole handlers, so it then has to start again.
     fn has_half_a_handler(&self, run: &Run, end: RecordId) -> bool {
         let next = self.log.record_count();
         matches!(self.narrator, AnyNarrator::Causal(_))
@@ -214,15 +216,15 @@ impl StoryBuilder {
             .count_until(run.scenario().until_us)
             .min(Story::RECORDS_MAX)
             .min(end_max);
-        if !run
-            .trace()
-            .has_kept(self.log.record_count(), self.trace_revision)
-            || end < self.log.record_count()
-            || self.has_half_a_handler(run, end)
-        {
+
+        // The log can only grow. Start again if it has records that have changed or lie past `end`.
+        let read_count = self.log.record_count();
+        let has_changed = !run.trace().has_kept(read_count, self.trace_revision);
+        if has_changed || end < read_count || self.has_half_a_handler(run, end) {
             *self = StoryBuilder::new(run);
         }
         self.trace_revision = run.trace().revision();
+
         let log = Arc::make_mut(&mut self.log);
         let records = run.store.records();
         match &mut self.narrator {
@@ -248,7 +250,8 @@ struct StepWriter<'a> {
 }
 
 impl StepWriter<'_> {
-    /// As in the diagram, the user's names replace all of the lab's.
+    /// The name of an event. As in the diagram, the lab's names are not used once the user has
+    /// named any event.
     fn name_event(&self, id: RecordId) -> Option<String> {
         if self.run.has_event_names() {
             return self.run.event_name(id).map(String::from);

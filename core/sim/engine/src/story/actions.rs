@@ -32,14 +32,15 @@ impl StepWriter<'_> {
         join_with_and(nodes.iter().map(|&node| self.name(node)))
     }
 
-    /// Actions of one instant, and what came of them.
+    /// Describes the actions of one instant and their effects.
     pub(super) fn describe_actions(&self, actions: &[EpisodeId], has_sequel: bool) -> Wording {
         let records: Vec<RecordId> = actions
             .iter()
             .map(|&action| self.log.episode(action).first)
             .collect();
-        // Each process has its own effect. Changes of the network share that of the last fault,
-        // repair or accepted action.
+
+        // An action on a process has its own effect. Changes of the network share one, which is
+        // told at the main action: the last fault or repair, or else the last accepted action.
         let rank = |&i: &usize| match self.run.trace().record(records[i]).kind {
             RecordKind::Refused | RecordKind::Violation => None,
             kind => Some(!matches!(kind, RecordKind::Act | RecordKind::Network)),
@@ -47,37 +48,38 @@ impl StepWriter<'_> {
         let main = (0..records.len())
             .filter(|i| rank(i).is_some())
             .max_by_key(rank);
+
         let mut clauses = Vec::new();
         let mut told_count = 0;
         for alike in records.chunk_by(|a, b| self.are_alike(*a, *b)) {
             clauses.extend(self.describe_alike(alike));
             told_count += alike.len();
-            let i = told_count - 1;
-            let is_main = main == Some(told_count - 1);
-            if is_main || self.run.trace().record(records[i]).node_id().is_some() {
-                let told = self.ask(NarratorQuery::Effect {
-                    action: actions[i],
+
+            let last = told_count - 1;
+            let id = records[last];
+            let record = self.run.trace().record(id);
+            let is_main = main == Some(last);
+            if is_main || record.node_id().is_some() {
+                let mut effect = self.ask(NarratorQuery::Effect {
+                    action: actions[last],
                     has_sequel,
                 });
-                let default = if is_main && !has_sequel {
-                    self.default_effect(records[i])
-                } else {
-                    None
-                };
-                let effect = told.or(default.map(|text| Wording::new("", text)));
-                clauses.extend(effect.unwrap_or_default().into_clauses(records[i]));
+                if effect.is_none() && is_main && !has_sequel {
+                    effect = self.default_effect(id).map(|text| Wording::new("", text));
+                }
+                clauses.extend(effect.unwrap_or_default().into_clauses(id));
             }
-            if self.run.trace().record(records[i]).kind == RecordKind::Heal {
-                clauses.extend(self.describe_survivors(records[i]));
+            if record.kind == RecordKind::Heal {
+                clauses.extend(self.describe_survivors(id));
             }
         }
-        // A timer is only the means to what follows.
-        let heading =
-            if has_sequel && self.run.trace().record(records[0]).kind == RecordKind::Timeout {
-                ""
-            } else {
-                self.describe_record(records[0]).0
-            };
+
+        // A timer is fired only to cause what follows, so leave the heading to that episode.
+        let is_timeout = self.run.trace().record(records[0]).kind == RecordKind::Timeout;
+        if has_sequel && is_timeout {
+            return Wording::of("", clauses);
+        }
+        let (heading, _) = self.describe_record(records[0]);
         Wording::of(heading, clauses)
     }
 
@@ -166,7 +168,7 @@ impl StepWriter<'_> {
                 let reworded = self.ask(NarratorQuery::Violation(&explanation));
                 let explanation = reworded.map_or(explanation, |wording| wording.text);
                 let explained = format!("{verdict} {explanation}");
-                // The list of rules has room for any explanation.
+                // Leave out an explanation that is too long. The list of rules still shows it.
                 let fits = explained.split_whitespace().count() <= StoryStep::WORDS_MAX;
                 ("Violation", if fits { explained } else { verdict })
             }
@@ -193,18 +195,17 @@ impl StepWriter<'_> {
         }
     }
 
-    /// A partition loses a message only when that arrives. So one that a request has sent across it,
-    /// or just before it, may still get through.
+    /// Names the messages that outlast a partition. A partition loses a message only on arrival, so
+    /// one that a request has sent across it, or just before it, may still get through.
     fn describe_survivors(&self, heal: RecordId) -> Option<Clause> {
         let trace = self.run.trace();
-        let (start, sides) = (0..heal)
+        let (start, groups) = (0..heal)
             .rev()
             .find_map(|id| match self.accepted_action(id)? {
-                Action::Partition(groups) => {
-                    Some((id, FaultState::sides_of(groups, self.run.names().len())))
-                }
+                Action::Partition(groups) => Some((id, groups)),
                 _ => None,
             })?;
+        let sides = FaultState::sides_of(groups, self.run.names().len());
         let side_of = |node: NodeId| sides.iter().position(|side| side.contains(&node));
 
         let mut survivors = Vec::new();
@@ -268,6 +269,7 @@ impl StepWriter<'_> {
         if is_complete && let Some(purpose) = self.ask(NarratorQuery::RequestPurpose(request)) {
             return format!("{}'s request {}", self.name(request.node), purpose.text);
         }
+
         let mut arguments = JsonObject::new();
         let operation = request.operation;
         let displayed = self.run.store.display_request(request);

@@ -15,7 +15,8 @@ use lightcone_trace::{MessageId, NONE, NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 static REQUEST: EpisodeKind = EpisodeKind::new("request", "requests").headline();
-/// What a program has put in its own words, which are worth more steps than ours.
+/// Handlers that a program narrates itself. Its words get more steps than generated ones before
+/// they are folded.
 static PHASE: EpisodeKind = EpisodeKind::new("phase", "phases").folded_after(24);
 static ROUND: EpisodeKind = EpisodeKind::new("round", "rounds").folded_after(6);
 /// A timer that does the same as before.
@@ -29,7 +30,7 @@ const HANDLERS_MAX: usize = 6;
 
 #[derive(Clone, Default)]
 pub(super) struct CausalNarrator {
-    /// Those that are told. The loss of a message counts as a handler.
+    /// The handlers that each episode tells. The loss of a message counts as a handler.
     handlers: EpisodeMap<Vec<Handler>>,
     /// The episode that the next handler may continue.
     open: Option<EpisodeId>,
@@ -56,22 +57,29 @@ impl CausalNarrator {
                     }
                 });
             }
+
+            // Find the changes of state that this handler made.
             let first_band = self.next_band;
-            while self.next_band < trace.bands.len()
-                && trace.bands.at(self.next_band).record <= last
-            {
-                self.bands
-                    .insert(trace.bands.at(self.next_band).node, self.next_band);
+            while self.next_band < trace.bands.len() {
+                let change = trace.bands.at(self.next_band);
+                if change.record > last {
+                    break;
+                }
+                self.bands.insert(change.node, self.next_band);
                 self.next_band += 1;
             }
+
             let record = trace.record(input);
+            let mut is_duplicate = false;
+            if record.kind == RecordKind::Receive {
+                is_duplicate = !self.arrived.insert(record.message);
+            }
             let mut handler = Handler {
                 input,
                 last,
                 bands: first_band..self.next_band,
                 sent: Vec::new(),
-                is_duplicate: record.kind == RecordKind::Receive
-                    && !self.arrived.insert(record.message),
+                is_duplicate,
             };
             self.sort_messages(run, &mut handler);
             self.observe(run, handler, log);
@@ -87,9 +95,8 @@ impl CausalNarrator {
         for send in records.filter(|record| record.kind == RecordKind::Send) {
             for message in send.message..send.message + u32::from(send.count) {
                 let kind = run.message_kind(message);
-                if spec.routine.contains(&kind)
-                    || answers_routine && spec.routine_replies.contains(&kind)
-                {
+                let is_routine_reply = answers_routine && spec.routine_replies.contains(&kind);
+                if spec.routine.contains(&kind) || is_routine_reply {
                     self.routine.insert(message);
                 } else {
                     handler.sent.push(message);
@@ -103,7 +110,9 @@ impl CausalNarrator {
         let record = run.trace().record(handler.input);
         let cause = log.owner(handler.input);
         let action = cause.filter(|&episode| log.episode(episode).first == handler.input);
+
         let episode = if action.is_some() {
+            // After an action, even a repeated handler is worth telling again.
             self.told.clear();
             self.open = if record.kind == Request { action } else { None };
             if matches!(record.kind, Request | Restart | Timeout) {
@@ -116,12 +125,13 @@ impl CausalNarrator {
         } else {
             self.episode_for_input(run, &handler, log)
         };
+
         for effect in handler.records().skip(1) {
             log.assign(effect, episode);
         }
         match episode {
             Some(episode) => self.add(run, episode, handler, log),
-            // The arrow of a message that was told is drawn, even if nothing comes of it.
+            // The arrow of a message that was told is drawn, even if it has no effect.
             None if cause.is_some() => log.cite(handler.input),
             None => {}
         }
@@ -138,8 +148,10 @@ impl CausalNarrator {
             return None;
         }
         let is_new = self.told.insert(loss.gist(run)?);
-        log.owner(loss.input)
-            .or_else(|| is_new.then(|| log.begin(&ROUND, loss.input)))
+        match log.owner(loss.input) {
+            None if is_new => Some(log.begin(&ROUND, loss.input)),
+            owner => owner,
+        }
     }
 
     /// `None` if the handler is not worth telling.
@@ -151,27 +163,32 @@ impl CausalNarrator {
     ) -> Option<EpisodeId> {
         if handler.has_outcome(run) {
             self.told.clear();
-        } else if !handler.is_duplicate && !self.told.insert(handler.gist(run)?) {
-            if run.trace().record(handler.input).kind == RecordKind::Timeout
-                && !handler.sent.is_empty()
-            {
+        } else if !handler.is_duplicate {
+            let is_new = self.told.insert(handler.gist(run)?);
+            if !is_new {
+                // A repeated handler is told only if it is a timeout that sends something again.
+                let is_timeout = run.trace().record(handler.input).kind == RecordKind::Timeout;
+                if !is_timeout || handler.sent.is_empty() {
+                    return None;
+                }
                 self.open = None;
                 return Some(log.begin(&RETRY, handler.input));
             }
-            return None;
         }
+
         let is_narrated = run.narration(handler.input).is_some();
-        let continues = |&open: &EpisodeId| {
+        if let Some(open) = self.open {
             let earlier = self.handlers_of(open);
-            let is_related = earlier[0].heading(run) == handler.heading(run)
-                || !is_narrated && log.owner(handler.input) == Some(open);
-            is_related && earlier.len() < HANDLERS_MAX.max(run.names().len())
-        };
+            let has_same_heading = earlier[0].heading(run) == handler.heading(run);
+            let is_consequence = !is_narrated && log.owner(handler.input) == Some(open);
+            let has_room = earlier.len() < HANDLERS_MAX.max(run.names().len());
+            if (has_same_heading || is_consequence) && has_room {
+                return Some(open);
+            }
+        }
+
         let kind = if is_narrated { &PHASE } else { &ROUND };
-        self.open = self
-            .open
-            .filter(continues)
-            .or_else(|| Some(log.begin(kind, handler.input)));
+        self.open = Some(log.begin(kind, handler.input));
         self.open
     }
 
@@ -191,11 +208,13 @@ impl CausalNarrator {
         if run.trace().record(handler.input).kind != RecordKind::Drop {
             log.decide(episode, handler.input);
         }
+
         let told = log.episode_mut(episode);
         told.end = handler.last;
         // Initial states are worth telling only if they differ.
-        told.is_trivial =
-            (told.is_trivial || told.first == handler.input) && handler.is_plain_start(run);
+        let is_trivial_so_far = told.is_trivial || told.first == handler.input;
+        told.is_trivial = is_trivial_so_far && handler.is_plain_start(run);
+
         match self.handlers.get_mut(episode) {
             Some(handlers) => handlers.push(handler),
             None => _ = self.handlers.insert(episode, vec![handler]),

@@ -44,6 +44,24 @@ impl Entry<'_> {
     fn is_from(&self, passage: &Passage) -> bool {
         std::ptr::eq(self.passage, passage)
     }
+
+    /// The heading for the part of this entry's passage that a step tells. If the step tells only
+    /// the start or a later part, a clause's own heading fits better than the passage's.
+    fn heading_in<'a>(&'a self, step: &'a [Entry<'_>]) -> &'a String {
+        let told = step.iter().filter(|other| other.is_from(self.passage));
+        let opening = &self.passage.clauses[0];
+        let has_opening = told.clone().any(|other| other.clause == opening);
+        let is_whole = told.clone().count() == self.passage.clauses.len();
+
+        let partial_heading = if !has_opening {
+            told.rev().find_map(|other| other.clause.heading.as_ref())
+        } else if is_whole {
+            None
+        } else {
+            opening.heading.as_ref()
+        };
+        partial_heading.unwrap_or(&self.passage.heading)
+    }
 }
 
 /// Adds to the `steps` that were written earlier.
@@ -64,7 +82,9 @@ pub(super) fn divide(
         }
         steps.push(divider.write_step(first, &entries));
     }
-    // A fault may come between the first request and the record that its clause cites.
+
+    // Extend the first step back to the first request. A fault may come between that request and
+    // the record that its clause cites.
     let requests = log.episodes().iter().filter_map(|episode| episode.request);
     if writer.told_from == 0
         && let Some(step) = steps.first_mut()
@@ -102,17 +122,17 @@ impl Divider<'_> {
     fn split<'a>(&self, entries: &[Entry<'a>]) -> Vec<Vec<Entry<'a>>> {
         let mut steps: Vec<Vec<Entry<'a>>> = Vec::new();
         for handled in entries.chunk_by(|a, b| self.input(a) == self.input(b)) {
-            let mut step = match steps
-                .last_mut()
-                .filter(|step| self.continues(step, handled))
+            let mut step = Vec::new();
+            if let Some(last) = steps.last_mut()
+                && self.continues(last, handled)
             {
-                Some(step) if self.fits(step, handled) => {
-                    step.extend(handled);
+                if self.fits(last, handled) {
+                    last.extend(handled);
                     continue;
                 }
-                Some(full) => self.take_simultaneous(full, handled),
-                None => Vec::new(),
-            };
+                step = self.take_simultaneous(last, handled);
+            }
+
             // A handler takes several steps only if there is too much to say for one.
             for cited in handled.chunk_by(|a, b| a.clause.record == b.clause.record) {
                 if !step.is_empty() && !self.fits(&step, cited) {
@@ -156,20 +176,25 @@ impl Divider<'_> {
     fn continues(&self, step: &[Entry<'_>], next: &[Entry<'_>]) -> bool {
         let first = &step[0];
         let entry = &next[0];
-        let [latest, input] =
-            [&step[step.len() - 1], entry].map(|entry| self.run.trace().record(self.input(entry)));
+        let trace = self.run.trace();
+        let latest = trace.record(self.input(&step[step.len() - 1]));
+        let input = trace.record(self.input(entry));
+
+        // An input that the user chose gets its own step.
         if self.run.is_chosen_by_hand(input) && !entry.passage.is_folded {
             return false;
         }
-        if step
+        let has_same_group = step
             .iter()
-            .any(|told| told.passage.group == entry.passage.group)
-        {
+            .any(|told| told.passage.group == entry.passage.group);
+        if has_same_group {
             return true;
         }
         if first.passage.is_folded || entry.passage.is_folded {
             return false;
         }
+
+        // A new group starts a new step, unless both are requests of the same instant.
         if entry.opens_group {
             return latest.at_us == input.at_us
                 && [latest.kind, input.kind] == [RecordKind::Request; 2];
@@ -186,22 +211,25 @@ impl Divider<'_> {
     fn write(&self, entries: &[Entry<'_>]) -> Vec<Sentence> {
         let mut clauses = Vec::new();
         for (i, entry) in entries.iter().enumerate() {
-            clauses.push((entry.clause, i > 0 && entries[i - 1].is_from(entry.passage)));
+            let continues_passage = i > 0 && entries[i - 1].is_from(entry.passage);
+            clauses.push((entry.clause, continues_passage));
         }
         let mut sentences = write_sentences(&clauses);
-        let mut named = None;
-        for sentence in sentences
-            .iter_mut()
-            .filter(|_| !entries[0].passage.is_folded)
-        {
+        if sentences.is_empty() || entries[0].passage.is_folded {
+            return sentences;
+        }
+
+        // Put an event's name before the first sentence about it.
+        let mut previous_name = None;
+        for sentence in &mut sentences {
             let mut handler = handler_of(self.run.trace(), sentence.record);
             let name = handler.find_map(|id| self.writer.name_event(id));
-            if name != named
+            if name != previous_name
                 && let Some(name) = &name
             {
                 sentence.text = format!("Event {name}: {}", sentence.text);
             }
-            named = name;
+            previous_name = name;
         }
         sentences
     }
@@ -211,9 +239,10 @@ impl Divider<'_> {
         let input = self.input(&entries[0]);
         let record = entries[0].clause.record;
         let cited = previous.and_then(|step| step.clauses.last());
-        let free = cited.map_or(0, |clause| {
+        let first_free = cited.map_or(0, |clause| {
             handler_of(self.run.trace(), clause.record).end() + 1
         });
+
         let opened = entries
             .iter()
             .filter(|entry| entry.opens_group || entry.passage.is_folded);
@@ -221,23 +250,27 @@ impl Divider<'_> {
         let causes = episodes.map(|&id| self.log.episode(id).first);
         causes
             .chain([input])
-            .filter(|&id| id >= free)
+            .filter(|&id| id >= first_free)
             .fold(record, RecordId::min)
     }
 
     fn write_step(&self, first: RecordId, entries: &[Entry<'_>]) -> StoryStep {
         let mut episodes = Vec::new();
         for (i, entry) in entries.iter().enumerate() {
-            if !entries[..i]
+            let is_listed = entries[..i]
                 .iter()
-                .any(|earlier| earlier.is_from(entry.passage))
-            {
+                .any(|earlier| earlier.is_from(entry.passage));
+            if !is_listed {
                 episodes.extend(&entry.passage.episodes);
             }
         }
+
+        // The step lasts until its last handler and all its episodes have ended. `divide` corrects
+        // this when it adds the next step.
         let last = entries[entries.len() - 1].clause.record;
         let ends = episodes.iter().map(|&id| self.log.episode(id).end);
         let end = ends.fold(*handler_of(self.run.trace(), last).end(), RecordId::max);
+
         let sentences = within_limit(self.write(entries));
         let texts: Vec<&str> = sentences
             .iter()
@@ -266,21 +299,6 @@ impl Divider<'_> {
 
     /// The heading of a step, and the noun for what follows if it begins with an action.
     fn heading(&self, entries: &[Entry<'_>]) -> (String, Option<&'static str>) {
-        let heading_of = |entry: &Entry<'_>| {
-            let own = entries.iter().filter(|other| other.is_from(entry.passage));
-            let is_whole = own.clone().count() == entry.passage.clauses.len();
-            let opening = &entry.passage.clauses[0];
-            let partial = if own.clone().any(|other| other.clause == opening) {
-                if is_whole {
-                    None
-                } else {
-                    opening.heading.as_ref()
-                }
-            } else {
-                own.rev().find_map(|other| other.clause.heading.as_ref())
-            };
-            partial.unwrap_or(&entry.passage.heading).clone()
-        };
         // A repetition is named after what it has most of. An arrival has no episode.
         let weight = |entry: &&Entry<'_>| {
             let count = match entry.passage.episodes.len() {
@@ -290,11 +308,16 @@ impl Divider<'_> {
             let is_failure = self.kind(entry).is_some_and(|kind| kind.is_failure);
             (count, !is_failure)
         };
-        let headed = entries.iter().filter(|entry| !heading_of(entry).is_empty());
+        let headed = entries
+            .iter()
+            .filter(|entry| !entry.heading_in(entries).is_empty());
+        // `max_by_key` returns the last of equal entries, so reversing prefers the earliest.
         let Some(main) = headed.rev().max_by_key(weight) else {
             let noun = self.kind(&entries[0]).map_or("", |kind| kind.singular);
             return (capitalised(noun), None);
         };
+
+        // A step with several requests is headed by their number.
         let is_request = |entry: &&Entry<'_>| {
             let input = self.run.trace().record(self.input(entry));
             entry.opens_group && !entry.passage.is_folded && input.kind == RecordKind::Request
@@ -307,18 +330,17 @@ impl Divider<'_> {
         if let [Some(kind), _, ..] = requests[..] {
             let are_alike = requests.iter().all(|other| *other == Some(kind));
             let plural = if are_alike { kind.plural } else { "requests" };
-            return (
-                capitalised(&count_in_words(requests.len(), "", plural)),
-                None,
-            );
+            let counted = count_in_words(requests.len(), "", plural);
+            return (capitalised(&counted), None);
+        }
+
+        let heading = main.heading_in(entries).clone();
+        if self.kind(main) != Some(&EpisodeKind::ACTION) {
+            return (heading, None);
         }
         let mut kinds = entries.iter().filter_map(|entry| self.kind(entry));
         let sequel = kinds.rfind(|kind| **kind != EpisodeKind::ACTION);
-        let is_action = self.kind(main) == Some(&EpisodeKind::ACTION);
-        (
-            heading_of(main),
-            sequel.filter(|_| is_action).map(|kind| kind.singular),
-        )
+        (heading, sequel.map(|kind| kind.singular))
     }
 }
 

@@ -73,13 +73,18 @@ pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<EpisodeGroup> {
     grouper.groups
 }
 
-/// The sorted times of the user's requests. `None` if the run has no others.
+/// The sorted times of the user's requests. `None` if the run has no workload, so that all requests
+/// are the user's.
 fn request_times_us(run: &Run) -> Option<Vec<u64>> {
     let actions = &run.scenario().acts;
     let trace = run.trace();
-    actions
+    let has_workload = actions
         .iter()
-        .find(|planned| matches!(planned.act, Action::Workload(_)))?;
+        .any(|planned| matches!(planned.act, Action::Workload(_)));
+    if !has_workload {
+        return None;
+    }
+
     let requests = actions
         .iter()
         .filter(|planned| matches!(planned.act, Action::Request(_)));
@@ -123,19 +128,24 @@ impl Grouper<'_> {
             0
         };
         let is_in_burst = self.burst_count >= BURST_TOLD_SINGLY;
-        let is_action = is_intervention
-            || is_users_request && !is_in_burst && self.request_count <= REQUESTS_TOLD_SINGLY;
+
+        // An action by the user ends a repetition, so that its consequences are told in full.
+        let is_single_request =
+            is_users_request && !is_in_burst && self.request_count <= REQUESTS_TOLD_SINGLY;
+        let is_action = is_intervention || is_single_request;
         if is_action {
             self.end_repetition();
             self.counts.clear();
         }
+
         let count = entry(&mut self.counts, episode.kind);
         *count += 1;
-        let is_repeated = *count > episode.kind.told_singly;
+        let is_frequent = *count > episode.kind.told_singly;
         let is_generated = !is_users_request && self.request_of(episode).is_some();
         self.load_count += usize::from(is_generated);
         let is_repeated = !is_action
-            && (is_repeated || is_in_burst || self.is_part_of_load(episode, is_generated));
+            && (is_frequent || is_in_burst || self.is_part_of_load(episode, is_generated));
+
         let continues = self
             .groups
             .last()
@@ -182,8 +192,9 @@ impl Grouper<'_> {
         if group.is_folded || is_repeated {
             return group.is_folded && is_repeated;
         }
-        let [before, now] =
-            [previous, episode].map(|episode| self.run.trace().record(episode.first));
+
+        let before = self.run.trace().record(previous.first);
+        let now = self.run.trace().record(episode.first);
         let is_simultaneous = is_action
             && before.at_us == now.at_us
             && self.is_intervention(previous)
@@ -192,11 +203,12 @@ impl Grouper<'_> {
         // While messages are held, whatever happens later is due to another action.
         let is_consequence =
             before.at_us == now.at_us || !self.run.scenario().setup.is_holding_at(before.at_us);
-        is_simultaneous
-            || (is_consequence
-                && episode
-                    .joined_to
-                    .is_some_and(|cause| group.episodes.contains(&cause)))
+        let is_joined = || {
+            episode
+                .joined_to
+                .is_some_and(|cause| group.episodes.contains(&cause))
+        };
+        is_simultaneous || (is_consequence && is_joined())
     }
 
     /// The record of an episode's request, which may have been refused or be waiting at a paused
@@ -222,27 +234,35 @@ impl Grouper<'_> {
         })
     }
 
-    fn end_repetition(&mut self) {
-        let Some(mut group) = self.groups.pop() else {
-            return;
+    /// Whether a group is a repetition whose last episode is told singly, to show how it ends.
+    fn has_ending(&self, group: &EpisodeGroup) -> bool {
+        if !group.is_folded || group.episodes.len() < REPETITION_WITH_ENDING_MIN {
+            return false;
+        }
+        let [.., previous, last] = group.episodes[..] else {
+            return false;
         };
-        let has_ending = group.is_folded
-            && group.episodes.len() >= REPETITION_WITH_ENDING_MIN
-            && group
-                .episodes
-                .last_chunk()
-                .is_some_and(|&[previous, last]| {
-                    let last = self.log.episode(last);
-                    last.kind.told_singly > 1
-                        && self.load_count <= LOAD_TOLD_SINGLY
-                        && !self.is_users_request(last)
-                        && last.first > self.log.episode(previous).first
-                });
-        let ending = group.episodes.pop_if(|_| has_ending);
-        self.groups.push(group);
-        self.groups.extend(ending.map(|last| EpisodeGroup {
-            episodes: vec![last],
-            is_folded: false,
-        }));
+        let last = self.log.episode(last);
+        last.kind.told_singly > 1
+            && self.load_count <= LOAD_TOLD_SINGLY
+            && !self.is_users_request(last)
+            && last.first > self.log.episode(previous).first
+    }
+
+    /// Moves the ending of the last group, if it has one, into a separate group.
+    fn end_repetition(&mut self) {
+        let has_ending = self
+            .groups
+            .last()
+            .is_some_and(|group| self.has_ending(group));
+        if has_ending
+            && let Some(group) = self.groups.last_mut()
+            && let Some(ending) = group.episodes.pop()
+        {
+            self.groups.push(EpisodeGroup {
+                episodes: vec![ending],
+                is_folded: false,
+            });
+        }
     }
 }

@@ -30,14 +30,12 @@ impl StepWriter<'_> {
         let mut passages = Vec::new();
         let mut groups = self.regroup_repetitions(groups);
         self.remove_told_groups(&mut groups);
-        for (
-            group,
-            EpisodeGroup {
+
+        for (group, members) in groups.iter().enumerate() {
+            let EpisodeGroup {
                 episodes,
                 is_folded,
-            },
-        ) in groups.iter().enumerate()
-        {
+            } = members;
             let parts = if *is_folded {
                 self.describe_by_kind(episodes)
             } else {
@@ -54,6 +52,7 @@ impl StepWriter<'_> {
                 });
             }
         }
+
         let arrivals = self.untold_arrivals(&passages, groups.len());
         passages.extend(arrivals);
         passages
@@ -77,6 +76,8 @@ impl StepWriter<'_> {
         let (folded, mut groups): (Vec<_>, Vec<_>) =
             groups.into_iter().partition(|group| group.is_folded);
         let start = |group: &EpisodeGroup| self.log.episode(group.episodes[0]).first;
+
+        // Each start and end of an episode that is told singly separates two repetitions.
         let told_singly = groups
             .iter()
             .flat_map(|group| &group.episodes)
@@ -85,12 +86,14 @@ impl StepWriter<'_> {
             .flat_map(|episode| [episode.first, episode.end])
             .collect();
         borders.sort_unstable();
+
         let mut repetitions = vec![Vec::new(); borders.len() + 1];
         for id in folded.into_iter().flat_map(|group| group.episodes) {
             let end = self.log.episode(id).end;
             repetitions[borders.partition_point(|&border| border < end)].push(id);
         }
         repetitions.retain(|episodes| !episodes.is_empty());
+
         groups.extend(repetitions.into_iter().map(|episodes| EpisodeGroup {
             is_folded: episodes.len() > 1,
             episodes,
@@ -153,7 +156,8 @@ impl StepWriter<'_> {
         }
     }
 
-    /// The user wants to know what came of each message that they held, delayed or duplicated.
+    /// A passage for each arrival of a held, delayed or duplicated message that no other passage
+    /// tells. The user wants to know the result of each.
     fn untold_arrivals(&self, told: &[Passage], first_group: usize) -> Vec<Passage> {
         let changed_message = |id| match self.accepted_action(id)? {
             Action::Message { which, .. } => Some(self.find_message(*which)),
@@ -164,6 +168,7 @@ impl StepWriter<'_> {
         if changed.is_empty() && self.run.scenario().setup.hold_periods().is_empty() {
             return Vec::new();
         }
+
         let clauses = told.iter().flat_map(|passage| &passage.clauses);
         let cited: BTreeSet<RecordId> = clauses.map(|clause| clause.record).collect();
         let mut passages = Vec::new();
@@ -172,20 +177,26 @@ impl StepWriter<'_> {
             let record = self.run.trace().record(id);
             let is_wanted = record.kind == RecordKind::Receive
                 && (changed.contains(&record.message) || self.run.is_chosen_by_hand(record));
-            let is_repeated = is_wanted && !arrived.insert(record.message);
-            if !is_wanted || id < self.told_from || cited.contains(&id) {
+            if !is_wanted {
                 continue;
             }
+            // Remember even the arrivals that are told elsewhere, to recognise their duplicates.
+            let is_repeated = !arrived.insert(record.message);
+            if id < self.told_from || cited.contains(&id) {
+                continue;
+            }
+
             let sender = self.name(self.run.trace().message(record.message).from);
             let again = if is_repeated { " again" } else { "" };
             let message = format!("{} from {sender}{again}", self.message_noun(record.message));
             let mut clauses = vec![Clause::new(id, self.name(record.node), "receive", message)];
-            if passages.len() < EXPLAINED_ARRIVALS_MAX
-                && cited
+            let is_handling_told = || {
+                cited
                     .range(handler_of(self.run.trace(), id))
                     .next()
-                    .is_none()
-            {
+                    .is_some()
+            };
+            if passages.len() < EXPLAINED_ARRIVALS_MAX && !is_handling_told() {
                 clauses.extend(self.describe_handling(id));
             }
             passages.push(Passage {

@@ -114,11 +114,13 @@ impl StepWriter<'_> {
                 with_thousands(Story::RECORDS_MAX.into())
             );
         }
-        let mut sentences: Vec<String> = self
-            .ask(NarratorQuery::Outcome)
-            .map(|wording| wording.text)
-            .into_iter()
-            .collect();
+
+        let mut sentences = Vec::new();
+        if let Some(wording) = self.ask(NarratorQuery::Outcome) {
+            sentences.push(wording.text);
+        }
+
+        // Add the faults that have not been repaired.
         for (status, word) in [(Status::Crashed, "down"), (Status::Paused, "paused")] {
             let nodes: Vec<NodeId> = (0..run.names().len() as NodeId)
                 .filter(|&node| faults.status(node) == status)
@@ -143,6 +145,7 @@ impl StepWriter<'_> {
                 capitalised(&count_in_words(links.len(), "", "links"))
             )),
         }
+
         let violations = self
             .action_records()
             .filter_map(|id| run.store.violation(run.trace().record(id)));

@@ -12,19 +12,17 @@ const HEADING_CHARS_MAX: usize = 18;
 const INPUT_WORDS_MAX: usize = 33;
 
 pub(super) fn quote(label: &str) -> String {
-    let plain = label.replace(['{', '}', '"'], "");
-    let plain = plain.split_whitespace().collect::<Vec<_>>().join(" ");
-    format!(
-        "“{}”",
-        shorten(
-            if plain.is_empty() {
-                label.trim()
-            } else {
-                &plain
-            },
-            LABEL_CHARS_MAX
-        )
-    )
+    let without_json = label.replace(['{', '}', '"'], "");
+    let plain = without_json
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ");
+    let text = if plain.is_empty() {
+        label.trim()
+    } else {
+        &plain
+    };
+    format!("“{}”", shorten(text, LABEL_CHARS_MAX))
 }
 
 pub(super) fn request_label(run: &Run, id: RecordId) -> String {
@@ -56,7 +54,7 @@ pub(super) struct Handler {
     pub(super) last: RecordId,
     /// Its changes, as positions in the trace's bands.
     pub(super) bands: Range<usize>,
-    /// Without the routine messages.
+    /// The messages that it sends, other than routine ones.
     pub(super) sent: Vec<MessageId>,
     /// Whether its message has arrived before.
     pub(super) is_duplicate: bool,
@@ -78,10 +76,10 @@ impl Handler {
 
     /// What follows the process's name, if the handler says one sentence that begins with it.
     pub(super) fn predicate<'a>(&self, run: &'a Run) -> Option<&'a str> {
-        let ([sentence], false) = (self.sentences(run), self.is_duplicate) else {
-            return None;
-        };
-        self.without_subject(run, sentence)
+        match self.sentences(run) {
+            [sentence] if !self.is_duplicate => self.without_subject(run, sentence),
+            _ => None,
+        }
     }
 
     fn without_subject<'a>(&self, run: &Run, sentence: &'a str) -> Option<&'a str> {
@@ -99,7 +97,8 @@ impl Handler {
             RecordKind::Deliver | RecordKind::Reply => true,
             _ => !is_narrated && self.is_note(run, id),
         };
-        !self.bands.is_empty() && !is_narrated_start || self.records().any(is_outcome)
+        let changes_state = !self.bands.is_empty() && !is_narrated_start;
+        changes_state || self.records().any(is_outcome)
     }
 
     /// Whether it only starts its process in the same state as the first one.
@@ -167,6 +166,7 @@ impl Handler {
             clauses.extend(self.records().filter_map(|id| self.output_clause(run, id)));
         }
         clauses.extend(self.own_clauses(run));
+
         let heading = self.heading(run);
         clauses
             .into_iter()
@@ -189,12 +189,13 @@ impl Handler {
                 was_subject = false;
                 continue;
             }
-            let clause = Clause::sentence(record, run.with_display_names(sentence));
+
+            let mut clause = Clause::sentence(record, run.with_display_names(sentence));
             let predicate = self.without_subject(run, sentence);
-            clauses.push(match predicate.filter(|_| was_subject) {
-                Some(rest) => clause.briefly(format!("It {}", run.with_display_names(rest))),
-                None => clause,
-            });
+            if was_subject && let Some(rest) = predicate {
+                clause = clause.briefly(format!("It {}", run.with_display_names(rest)));
+            }
+            clauses.push(clause);
             was_subject = predicate.is_some();
         }
         clauses.dedup();
@@ -250,42 +251,41 @@ impl Handler {
     fn state_clause(&self, run: &Run) -> Option<Clause> {
         let bands = &run.trace().bands;
         let change = bands.at(self.bands.clone().next_back()?);
-        let mut changes = (0..self.bands.end).rev().map(|position| bands.at(position));
-        let state = changes
-            .find_map(|other| other.band.filter(|_| other.node == change.node))?
-            .text();
-        let verb = match run.trace().record(self.input).kind {
-            _ if change.band.is_none() => "leave",
-            RecordKind::Boot | RecordKind::Restart => "be",
-            _ => "enter",
+
+        // If the change ends a band, name the state that the process leaves.
+        let changes = (0..self.bands.end).rev().map(|position| bands.at(position));
+        let mut own_changes = changes.filter(|other| other.node == change.node);
+        let state = own_changes.find_map(|other| other.band)?.text();
+
+        let input_kind = run.trace().record(self.input).kind;
+        let (verb, preposition) = if change.band.is_none() {
+            ("leave", "")
+        } else if matches!(input_kind, RecordKind::Boot | RecordKind::Restart) {
+            ("be", "in ")
+        } else {
+            ("enter", "")
         };
-        let preposition = if verb == "be" { "in " } else { "" };
         let rest = format!("{preposition}state {}", quote(&state));
         Some(self.clause(run, change.record, verb, rest))
     }
 
+    /// One clause for each series of messages of the same kind.
     fn send_clauses(&self, run: &Run) -> Vec<Clause> {
         let trace = run.trace();
-        let describe = |alike: &[MessageId]| {
+        let is_same_kind =
+            |a: &MessageId, b: &MessageId| run.message_kind(*a) == run.message_kind(*b);
+
+        let mut clauses = Vec::new();
+        for alike in self.sent.chunk_by(is_same_kind) {
+            let kind = quote(run.message_kind(alike[0]));
             let mut receivers = alike
                 .iter()
                 .map(|&id| name(run, trace.message(id).to).to_string());
-            let rest = format!(
-                "{} to {}",
-                quote(run.message_kind(alike[0])),
-                short_list(&mut receivers)
-            );
-            self.clause(
-                run,
-                trace.message(alike[alike.len() - 1]).send,
-                "send",
-                rest,
-            )
-        };
-        self.sent
-            .chunk_by(|a, b| run.message_kind(*a) == run.message_kind(*b))
-            .map(describe)
-            .collect()
+            let rest = format!("{kind} to {}", short_list(&mut receivers));
+            let last_send = trace.message(alike[alike.len() - 1]).send;
+            clauses.push(self.clause(run, last_send, "send", rest));
+        }
+        clauses
     }
 
     fn output_clause(&self, run: &Run, id: RecordId) -> Option<Clause> {

@@ -46,16 +46,8 @@ impl CausalNarrator {
         let mut clauses = Vec::new();
         let mut rest = handlers;
         while let [first, later @ ..] = rest {
-            let predicate = first.predicate(run);
-            let mut speakers = BTreeSet::new();
-            let is_echo = |other: &&Handler| {
-                predicate.is_some()
-                    && other.predicate(run) == predicate
-                    && other.process(run) != first.process(run)
-                    && speakers.insert(other.process(run))
-            };
-            let echoes;
-            (echoes, rest) = later.split_at(later.iter().take_while(is_echo).count());
+            let (echoes, others) = later.split_at(count_echoes(run, first, later));
+            rest = others;
             clauses.extend(first.clauses(run, false));
             clauses.extend(describe_echoes(run, echoes));
         }
@@ -86,12 +78,9 @@ impl CausalNarrator {
                 .filter(|&id| run.trace().record(id).kind == kind)
                 .count()
         };
+        let change_count = handlers.clone().map(|handler| handler.bands.len()).sum();
         let counts = [
-            (
-                handlers.clone().map(|handler| handler.bands.len()).sum(),
-                "change of state",
-                "changes of state",
-            ),
+            (change_count, "change of state", "changes of state"),
             (count(RecordKind::Deliver), "delivery", "deliveries"),
             (count(RecordKind::Reply), "reply", "replies"),
             (count(RecordKind::Drop), "lost message", "lost messages"),
@@ -101,6 +90,7 @@ impl CausalNarrator {
             .filter(|(count, ..)| *count > 0)
             .map(|(count, singular, plural)| count_in_words(count, singular, plural))
             .collect();
+
         let with = if parts.is_empty() { "" } else { ", with " };
         let plural = log.episode(episodes[0]).kind.plural;
         let text = format!(
@@ -126,8 +116,12 @@ impl CausalNarrator {
             describe_deliveries(run, &records(RecordKind::Deliver)),
             describe_open_requests(run, records(RecordKind::Request), &replies),
         ]);
+        if !text.is_empty() {
+            return text;
+        }
+
+        // With nothing else to say, fall back on the last reply or the number of messages.
         match replies.last() {
-            _ if !text.is_empty() => text,
             Some(&id) => format!(
                 "The last reply, to {}, is {}.",
                 name_request(run, trace.record(id).cause),
@@ -140,6 +134,25 @@ impl CausalNarrator {
             }
         }
     }
+}
+
+/// How many of the `later` handlers in a row say the same as `first`, each about another process.
+fn count_echoes(run: &Run, first: &Handler, later: &[Handler]) -> usize {
+    let Some(predicate) = first.predicate(run) else {
+        return 0;
+    };
+    let mut speakers = BTreeSet::new();
+    speakers.insert(first.process(run));
+    for (count, other) in later.iter().enumerate() {
+        if other.predicate(run) != Some(predicate) {
+            return count;
+        }
+        let is_new_speaker = speakers.insert(other.process(run));
+        if !is_new_speaker {
+            return count;
+        }
+    }
+    later.len()
 }
 
 /// One clause for the handlers that say about their processes what the one before them has said.
@@ -207,7 +220,8 @@ fn describe_deliveries(run: &Run, deliveries: &[RecordId]) -> String {
     describe_processes(run, "have", by_process.into_iter().map(describe))
 }
 
-/// Many operations never reply, so only those count that have replied before.
+/// Names the requests without a reply. Many operations never reply, so a request counts only if
+/// another call of its operation has a reply.
 fn describe_open_requests(run: &Run, mut requests: Vec<RecordId>, replies: &[RecordId]) -> String {
     let answered = BTreeSet::from_iter(replies.iter().map(|&id| run.trace().record(id).cause));
     let replying = BTreeSet::from_iter(answered.iter().map(|&id| operation(run, id)));
