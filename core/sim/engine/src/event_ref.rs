@@ -204,7 +204,10 @@ impl EventRef {
         let trace = run.trace();
         let names = run.names();
         let record = trace.record(id);
-        let name = |node: u16| names.get(usize::from(node)).filter(|_| node != NO_NODE);
+        let name = |node: u16| match node {
+            NO_NODE => None,
+            _ => names.get(usize::from(node)),
+        };
         let name_matches =
             |wanted: &Option<String>, node: u16| wanted.is_none() || name(node) == wanted.as_ref();
         let sender = || match record.kind {
@@ -257,6 +260,20 @@ impl EventRef {
     }
 }
 
+/// Whether a reference such as `S1 at 40 ms` or `at 40 ms` can mean this record.
+fn can_be_step_event(run: &Run, id: RecordId, process: Option<&str>) -> bool {
+    let record = run.trace().record(id);
+    // These accompany another event, which is the one that the diagram marks.
+    if matches!(
+        record.kind,
+        RecordKind::State | RecordKind::Persist | RecordKind::Act
+    ) {
+        return false;
+    }
+    let name = run.names().get(usize::from(record.node));
+    process.is_none() || process == name.map(String::as_str)
+}
+
 /// Finds the event of a step, which is an [`EventRef`] or the latest event at or before a time.
 pub fn find_step_event(reference: &str, run: &Run) -> Result<RecordId, String> {
     let (process, ms) = match reference.split_whitespace().collect::<Vec<_>>()[..] {
@@ -267,28 +284,16 @@ pub fn find_step_event(reference: &str, run: &Run) -> Result<RecordId, String> {
     let at_us = JsonValue::parse(ms)
         .and_then(|doc| doc.millis(0, TIME_US_MAX))
         .map_err(|error| error.what)?;
+
     let trace = run.trace();
-    let is_candidate = |id: &RecordId| {
-        let record = trace.record(*id);
-        // These accompany another event, which is the one that the diagram marks.
-        let is_minor = matches!(
-            record.kind,
-            RecordKind::State | RecordKind::Persist | RecordKind::Act
-        );
-        !is_minor
-            && process.is_none_or(|process| {
-                run.names()
-                    .get(usize::from(record.node))
-                    .is_some_and(|n| n == process)
-            })
-    };
     let mut candidates = (trace.first()..trace.count_until(at_us))
         .rev()
-        .filter(is_candidate)
+        .filter(|&id| can_be_step_event(run, id, process))
         .peekable();
     let latest = *candidates
         .peek()
         .ok_or_else(|| format!("there is no event “{reference}” in this run"))?;
+
     // Of several answers that arrive together, the one that completes a quorum matters, not the
     // last.
     let moment = |id: RecordId| (trace.record(id).node, trace.record(id).at_us);

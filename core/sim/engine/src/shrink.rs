@@ -464,13 +464,17 @@ impl Shrinker {
                 _ => None,
             });
         let mut anchored: Vec<_> = anchored.collect();
+
+        // Each record is used once, so that equal actions get their own anchors.
         let anchor = |entry: &CandidateAction| {
+            if !matches!(entry.trigger, Trigger::AfterRecord { .. }) {
+                return None;
+            }
             let index = anchored
                 .iter()
-                .position(|(_, action)| **action == entry.action);
-            index
-                .filter(|_| matches!(entry.trigger, Trigger::AfterRecord { .. }))
-                .map(|index| anchored.remove(index).0)
+                .position(|(_, action)| **action == entry.action)?;
+            let (record, _) = anchored.remove(index);
+            Some(record)
         };
         self.best.actions.iter().map(anchor).collect()
     }

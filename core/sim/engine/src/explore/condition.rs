@@ -254,19 +254,19 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<RecordId> {
         Expr::ProcessesInBand(n, word) => find_band_occurrences(run, *n, word),
         Expr::ProcessesDown(n) => {
             let mut down = 0;
-            let mut begins = |kind| {
+            let mut occurrences = Vec::new();
+            for (id, record) in records() {
                 let before = down;
-                match kind {
+                match record.kind {
                     RecordKind::Crash => down += 1,
                     RecordKind::Restart => down -= 1,
                     _ => {}
                 }
-                down == *n && before < *n
-            };
-            records()
-                .filter(|(_, r)| begins(r.kind))
-                .map(|(id, _)| id)
-                .collect()
+                if down == *n && before < *n {
+                    occurrences.push(id);
+                }
+            }
+            occurrences
         }
         Expr::MessagesLost(n) => {
             let lost = records().filter(|(_, r)| r.kind == RecordKind::Drop);
@@ -288,6 +288,7 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<RecordId> {
             });
             late.map(|(id, _)| id).collect()
         }
+        // That something never happens is only known at the last record.
         Expr::Not(expr) => match run.position().checked_sub(1) {
             Some(last) if find_occurrences(expr, run).is_empty() => vec![last],
             _ => Vec::new(),
@@ -298,6 +299,7 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<RecordId> {
             let b = find_occurrences(b, run);
             let at_us = |id: &RecordId| trace.record(*id).at_us;
             let near = |a, b| within.is_none_or(|us| at_us(a).abs_diff(at_us(b)) <= us);
+            // A pair of occurrences is complete at the later of the two.
             let pairs = a
                 .iter()
                 .flat_map(|a| b.iter().filter(move |b| near(a, b)).map(move |b| *a.max(b)));

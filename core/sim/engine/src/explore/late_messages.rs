@@ -64,8 +64,10 @@ pub(super) fn choose(
     let original = Outline::of(&run);
     let messages = original.sent_messages(&run);
     let step_count: usize = original.steps.iter().map(Vec::len).sum();
+    let trial_count = (TRIAL_STEPS_MAX / step_count.max(1)).clamp(1, TRIALS_MAX);
+
     let mut best: Option<Trial> = None;
-    for _ in 0..(TRIAL_STEPS_MAX / step_count.max(1)).clamp(1, TRIALS_MAX) {
+    for _ in 0..trial_count {
         let is_copy = limits.allows_fault(Fault::Duplication) && rng.percent(35);
         let group = choose_group(&messages, is_copy, &mut rng)?;
         let mut delays = original.delay_actions(&group, is_copy, end_us, &mut rng);
@@ -118,6 +120,8 @@ fn choose_group(
     is_copy: bool,
     rng: &mut Rng,
 ) -> Option<Vec<SentMessage>> {
+    // Pick a class of messages, usually one that the protocol does not wait for. For a copy, any
+    // class will do, because only one of the two is delayed.
     let mut classes: BTreeSet<_> = messages.iter().map(|sent| (sent.fate, sent.kind)).collect();
     let least_fate = pick([Fate::Awaited, Fate::PossiblyAwaited, Fate::Unneeded], rng)?;
     if !is_copy && classes.iter().any(|(fate, _)| *fate >= least_fate) {
@@ -129,6 +133,8 @@ fn choose_group(
         .copied()
         .filter(|sent| (sent.fate, sent.kind) == class)
         .collect();
+
+    // Narrow the class to one message, its sender's, its receiver's, or a random half.
     let chosen = *pick(&group, rng)?;
     let Message {
         from, to, sent_us, ..
@@ -139,6 +145,8 @@ fn choose_group(
         2 => group.retain(|sent| sent.message.to == to),
         _ => group.retain(|_| rng.percent(50)),
     }
+
+    // Keep the messages that were sent closest to the chosen one.
     group.sort_by_key(|sent| sent.message.sent_us.abs_diff(sent_us));
     group.truncate(LATE_MESSAGES_MAX);
     group.sort_by_key(|sent| sent.message.sent_us);
@@ -157,9 +165,9 @@ struct ProtocolStep {
 /// What a run does, without what it only draws or prints.
 #[derive(Default)]
 struct Outline {
-    /// For each process.
+    /// The steps of each process.
     steps: Vec<Vec<ProtocolStep>>,
-    /// Of all deliveries and replies.
+    /// The times of all deliveries and replies.
     result_times_us: Vec<u64>,
     result_labels: BTreeSet<(NodeId, String)>,
     crash_count: usize,
@@ -210,19 +218,26 @@ impl Outline {
         let mut fates = BTreeMap::new();
         let round_trip_us = 2 * run.scenario().network.delay.p95_us();
         for steps in &self.steps {
+            // Going backwards, this is the time of the process's next output, provided that it
+            // only receives messages until then.
             let mut reaction_us = None;
             for step in steps.iter().rev() {
-                reaction_us = step
-                    .received
-                    .and(step.has_output.then_some(step.at_us).or(reaction_us));
+                let Some((id, _)) = step.received else {
+                    reaction_us = None;
+                    continue;
+                };
+                if step.has_output {
+                    reaction_us = Some(step.at_us);
+                }
                 let fate = match reaction_us {
                     Some(us) if us <= step.at_us + round_trip_us => Fate::Awaited,
                     Some(_) => Fate::PossiblyAwaited,
                     None => Fate::Unneeded,
                 };
-                fates.extend(step.received.map(|(id, _)| (id, fate)));
+                fates.insert(id, fate);
             }
         }
+
         let describe = |id| SentMessage {
             message: *run.trace().message(id),
             kind: run.message_kind(id),
@@ -249,6 +264,8 @@ impl Outline {
         let round_starts = relevant
             .windows(2)
             .filter(|pair| asks_sender(pair[0]) && receives_kind(pair[1]));
+
+        // Prefer the start of a round, and sometimes take the last step or a random one.
         let step = match rng.range(0, 4) {
             0..=2 => pick(round_starts.map(|pair| pair[0]), rng),
             3 => later.last(),
@@ -276,14 +293,15 @@ impl Outline {
                 due_us,
                 ..
             } = sent.message;
-            let shared_us = arrivals
-                .get(&to)
-                .and_then(|&(sender, us)| (sender != from && us > due_us).then_some(us));
-            let arrival_us = shared_us.or_else(|| self.choose_arrival_us(sent, rng));
+            let arrival_us = match arrivals.get(&to) {
+                Some(&(sender, us)) if sender != from && us > due_us => Some(us),
+                _ => self.choose_arrival_us(sent, rng),
+            };
             let Some(arrival_us) = arrival_us.filter(|us| *us <= end_us) else {
                 continue;
             };
             arrivals.insert(to, (from, arrival_us));
+
             let plan = |surgery| PlannedAction {
                 when: ActionTime::At(sent_us),
                 act: change_on_link(&sent.message, surgery),
@@ -309,6 +327,7 @@ impl Outline {
         let mut scenario = scenario.clone();
         scenario.acts.extend(delays);
         let delayed = Outline::of(&play(scenario.clone(), end_us)?);
+
         // Once two runs differ, their messages draw other delays, which may save a little time by
         // chance.
         let margin_us = scenario.network.delay.p95_us();

@@ -92,10 +92,9 @@ impl Limits {
     pub(crate) fn allows_scenario(&self, scenario: &Scenario) -> bool {
         let mut restricted = scenario.network;
         self.restrict_network(&mut restricted);
-        LinkSettings {
-            delay: scenario.network.delay,
-            ..restricted
-        } == scenario.network
+        // The scenario's own delay does not count as a fault.
+        restricted.delay = scenario.network.delay;
+        restricted == scenario.network
             && scenario
                 .acts
                 .iter()
@@ -147,12 +146,19 @@ impl Limits {
     }
 
     fn allows_link_change(&self, change: &LinkChange) -> bool {
-        (change.delay.is_none() || self.allows_fault(Fault::Delay))
-            && (change.blocked.is_none() || self.allows_fault(Fault::Partition))
-            && (change.loss_ppm.is_none_or(|ppm| ppm == 0) || self.allows_fault(Fault::Loss))
-            && (change.duplicate_ppm.is_none_or(|ppm| ppm == 0)
-                || self.allows_fault(Fault::Duplication))
-            && (change.fifo != Some(false) || self.allows_fault(Fault::Overtaking))
+        let faults = [
+            (Fault::Delay, change.delay.is_some()),
+            (Fault::Partition, change.blocked.is_some()),
+            (Fault::Loss, change.loss_ppm.is_some_and(|ppm| ppm > 0)),
+            (
+                Fault::Duplication,
+                change.duplicate_ppm.is_some_and(|ppm| ppm > 0),
+            ),
+            (Fault::Overtaking, change.fifo == Some(false)),
+        ];
+        faults
+            .iter()
+            .all(|&(fault, is_used)| !is_used || self.allows_fault(fault))
     }
 
     /// Removes disallowed faults from a random scenario. Expects each fault to be followed by the
@@ -171,6 +177,8 @@ impl Limits {
         let allowed: Vec<_> = pairs.flatten().cloned().collect();
         scenario.acts = workloads;
         scenario.acts.extend(allowed);
+
+        // In a crash-stop lab, no process restarts, so keep only a limited number of crashes.
         if scenario.lab.spec().is_crash_stop() {
             let mut crashes =
                 0..random_final_crash_count(&mut Rng::new(scenario.seed), scenario.names().len());

@@ -307,37 +307,40 @@ struct SwitchHint {
 }
 
 fn switch_hints(base: &Scenario) -> Vec<SwitchHint> {
-    let spec = base.lab.spec();
-    let hint_for_switch = |name: &&str| {
-        let switch = spec.switches.iter().find(|s| s.name == *name)?;
-        let scenario =
-            Scenario::parse(&spec.scenario(switch.scenario)?.json(), &[base.lab]).ok()?;
-        let hinted = Scenario {
-            setup: merged_setup(base, &scenario),
-            until_us: scenario.until_us,
-            ..base.clone()
-        };
-        // The requests are only valid if the chosen settings give the same processes.
-        let same_processes = has_same_processes(&hinted, &scenario);
-        let mut requests = scenario.acts;
-        requests.retain(|a| {
-            same_processes
-                && matches!(
-                    a.act,
-                    Action::Request(_) | Action::Workload(_) | Action::Timeout { .. }
-                )
-        });
-        Some(SwitchHint {
-            rule_kind: switch.sort,
-            base: hinted,
-            requests,
-        })
-    };
     base.setup
         .broken
         .iter()
-        .filter_map(hint_for_switch)
+        .filter_map(|name| switch_hint(base, name))
         .collect()
+}
+
+/// Takes the settings, the length and the requests from the scenario that demonstrates a switch.
+fn switch_hint(base: &Scenario, name: &str) -> Option<SwitchHint> {
+    let spec = base.lab.spec();
+    let switch = spec.switches.iter().find(|switch| switch.name == name)?;
+    let scenario = Scenario::parse(&spec.scenario(switch.scenario)?.json(), &[base.lab]).ok()?;
+    let hinted = Scenario {
+        setup: merged_setup(base, &scenario),
+        until_us: scenario.until_us,
+        ..base.clone()
+    };
+
+    // The requests are only valid if the chosen settings give the same processes.
+    let mut requests = Vec::new();
+    if has_same_processes(&hinted, &scenario) {
+        requests = scenario.acts;
+        requests.retain(|planned| {
+            matches!(
+                planned.act,
+                Action::Request(_) | Action::Workload(_) | Action::Timeout { .. }
+            )
+        });
+    }
+    Some(SwitchHint {
+        rule_kind: switch.sort,
+        base: hinted,
+        requests,
+    })
 }
 
 /// The lab's unbroken built-in scenarios, with this search's switches set. Skips those with

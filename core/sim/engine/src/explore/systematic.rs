@@ -150,8 +150,12 @@ impl SystematicSearch {
                  {n}"
             ));
         }
+
         let machine = base.machine();
         let n = machine.names().len() as NodeId;
+
+        // The search performs actions by their index in the plan: first the scenario's, then a
+        // crash and a restart for each process, and finally settling.
         let mut plan = ActionPlan::default();
         for planned in &base.acts {
             plan.push_unscheduled(planned.act.clone());
@@ -161,6 +165,8 @@ impl SystematicSearch {
             plan.push_unscheduled(Action::Restart(node));
         }
         plan.push_unscheduled(Action::Settle);
+
+        // The search chooses losses itself, so the network must not add random faults.
         let network = LinkSettings {
             loss_ppm: 0,
             duplicate_ppm: 0,
@@ -172,6 +178,7 @@ impl SystematicSearch {
             plan: &plan,
             store: &mut store,
         });
+
         let history_hashes: Vec<u64> = (0..n).map(|node| mix_in(0, u64::from(node))).collect();
         let fault_budget = limits.most.unwrap_or(0);
         let action_count = base.acts.len();
@@ -191,6 +198,8 @@ impl SystematicSearch {
                 ..SearchStats::default()
             },
         };
+
+        // Start from the state after all processes have booted.
         search.hash_new_messages(&world, &history_hashes);
         search.visited.insert(state_hash(&history_hashes));
         let untried = search.enabled_transitions(&world, 0, fault_budget);
@@ -289,10 +298,14 @@ impl SystematicSearch {
             .expect("the search stack is not empty");
         let mut performed_actions = *performed_actions;
         let mut fault_budget = *fault_budget;
+
+        // Return to the parent's state, and forget what the previous branch has recorded. The last
+        // branch can take the state instead of copying it.
         let world = if is_last { world.take() } else { world.clone() };
         let mut world = world.expect("only the last event consumes the state");
         world.truncate_store(&mut self.store);
         self.message_hashes.truncate(world.message_count as usize);
+
         let SystematicSearch {
             plan,
             store,
@@ -310,10 +323,12 @@ impl SystematicSearch {
             }
             Transition::Crash(node) => {
                 fault_budget -= 1;
-                let first = *action_count as u32 + 2 * u32::from(node);
-                world.perform_action(&mut shared, first);
+                // After the scenario's actions, the plan has a crash and a restart per process.
+                let crash = *action_count as u32 + 2 * u32::from(node);
+                let restart = crash + 1;
+                world.perform_action(&mut shared, crash);
                 if !base.lab.spec().is_crash_stop() {
-                    world.perform_action(&mut shared, first + 1);
+                    world.perform_action(&mut shared, restart);
                 }
             }
             Transition::Action(action) => {
@@ -328,9 +343,12 @@ impl SystematicSearch {
         if !progressed {
             return self.check_end_of_order(world, performed_actions);
         }
+
         self.stats.states += 1;
         self.stats.longest = self.stats.longest.max(self.path.len());
         self.hash_new_messages(&world, &history_hashes);
+
+        // Do not search beyond a violation, even if it cannot be confirmed.
         let mut untried = Vec::new();
         match self.first_violated_rule(&world) {
             None => untried = self.enabled_transitions(&world, performed_actions, fault_budget),

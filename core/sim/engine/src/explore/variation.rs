@@ -28,12 +28,12 @@ pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
     if limits.allows_fault(Fault::Delay) && rng.percent(50) {
         postpone_requests(&mut scenario, 2 * usual_us, &mut rng);
     }
-    let settles_at =
-        |planned: &PlannedAction| time_us(planned).filter(|_| planned.act == Action::Settle);
+
     let end_us = scenario
         .acts
         .iter()
-        .filter_map(settles_at)
+        .filter(|planned| planned.act == Action::Settle)
+        .filter_map(time_us)
         .fold(scenario.until_us, u64::min);
     if number.is_multiple_of(LATE_MESSAGE_PERIOD)
         && let Some(late) = late_messages::choose(&scenario, end_us, limits, rng.clone())
@@ -41,9 +41,10 @@ pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
     {
         return crate::run(late.scenario);
     }
+
+    // Undo each network fault at the end. Settling keeps delays as they are, and a protocol with
+    // timeouts may never settle on a slow network.
     let mut added = Vec::new();
-    // Settling keeps delays as they are, and a protocol with timeouts may never settle on a slow
-    // network.
     for (fault, repair) in network_faults(&scenario, usual_us, limits, &mut rng) {
         added.push(PlannedAction {
             when: ActionTime::At(0),
@@ -55,6 +56,7 @@ pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
         });
     }
     scenario.acts.splice(..0, added);
+
     let mut run = adversary::attack(scenario, end_us, rng, limits);
     if limits.first_violation(&run).is_none() {
         run.seek_time(run.scenario().until_us, u32::MAX);
@@ -88,7 +90,7 @@ fn postpone_requests(scenario: &mut Scenario, max_us: u64, rng: &mut Rng) {
                 continue;
             };
             *us += shift_us;
-            if let (Action::Request(request), true) = (&planned.act, has_only_requests) {
+            if has_only_requests && let Action::Request(request) = &planned.act {
                 *us += *offsets_us
                     .entry(request.node)
                     .or_insert_with(|| rng.range(0, max_us));
@@ -112,6 +114,8 @@ fn network_faults(
         duplicate_ppm,
         ..
     } = scenario.network;
+
+    // Make the whole network worse. Loss and duplication are drawn in percent and stored in ppm.
     let mut fault = LinkChange::default();
     let mut repair = LinkChange::default();
     if limits.allows_fault(Fault::Delay) && rng.percent(60) {
@@ -129,17 +133,16 @@ fn network_faults(
         fault.duplicate_ppm = Some(duplicate_ppm.max(rng.range(10, 50) as u32 * 10_000));
         repair.duplicate_ppm = Some(duplicate_ppm);
     }
-    let mut faults = Vec::from_iter(
-        (fault != LinkChange::default())
-            .then_some((Action::Network(fault), Action::Network(repair))),
-    );
+    let mut faults = Vec::new();
+    if fault != LinkChange::default() {
+        faults.push((Action::Network(fault), Action::Network(repair)));
+    }
+
+    // Slow down one direction of one link.
     let count = scenario.processes().len() as u64;
     if limits.allows_fault(Fault::Delay) && count > 1 && rng.percent(30) {
-        let from = rng.range(0, count - 1);
-        let (from, to) = (
-            from as NodeId,
-            ((from + rng.range(1, count - 1)) % count) as NodeId,
-        );
+        let from = rng.range(0, count - 1) as NodeId;
+        let to = ((u64::from(from) + rng.range(1, count - 1)) % count) as NodeId;
         let slow = LinkChange {
             delay: Some(Delay::Constant(usual_us * rng.range(3, 15))),
             ..LinkChange::default()

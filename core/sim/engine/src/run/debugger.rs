@@ -20,9 +20,9 @@ impl Run {
 
     /// The handler that produced a record, if a program did.
     pub fn handler(&self, id: RecordId) -> Option<Handler> {
-        let input = self
-            .source_line(id)
-            .and_then(|_| step_input(self.trace(), id))?;
+        // Only a program's records have a source line.
+        self.source_line(id)?;
+        let input = step_input(self.trace(), id)?;
         self.after_handler(input, |run| run.latest_handler(input))
     }
 
@@ -40,14 +40,11 @@ impl Run {
     /// Reads the run at a position where `input` is the last one of its process.
     fn after_handler<T>(&self, input: RecordId, read: impl FnOnce(&Run) -> T) -> T {
         let node = self.trace().record(input).node;
-        let is_later_step = |later| {
-            let record = self.trace().record(later);
-            record.node == node
-                && (self.is_handler_input(later) || record.kind == RecordKind::Crash)
-        };
+        let is_later_step = |later| self.may_change_variables(later, node);
         if input < self.position() && !(input + 1..self.position()).any(is_later_step) {
             return read(self);
         }
+
         let mut fork = self.fork();
         fork.seek(input + 1);
         read(&fork)
@@ -60,10 +57,10 @@ impl Run {
             .store
             .machine
             .trace_last_handler(&*self.cursor().protocol_state, node)?;
-        let after = trace
-            .failure
-            .as_ref()
-            .map_or_else(|| self.variables(node), |failure| failure.variables.clone());
+        let after = match &trace.failure {
+            Some(failure) => failure.variables.clone(),
+            None => self.variables(node),
+        };
         Some(Handler {
             node,
             input,
@@ -75,6 +72,12 @@ impl Run {
 
     fn is_handler_input(&self, id: RecordId) -> bool {
         self.source_line(id).is_some() && step_input(self.trace(), id) == Some(id)
+    }
+
+    /// Whether a record starts a handler of this process, or is its crash.
+    fn may_change_variables(&self, id: RecordId, node: NodeId) -> bool {
+        let record = self.trace().record(id);
+        record.node == node && (self.is_handler_input(id) || record.kind == RecordKind::Crash)
     }
 
     /// The values that a process's variable had before position `end`, oldest first.
@@ -89,19 +92,17 @@ impl Run {
         let mut history = Vec::new();
         let mut previous = value(&fork);
         for id in fork.position()..end.min(self.trace().len()) {
-            let record = self.trace().record(id);
-            if record.node == node
-                && (self.is_handler_input(id) || record.kind == RecordKind::Crash)
-            {
-                fork.seek(id + 1);
-                let current = value(&fork);
-                if current != previous {
-                    history.push(VariableChange {
-                        event: id,
-                        value: current.clone(),
-                    });
-                    previous = current;
-                }
+            if !self.may_change_variables(id, node) {
+                continue;
+            }
+            fork.seek(id + 1);
+            let current = value(&fork);
+            if current != previous {
+                history.push(VariableChange {
+                    event: id,
+                    value: current.clone(),
+                });
+                previous = current;
             }
         }
         history
@@ -112,18 +113,15 @@ impl Run {
     pub fn next_event_on_line(&self, line: u32, start: u32) -> Option<RecordId> {
         let end_us = self.scenario.until_us.max(self.now_us());
         let mut fork = self.fork();
-        let has_record = |fork: &mut Run, id| {
-            fork.seek(id + 1);
-            fork.position() == id + 1 && fork.now_us() <= end_us
-        };
         for id in start..start.saturating_add(Run::DEBUGGER_RECORDS_MAX) {
-            if !has_record(&mut fork, id) {
+            fork.seek(id + 1);
+            let has_ended = fork.position() != id + 1 || fork.now_us() > end_us;
+            if has_ended {
                 break;
             }
             if fork.is_handler_input(id)
-                && fork
-                    .latest_handler(id)
-                    .is_some_and(|h| h.trace.ran.contains(&line))
+                && let Some(handler) = fork.latest_handler(id)
+                && handler.trace.ran.contains(&line)
             {
                 return Some(id);
             }

@@ -73,13 +73,16 @@ impl Run {
     pub fn obstacle_for(&self, message: MessageInTransit) -> Option<Obstacle> {
         let world = self.cursor();
         let machine = &self.store.machine;
-        let (from, to) = (usize::from(message.from), usize::from(message.to));
+        let from = usize::from(message.from);
+        let to = usize::from(message.to);
         if world.processes[to].status != Status::Up {
             return Some(Obstacle::Receiver(world.processes[to].status));
         }
         if !world.network.is_reachable(from, to) {
             return Some(Obstacle::Partition);
         }
+
+        // On a link that keeps the order of messages, an earlier one has to arrive first.
         let first = if machine.reliable_links() && !machine.reliable_links_reorder() {
             let is_released = |id| {
                 world

@@ -15,9 +15,11 @@ impl Run {
     /// The user's name for an event.
     pub fn event_name(&self, id: RecordId) -> Option<&str> {
         let record = self.trace().record(id);
+        if !record.kind.ticks() {
+            return None;
+        }
         self.event_names
             .get(&(record.node, record.tick))
-            .filter(|_| record.kind.ticks())
             .map(String::as_str)
     }
 

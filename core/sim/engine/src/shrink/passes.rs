@@ -17,6 +17,8 @@ const SEEDS: [u64; 4] = [0, 1, 2, 3];
 const SEEDS_AFTER_PROCESS_REMOVAL: u64 = 32;
 /// Times are rounded to multiples of these, in microseconds, the coarsest first.
 const GRIDS_US: [u64; 6] = [100_000, 50_000, 10_000, 5_000, 1_000, 100];
+/// The smallest amount by which [`rounder_times`] moves a series of actions earlier.
+const SHIFT_US_MIN: u64 = 50_000;
 /// Maximum number of actions, and of processes, for the expensive searches over links and seeds.
 const EXPENSIVE_PASS_SIZE_MAX: usize = 8;
 /// The inputs after which [`with_single_crash`] tries a crash, and the requests that it tries to
@@ -44,19 +46,14 @@ pub(super) fn without_pairs(candidate: &Candidate) -> Vec<Candidate> {
             (Action::Request(a), Action::Request(b)) => a.node == b.node,
             (fault, action) => ends_fault(fault, action),
         };
-        for (j, _) in candidate
-            .actions
-            .iter()
-            .enumerate()
-            .filter(|(j, s)| *j != i && is_related(s))
-        {
-            let kept = |(at, s): (usize, &CandidateAction)| (at != i && at != j).then(|| s.clone());
-            let actions = candidate
-                .actions
-                .iter()
-                .enumerate()
-                .filter_map(kept)
-                .collect();
+        for (j, second) in candidate.actions.iter().enumerate() {
+            if j == i || !is_related(second) {
+                continue;
+            }
+            // Remove the later one first, so that the other index stays valid.
+            let mut actions = candidate.actions.clone();
+            actions.remove(i.max(j));
+            actions.remove(i.min(j));
             candidates.push(candidate.with_actions(actions));
         }
     }
@@ -67,6 +64,7 @@ pub(super) fn without_pairs(candidate: &Candidate) -> Vec<Candidate> {
 /// input like the one that it followed. If a crash has to hit a short window, the other actions
 /// often remain only because they fix its timing.
 pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candidate> {
+    // Find the last crash, and the input that its process handled last.
     let trace = run.trace();
     let Some(crash) = trace.ids_of(RecordKind::Crash).next_back() else {
         return Vec::new();
@@ -81,6 +79,8 @@ pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candida
     else {
         return Vec::new();
     };
+
+    // Ids differ between runs, so an input is recognised by what it is and where it happens.
     let signature = |run: &Run, id: RecordId| {
         let record = run.trace().record(id);
         let message_kind =
@@ -89,29 +89,26 @@ pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candida
     };
     let wanted = signature(run, input);
     let offset_us = crash_us - trace.record(input).at_us;
+
     let is_request =
         |entry: &&CandidateAction| matches!(entry.action, Action::Request(_) | Action::Workload(_));
     let requests: Vec<&CandidateAction> = candidate.actions.iter().filter(is_request).collect();
     let mut candidates = Vec::new();
-    for omitted in [None]
-        .into_iter()
-        .chain((0..requests.len()).take(CRASH_POINTS_MAX).map(Some))
-    {
+    let omissions = (0..requests.len()).take(CRASH_POINTS_MAX).map(Some);
+    for omitted in [None].into_iter().chain(omissions) {
         let kept = requests
             .iter()
             .enumerate()
             .filter(|(i, _)| Some(*i) != omitted)
             .map(|(_, entry)| (*entry).clone());
         let faultless = candidate.with_actions(kept.collect());
-        let run = faultless.run_until_violation(false, &Limits::default()).run;
-        for id in run
-            .trace()
-            .ids()
-            .filter(|&id| signature(&run, id) == wanted)
-            .take(CRASH_POINTS_MAX)
-        {
+        let faultless_run = faultless.run_until_violation(false, &Limits::default()).run;
+
+        let ids = faultless_run.trace().ids();
+        let similar_inputs = ids.filter(|&id| signature(&faultless_run, id) == wanted);
+        for id in similar_inputs.take(CRASH_POINTS_MAX) {
             let mut crashing = faultless.clone();
-            let at_us = run.trace().record(id).at_us + offset_us;
+            let at_us = faultless_run.trace().record(id).at_us + offset_us;
             crashing.actions.push(CandidateAction {
                 trigger: Trigger::At(at_us),
                 action: Action::Crash(node),
@@ -121,6 +118,7 @@ pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candida
             candidates.push(crashing);
         }
     }
+
     candidates.retain(|smaller| smaller.actions.len() < candidate.actions.len());
     candidates
 }
@@ -137,31 +135,28 @@ pub(super) fn slow_link_in_place_of_pairs(candidate: &Candidate) -> Vec<Candidat
     let mut candidates = Vec::new();
     for (i, first) in candidate.actions.iter().enumerate() {
         for (j, last) in candidate.actions.iter().enumerate().skip(i + 1) {
-            let is_pair = ends_fault(&first.action, &last.action);
-            let (true, Trigger::At(from_us), Trigger::At(to_us)) =
-                (is_pair, first.trigger, last.trigger)
-            else {
+            if !ends_fault(&first.action, &last.action) {
+                continue;
+            }
+            let (Trigger::At(from_us), Trigger::At(to_us)) = (first.trigger, last.trigger) else {
                 continue;
             };
+
             let delay = Some(Delay::Constant(to_us - from_us + GRIDS_US[0]));
             let change = LinkChange {
                 delay,
                 ..LinkChange::default()
             };
-            for (from, to) in (0..count)
-                .flat_map(|a| (0..count).map(move |b| (a, b)))
-                .filter(|(a, b)| a != b)
-            {
+            let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
+            for (from, to) in pairs.filter(|(from, to)| from != to) {
                 let mut actions = candidate.actions.clone();
                 actions.remove(j);
                 actions.remove(i);
-                actions.insert(
-                    0,
-                    CandidateAction {
-                        trigger: Trigger::At(0),
-                        action: Action::Link { from, to, change },
-                    },
-                );
+                let slow_link = CandidateAction {
+                    trigger: Trigger::At(0),
+                    action: Action::Link { from, to, change },
+                };
+                actions.insert(0, slow_link);
                 candidates.push(candidate.with_actions(actions));
             }
         }
@@ -182,6 +177,8 @@ pub(super) fn fewer_processes(candidate: &Candidate) -> Vec<Candidate> {
         let Value::Int(current) = candidate.base.setup.fields.value(spec.setup, param.name) else {
             continue;
         };
+
+        // Try the minimum, and the four values below the current one.
         let mut lower: Vec<u64> = (min..current)
             .filter(|n| current - n <= 4 || *n == min)
             .collect();
@@ -195,23 +192,27 @@ pub(super) fn fewer_processes(candidate: &Candidate) -> Vec<Candidate> {
                 continue;
             }
             let new_processes = base.processes();
-            if new_processes.len() < old_processes.len() {
-                let mut variants: Vec<Candidate> =
-                    renumbered_action_lists(candidate, &old_processes, &new_processes)
-                        .map(|actions| Candidate {
-                            base: base.clone(),
-                            actions,
-                        })
-                        .collect();
-                let first = variants[0].clone();
-                let seeds = if first.actions.len() > EXPENSIVE_PASS_SIZE_MAX {
-                    SEEDS.len() as u64
-                } else {
-                    SEEDS_AFTER_PROCESS_REMOVAL
-                };
-                variants.extend((0..seeds).map(|seed| first.varied(|base| base.seed = seed)));
-                candidates.extend(variants);
+            if new_processes.len() >= old_processes.len() {
+                continue;
             }
+
+            let first_index = candidates.len();
+            for actions in renumbered_action_lists(candidate, &old_processes, &new_processes) {
+                candidates.push(Candidate {
+                    base: base.clone(),
+                    actions,
+                });
+            }
+
+            // Removing a process changes the random draws, so try the first variant with other
+            // seeds.
+            let first = candidates[first_index].clone();
+            let seeds = if first.actions.len() > EXPENSIVE_PASS_SIZE_MAX {
+                SEEDS.len() as u64
+            } else {
+                SEEDS_AFTER_PROCESS_REMOVAL
+            };
+            candidates.extend((0..seeds).map(|seed| first.varied(|base| base.seed = seed)));
         }
     }
     candidates
@@ -310,6 +311,7 @@ pub(super) fn rounder_times(candidate: &Candidate, times_us: &[u64]) -> Vec<Cand
         sort_by_time(&mut actions);
         candidates.push(candidate.with_actions(actions));
     };
+
     let mut before_us = 0;
     for (i, entry) in candidate.actions.iter().enumerate() {
         let at_us = match entry.trigger {
@@ -326,12 +328,15 @@ pub(super) fn rounder_times(candidate: &Candidate, times_us: &[u64]) -> Vec<Cand
                 add_variant(&|actions| actions[i].trigger = Trigger::At(us));
             }
         }
-        // Move this action and all later ones earlier, by all or half of the gap before it.
+
+        // Move this action and all later ones earlier, by all or half of the gap before it. The
+        // half is rounded down to a multiple of 100 ms.
         let gap_us = at_us.saturating_sub(before_us);
-        for by_us in [gap_us, gap_us / 200_000 * 100_000]
-            .into_iter()
-            .filter(|us| *us >= 50_000)
-        {
+        let half_gap_us = gap_us / 200_000 * 100_000;
+        for by_us in [gap_us, half_gap_us] {
+            if by_us < SHIFT_US_MIN {
+                continue;
+            }
             add_variant(&|actions| {
                 for entry in &mut actions[i..] {
                     if let Trigger::At(us) = &mut entry.trigger {
@@ -353,15 +358,12 @@ pub(super) fn simpler_values(candidate: &Candidate) -> Vec<Candidate> {
         next.actions[i].action = action;
         candidates.push(next);
     };
+
     for (i, entry) in candidate.actions.iter().enumerate() {
         match &entry.action {
             Action::Request(request) => {
-                for param in request
-                    .operation
-                    .args
-                    .iter()
-                    .filter(|p| p.default.is_some())
-                {
+                let params = request.operation.args;
+                for param in params.iter().filter(|param| param.default.is_some()) {
                     let mut simpler = request.clone();
                     if simpler.args.unset(param.name) {
                         add_variant(i, Action::Request(simpler));
@@ -373,39 +375,29 @@ pub(super) fn simpler_values(candidate: &Candidate) -> Vec<Candidate> {
                 surgery: MessageChange::DeliverIn(us),
             } => {
                 for grid_us in coarser_grids(*us) {
-                    for us in [
-                        (us / grid_us).max(1) * grid_us,
-                        us.div_ceil(grid_us) * grid_us,
-                    ] {
-                        add_variant(
-                            i,
-                            Action::Message {
-                                which: *which,
-                                surgery: MessageChange::DeliverIn(us),
-                            },
-                        );
+                    // Round down, but not to zero, and round up.
+                    let lower_us = (us / grid_us).max(1) * grid_us;
+                    let upper_us = us.div_ceil(grid_us) * grid_us;
+                    for rounded_us in [lower_us, upper_us] {
+                        let which = *which;
+                        let surgery = MessageChange::DeliverIn(rounded_us);
+                        add_variant(i, Action::Message { which, surgery });
                     }
                 }
             }
-            Action::Link { from, to, change } => {
+            &Action::Link { from, to, change } => {
                 if let Some(Delay::Constant(us)) = change.delay {
                     for grid_us in coarser_grids(us) {
                         let delay = Some(Delay::Constant(us.div_ceil(grid_us) * grid_us));
-                        let change = LinkChange { delay, ..*change };
-                        add_variant(
-                            i,
-                            Action::Link {
-                                from: *from,
-                                to: *to,
-                                change,
-                            },
-                        );
+                        let change = LinkChange { delay, ..change };
+                        add_variant(i, Action::Link { from, to, change });
                     }
                 }
             }
             _ => {}
         }
     }
+
     candidates.extend(with_short_texts(candidate));
     candidates
 }

@@ -158,8 +158,9 @@ fn clutter_score(result: &CandidateResult) -> u64 {
 
 /// Whether `b` is sent while `a` is in transit, and either comes the other way or overtakes it.
 fn arrows_cross(a: &Message, b: &Message) -> bool {
-    let paths_cross = (a.from, a.to) == (b.to, b.from) || a.to == b.to && b.due_us < a.due_us;
-    a.send < b.send && b.sent_us < a.due_us && paths_cross
+    let is_opposite = (a.from, a.to) == (b.to, b.from);
+    let overtakes = a.to == b.to && b.due_us < a.due_us;
+    a.send < b.send && b.sent_us < a.due_us && (is_opposite || overtakes)
 }
 
 /// Whether `a` passes close to an end of `b` on a lane between its own two.
