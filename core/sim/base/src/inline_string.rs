@@ -48,10 +48,8 @@ impl InlineString {
 
     /// Appends a character if at least `reserved_bytes` bytes remain after it.
     fn try_push(&mut self, character: char, reserved_bytes: usize) -> bool {
-        let (from, to) = (
-            usize::from(self.len),
-            usize::from(self.len) + character.len_utf8(),
-        );
+        let from = usize::from(self.len);
+        let to = from + character.len_utf8();
         if to + reserved_bytes > BYTES_MAX {
             return false;
         }

@@ -166,7 +166,8 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
 
     /// Like [`slice::partition_point`]. The predicate is assumed to hold for discarded items.
     pub fn partition_point(&self, predicate: impl Fn(&T) -> bool) -> usize {
-        let (mut low, mut high) = (self.first_position(), self.len());
+        let mut low = self.first_position();
+        let mut high = self.len();
         while low < high {
             let middle = low + (high - low) / 2;
             if predicate(self.at(middle)) {

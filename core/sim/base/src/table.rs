@@ -39,30 +39,27 @@ pub fn csv(rows: impl Iterator<Item = impl AsRef<[String]>>) -> String {
 /// A line of CSV (RFC 4180, with a plain line end). An apostrophe keeps a spreadsheet from running
 /// a cell as a formula.
 pub fn csv_line(cells: &[String]) -> String {
-    let escape_cell = |(column, text): (usize, &String)| {
-        let text = if column == 0 {
-            text.clone()
-        } else {
-            escape_inner_formulas(text)
-        };
-        let text = if text.starts_with(FORMULA_PREFIXES) || text.starts_with(['\t', '\r']) {
-            format!("'{text}")
-        } else {
-            text
-        };
-        if text.contains([',', '"']) || text.contains(OTHER_SEPARATORS) {
-            format!("\"{}\"", text.replace('"', "\"\""))
-        } else {
-            text
-        }
-    };
-    cells
+    let escaped: Vec<String> = cells
         .iter()
         .enumerate()
-        .map(escape_cell)
-        .collect::<Vec<_>>()
-        .join(",")
-        + "\n"
+        .map(|(column, text)| escape_csv_cell(column, text))
+        .collect();
+    escaped.join(",") + "\n"
+}
+
+fn escape_csv_cell(column: usize, cell: &str) -> String {
+    let mut text = if column == 0 {
+        cell.to_string()
+    } else {
+        escape_inner_formulas(cell)
+    };
+    if text.starts_with(FORMULA_PREFIXES) || text.starts_with(['\t', '\r']) {
+        text = format!("'{text}");
+    }
+    if text.contains([',', '"']) || text.contains(OTHER_SEPARATORS) {
+        text = format!("\"{}\"", text.replace('"', "\"\""));
+    }
+    text
 }
 
 /// A spreadsheet that splits at semicolons or tabs honours only the first cell's quotes, because

@@ -158,8 +158,9 @@ impl Scenario {
     /// The script that this was compiled from, unless its settings, labels or actions have changed
     /// since.
     pub fn script(&self) -> Option<&str> {
-        self.last_script()
-            .filter(|_| self.annotation(SCRIPT_CHECKSUM) == Some(&self.checksum()))
+        let script = self.last_script()?;
+        let is_current = self.annotation(SCRIPT_CHECKSUM) == Some(&self.checksum());
+        is_current.then_some(script)
     }
 
     /// The script that this was compiled from, even if it is out of date.

@@ -214,9 +214,10 @@ impl Scenario {
     /// Files do not record their origin, so this looks for what editing leaves intact.
     fn stems_from(&self, original: &Scenario) -> bool {
         let has_same_settings = self.setup == original.setup && self.network == original.network;
-        self.acts == original.acts
-            || original.acts.iter().any(|act| self.acts.contains(act))
-            || has_same_settings && (original.acts.is_empty() || self.until_us == original.until_us)
+        let shares_actions =
+            self.acts == original.acts || original.acts.iter().any(|act| self.acts.contains(act));
+        let may_have_same_end = original.acts.is_empty() || self.until_us == original.until_us;
+        shares_actions || (has_same_settings && may_have_same_end)
     }
 
     /// `seed` replaces those of the built-in scenarios.

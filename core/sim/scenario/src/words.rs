@@ -124,7 +124,10 @@ impl<'a> Fragment<'a> {
                 .filter(|len| *len > 0)?;
             (len, self.text[..len].into())
         };
-        let colon = Some(self.skip(len)).filter(|rest| rest.text.starts_with(':'))?;
+        let colon = self.skip(len);
+        if !colon.text.starts_with(':') {
+            return None;
+        }
         let label = self.with_text(&self.text[..len]).to_word();
         Some((label.with_text(text), colon.skip(1)))
     }
@@ -163,6 +166,7 @@ impl<'a> Fragment<'a> {
 
     /// The length of the quoted or bracketed value at the start, and the value as JSON.
     fn delimited_value(self, dialect: Dialect) -> Result<(usize, String)> {
+        // A text in curly quotes has no escapes, and ends at the next closing quote.
         if let Some(inner) = self.text.strip_prefix(|c| c != '"' && is_opening_quote(c)) {
             let closing: &[char] = if self.text.starts_with('‘') {
                 &['’']
@@ -174,6 +178,7 @@ impl<'a> Fragment<'a> {
             };
             return Ok((self.text.len() - rest.len(), quote(content)));
         }
+
         let Some(len) = delimited_len(self.text) else {
             let sign = if self.text.starts_with('"') {
                 "quote"
@@ -186,13 +191,15 @@ impl<'a> Fragment<'a> {
         if dialect == Dialect::Console && after.starts_with(|c: char| !c.is_whitespace()) {
             return self.skip(len).error("expected a space");
         }
+
+        // A word processor may have curled the quotes inside a JSON value.
         let straightened = exact.replace(CURLY_QUOTES, "\"");
         match JsonValue::parse(exact) {
             Ok(_) => Ok((len, exact.into())),
             Err(_) if dialect != Dialect::Console && JsonValue::parse(&straightened).is_ok() => {
                 Ok((len, straightened))
             }
-            // The parser's own position is relative to the value.
+            // Cut off the JSON parser's position, which is relative to the value and not the line.
             Err(error) => self.error(error.what.split(" at line ").next().unwrap_or_default()),
         }
     }
@@ -230,9 +237,9 @@ pub fn leading_key(text: &str) -> Option<&str> {
     let len = text.find(|c: char| !c.is_ascii_alphanumeric() && !"_-.".contains(c))?;
     let is_key =
         text.starts_with(|c: char| c.is_ascii_alphabetic()) && text[len..].starts_with('=');
-    is_key
-        .then(|| &text[..len])
-        .filter(|key| !key.contains('.') || key.starts_with("network."))
+    let key = &text[..len];
+    let has_stray_dot = key.contains('.') && !key.starts_with("network.");
+    (is_key && !has_stray_dot).then_some(key)
 }
 
 fn bare_len(text: &str, key: Option<&str>, dialect: Dialect) -> usize {
@@ -255,25 +262,27 @@ impl Word {
 
     /// The value without its quotes.
     pub fn value(&self) -> String {
-        let unquoted = self.is_quoted().then(|| {
-            JsonValue::parse(&self.text)
-                .and_then(|doc| doc.string())
-                .ok()
-        });
-        unquoted.flatten().unwrap_or_else(|| self.text.clone())
+        if self.is_quoted()
+            && let Ok(unquoted) = JsonValue::parse(&self.text).and_then(|doc| doc.string())
+        {
+            return unquoted;
+        }
+        self.text.clone()
     }
 
     /// Like [`Word::value`], where `a=b` is just a text.
     pub fn whole_value(&self) -> String {
-        self.key
-            .as_ref()
-            .map_or_else(|| self.value(), |key| format!("{key}={}", self.value()))
+        match &self.key {
+            Some(key) => format!("{key}={}", self.value()),
+            None => self.value(),
+        }
     }
 
     pub fn to_source(&self) -> String {
-        self.key
-            .as_ref()
-            .map_or_else(|| self.text.clone(), |key| format!("{key}={}", self.text))
+        match &self.key {
+            Some(key) => format!("{key}={}", self.text),
+            None => self.text.clone(),
+        }
     }
 
     pub fn is(&self, keyword: &str) -> bool {
@@ -349,7 +358,10 @@ impl Word {
     /// Reads a user's name for a process or an event.
     pub fn name(&self) -> Result<String> {
         let name = self.value();
-        crate::check_name(&name).map_or_else(|problem| self.error(problem), |()| Ok(name))
+        match crate::check_name(&name) {
+            Ok(()) => Ok(name),
+            Err(problem) => self.error(problem),
+        }
     }
 }
 

@@ -79,28 +79,37 @@ impl Param {
         // A program's parameters are all flags or JSON, and its `size` need not be the size of a
         // cache.
         let may_be_from_program = matches!(self.takes, ParamType::Json | ParamType::Bool);
-        let is_specific = self.name.contains('_') && !self.name.ends_with("_ms")
-            || matches!(self.name, "noop" | "prevote");
-        match look_up(PARAM_LABELS, self.name).filter(|_| is_specific || !may_be_from_program) {
-            Some(label) => label.into(),
-            None if may_be_from_program => capitalised(&identifier_to_words(self.name)),
-            None => capitalised(&identifier_to_words(self.name.trim_end_matches("_ms"))),
+        let is_compound = self.name.contains('_') && !self.name.ends_with("_ms");
+        let is_specific = is_compound || matches!(self.name, "noop" | "prevote");
+        if (is_specific || !may_be_from_program)
+            && let Some(label) = look_up(PARAM_LABELS, self.name)
+        {
+            return label.into();
         }
+
+        let name = if may_be_from_program {
+            self.name
+        } else {
+            self.name.trim_end_matches("_ms")
+        };
+        capitalised(&identifier_to_words(name))
     }
 }
 
 impl LabSpec {
     /// A rule's name, or a key of a record's `data`, as lowercase words.
     pub fn plain_name(&self, id: &str) -> String {
-        look_up(PLAIN_NAMES, id)
-            .filter(|_| self.program.is_none())
-            .map_or_else(|| identifier_to_words(id), String::from)
+        match look_up(PLAIN_NAMES, id) {
+            Some(name) if self.program.is_none() => name.into(),
+            _ => identifier_to_words(id),
+        }
     }
 }
 
 /// An argument's name within a sentence, for `humanize`, which also handles units.
 pub(crate) fn argument_key(param: &Param) -> &'static str {
-    look_up(PLAIN_NAMES, param.name)
-        .filter(|_| param.name.contains('_'))
-        .unwrap_or(param.name)
+    match look_up(PLAIN_NAMES, param.name) {
+        Some(name) if param.name.contains('_') => name,
+        _ => param.name,
+    }
 }

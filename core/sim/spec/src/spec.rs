@@ -405,56 +405,53 @@ impl LabSpec {
             .text("title", self.title)
             .text("says", self.says);
         o.list("setup", self.setup.iter().map(Param::json));
-        o.list(
-            "operations",
-            self.operations.iter().map(|op| {
-                let mut o = JsonObject::new();
-                o.text("op", op.name)
-                    .text("says", op.says)
-                    .list("at", op.at.iter().map(|r| quote(r)));
-                o.list("args", op.args.iter().map(Param::json)).end()
-            }),
-        );
-        o.list(
-            "rules",
-            self.rules.iter().map(|r| {
-                let mut o = JsonObject::new();
-                o.text("rule", r.name)
-                    .text("kind", r.sort.name())
-                    .text("says", r.says)
-                    .text("source", r.source)
-                    .end()
-            }),
-        );
-        o.list(
-            "switches",
-            self.switches.iter().map(|s| {
-                let mut o = JsonObject::new();
-                o.text("switch", s.name)
-                    .text("rule", s.rule)
-                    .text("kind", s.sort.name())
-                    .text("says", s.says);
-                o.raw(
-                    "scenario",
-                    &self
-                        .scenario(s.scenario)
-                        .map_or("null".into(), BuiltinScenario::compact_json),
-                )
+
+        let operations = self.operations.iter().map(|operation| {
+            JsonObject::new()
+                .text("op", operation.name)
+                .text("says", operation.says)
+                .list("at", operation.at.iter().map(|role| quote(role)))
+                .list("args", operation.args.iter().map(Param::json))
                 .end()
-            }),
-        );
+        });
+        o.list("operations", operations);
+
+        let rules = self.rules.iter().map(|rule| {
+            JsonObject::new()
+                .text("rule", rule.name)
+                .text("kind", rule.sort.name())
+                .text("says", rule.says)
+                .text("source", rule.source)
+                .end()
+        });
+        o.list("rules", rules);
+
+        let switches = self.switches.iter().map(|switch| {
+            let scenario = self
+                .scenario(switch.scenario)
+                .map_or("null".into(), BuiltinScenario::compact_json);
+            JsonObject::new()
+                .text("switch", switch.name)
+                .text("rule", switch.rule)
+                .text("kind", switch.sort.name())
+                .text("says", switch.says)
+                .raw("scenario", &scenario)
+                .end()
+        });
+        o.list("switches", switches);
+
         o.list("http", self.http.iter().map(HttpRoute::json));
-        o.list("timers", self.timers.iter().map(|t| quote(t.name)));
-        o.list(
-            "scenarios",
-            self.scenarios.iter().map(|b| {
-                let mut o = JsonObject::new();
-                o.text("id", b.id)
-                    .text("watch", b.watch)
-                    .raw("stop_ms", &millis_text(b.stop_us));
-                o.raw("scenario", &b.compact_json()).end()
-            }),
-        );
+        o.list("timers", self.timers.iter().map(|timer| quote(timer.name)));
+
+        let scenarios = self.scenarios.iter().map(|builtin| {
+            JsonObject::new()
+                .text("id", builtin.id)
+                .text("watch", builtin.watch)
+                .raw("stop_ms", &millis_text(builtin.stop_us))
+                .raw("scenario", &builtin.compact_json())
+                .end()
+        });
+        o.list("scenarios", scenarios);
         o.end()
     }
 }

@@ -172,10 +172,11 @@ pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
             ended_outside: false,
         })
         .collect();
+
     for (id, record) in trace.iter() {
         // The link layer retransmits lost frames, so their messages are still in transit.
-        let ends_here = record.kind == RecordKind::Receive
-            || record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
+        let is_final_loss = record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
+        let ends_here = record.kind == RecordKind::Receive || is_final_loss;
         if !ends_here || record.message_id().is_none() {
             continue;
         }
@@ -190,6 +191,7 @@ pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
             cut.backwards.push((record.message, id));
         }
     }
+
     cut.in_flight = ends
         .iter()
         .enumerate()

@@ -69,10 +69,9 @@ impl Explanation {
 
     /// Adds an arrow if there is room for it.
     pub fn with_arrow(mut self, arrow: MessageId) -> Explanation {
-        if let (Err(index), true) = (
-            self.arrows.binary_search(&arrow),
-            self.arrows.len() < ARROWS_MAX,
-        ) {
+        if self.arrows.len() < ARROWS_MAX
+            && let Err(index) = self.arrows.binary_search(&arrow)
+        {
             self.arrows.insert(index, arrow);
         }
         self

@@ -32,9 +32,11 @@ impl Event {
     }
 
     pub(super) fn sent(&self) -> impl Iterator<Item = &Value> {
-        items(&self.line["messages"])
-            .iter()
-            .filter(|_| self.kind == "send")
+        if self.kind == "send" {
+            items(&self.line["messages"]).iter()
+        } else {
+            [].iter()
+        }
     }
 
     /// The earlier events of its process, latest first.

@@ -28,7 +28,10 @@ fn transcript(run: &Run) -> String {
                 let mut rest = line.clone();
                 rest.messages
                     .retain(|m| !json_string(&m["label"]).starts_with("heartbeat"));
-                return rest.default_text().filter(|_| !rest.messages.is_empty());
+                if rest.messages.is_empty() {
+                    return None;
+                }
+                return rest.default_text();
             }
             "receive" if label.starts_with("heartbeat") => return None,
             "drop" if label.starts_with("heartbeat") => return None,

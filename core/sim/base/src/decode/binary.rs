@@ -164,8 +164,10 @@ pub(super) fn check_control_bytes(head: &[u8]) -> Result<(), String> {
     // A log may print a few raw bytes, and terminals use those from bell to carriage return, and
     // escape.
     let is_unusual = |byte: &&u8| matches!(byte, 1..=6 | 14..=26 | 28..=31);
+    // Allow one unusual byte in eight, and eight more so that a short file is not refused.
     let is_dense = 8 * head.iter().filter(is_unusual).count() > head.len() + 64;
-    if is_dense || is_invalid && head.iter().any(|byte| *byte < 7) {
+    let has_binary_bytes = is_invalid && head.iter().any(|byte| *byte < 7);
+    if is_dense || has_binary_bytes {
         return Err(
             "this is a binary file: only text files can be read, so export it as text or JSON"
                 .into(),

@@ -34,10 +34,14 @@ fn split_steps(text: &str) -> impl Iterator<Item = &str> {
     let mut quoted = false;
     let mut escaped = false;
     let is_separator = move |c: char| {
-        quoted ^= c == '"' && !escaped;
+        if c == '"' && !escaped {
+            quoted = !quoted;
+        }
         escaped = !escaped && c == '\\';
-        if !quoted {
-            depth += i32::from("[{".contains(c)) - i32::from("]}".contains(c));
+        match c {
+            '[' | '{' if !quoted => depth += 1,
+            ']' | '}' if !quoted => depth -= 1,
+            _ => {}
         }
         !quoted && depth == 0 && ",;\n".contains(c)
     };
@@ -54,6 +58,7 @@ fn expand_abbreviation(line: &str, number: usize, cx: &ParseContext<'_>) -> Opti
     };
     let label = process.text.trim_end_matches(':');
     let id = cx.names.iter().find(|id| id.eq_ignore_ascii_case(label))?;
+
     let typed = name.text.to_lowercase();
     let abbreviated = cx
         .operations_of(cx.find_node(id)?)
@@ -64,6 +69,7 @@ fn expand_abbreviation(line: &str, number: usize, cx: &ParseContext<'_>) -> Opti
         .operation(&typed)
         .or(abbreviated)
         .or_else(conjugated)?;
+
     *process = process.with_text(id);
     name.key = None;
     expand_request(&mut words, operation, number);

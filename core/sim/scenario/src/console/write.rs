@@ -61,19 +61,21 @@ fn format_command(action: &Action, names: &[String]) -> Option<String> {
             format_text(request.operation.name),
             format_args(request.operation, &request.args, names)?
         ),
-        Action::Workload(load) => format!(
-            "workload {} count={} every={}{} nodes={}{}",
-            format_text(load.operation.name),
-            load.count,
-            millis_text(load.every_us),
-            if load.args.has_poisson_arrivals() {
+        Action::Workload(load) => {
+            let arrivals = if load.args.has_poisson_arrivals() {
                 " arrivals=poisson"
             } else {
                 ""
-            },
-            join(load.nodes.iter().map(name), ","),
-            format_args(load.operation, &load.args, names)?
-        ),
+            };
+            format!(
+                "workload {} count={} every={}{arrivals} nodes={}{}",
+                format_text(load.operation.name),
+                load.count,
+                millis_text(load.every_us),
+                join(load.nodes.iter().map(name), ","),
+                format_args(load.operation, &load.args, names)?
+            )
+        }
     })
 }
 

@@ -162,6 +162,7 @@ pub fn caches_as_table(
     let mut add_row = |header: &str, cells: [&str; 4]| {
         rows.push((header.into(), cells.map(String::from).into()));
     };
+
     for cache in caches {
         let ways = cache
             .sets
@@ -188,6 +189,7 @@ pub fn caches_as_table(
             add_row(&cache.name, ["", "", "", waits]);
         }
     }
+
     if let Some(active) = &bus.now {
         let description = format!("{} by {}, {}", active.what, active.by, active.phase);
         add_row("bus", [&active.line, "", "", &description]);
@@ -207,6 +209,7 @@ pub fn caches_as_table(
         );
         add_row("bus log", [&finished.line, "", "", &description]);
     }
+
     for line in memory {
         let newer = line
             .newer
