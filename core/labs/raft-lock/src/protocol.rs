@@ -364,7 +364,8 @@ impl Protocol for RaftLock {
         disk.metrics = write.metrics;
         match write.change {
             DiskChange::Client { session, serial } => {
-                (disk.session, disk.serial) = (session, serial)
+                disk.session = session;
+                disk.serial = serial;
             }
             DiskChange::Server {
                 term,

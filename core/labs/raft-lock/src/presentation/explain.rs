@@ -427,6 +427,7 @@ fn explain_lock_effect(
     let competing_request = competitor.and_then(|competitor| {
         last_acquire_request(past, competitor.client, Some(&competitor.resource))
     });
+
     match (effect.kind, applied.cycles.first()) {
         (LockEffectKind::Expired, _) => {
             let sentence = format!(
@@ -442,6 +443,7 @@ fn explain_lock_effect(
                 ],
             )
         }
+        // The entry broke a deadlock.
         (LockEffectKind::Aborted | LockEffectKind::Granted, Some(cycle)) => {
             let arrows: Vec<_> = cycle
                 .iter()
@@ -457,13 +459,14 @@ fn explain_lock_effect(
             } else {
                 ""
             };
-            let victim = ctx.name(victim);
+            let victim_name = ctx.name(victim);
             let all = join_names(ctx, cycle, "and");
             past.explanation(
-                format!("{victim} is aborted because {all} wait for each other{youngest}."),
+                format!("{victim_name} is aborted because {all} wait for each other{youngest}."),
                 &arrows,
             )
         }
+        // The policy aborted the client without finding a cycle.
         (LockEffectKind::Aborted, None) => {
             let reason = match ctx.setup.locks.policy {
                 DeadlockPolicy::WaitDie => "it would have to wait for an older transaction",
@@ -478,19 +481,27 @@ fn explain_lock_effect(
             )
         }
         _ => {
-            let Some(competitor) = competitor.filter(|_| effect.kind == LockEffectKind::Queued)
-            else {
-                let sentence = format!(
-                    "{client_name} waits because its request conflicts with another client's."
-                );
-                return past.explanation(sentence, &[last_acquire_request(past, me, None)]);
+            let competitor = match competitor {
+                Some(competitor) if effect.kind == LockEffectKind::Queued => competitor,
+                _ => {
+                    let sentence = format!(
+                        "{client_name} waits because its request conflicts with another client's."
+                    );
+                    return past.explanation(sentence, &[last_acquire_request(past, me, None)]);
+                }
             };
             let relation = if competitor.kind == LockEffectKind::Granted {
                 "holds it"
             } else {
                 "is ahead in the queue and wants it"
             };
-            let is_competing_grant = |body: &Message| matches!(body, Message::Answer { answer: ClientReply::Outcome(Outcome::Granted(token)), .. } if *token == competitor.token);
+            let is_competing_grant = |body: &Message| {
+                let Message::Answer { answer, .. } = body else {
+                    return false;
+                };
+                matches!(answer, ClientReply::Outcome(Outcome::Granted(token))
+                    if *token == competitor.token)
+            };
             let sentence = format!(
                 "{client_name} waits for {lock_name} because {} {relation} in {} mode.",
                 ctx.name(competitor.client),

@@ -37,19 +37,58 @@ struct Campaign {
 /// An `AppendEntries` with entries, which a leader repeats until it is answered.
 #[derive(Clone, Copy)]
 struct Append {
-    /// The term, the previous index and the number of entries.
-    content: (Term, Index, usize),
+    content: AppendContent,
     has_arrived: bool,
 }
 
-fn append_content(message: &Message) -> Option<(Term, Index, usize)> {
+/// Two appends with the same content carry the same entries.
+#[derive(Clone, Copy, PartialEq)]
+struct AppendContent {
+    term: Term,
+    prev_index: Index,
+    entry_count: usize,
+}
+
+/// A lock that a client holds or waits for.
+#[derive(Clone, PartialEq)]
+struct Claim {
+    lock: Rc<str>,
+    is_shared: bool,
+}
+
+impl Claim {
+    fn new(lock: &Rc<str>, mode: Mode) -> Claim {
+        Claim {
+            lock: Rc::clone(lock),
+            is_shared: mode == Mode::Shared,
+        }
+    }
+
+    /// Whether holding this lock satisfies `wanted`. An exclusive lock satisfies both modes.
+    fn covers(&self, wanted: &Claim) -> bool {
+        self.lock == wanted.lock && (wanted.is_shared || !self.is_shared)
+    }
+}
+
+/// The entries that were committed at the same time. They share a callout.
+#[derive(Clone, Default)]
+struct CommitBatch {
+    at_us: u64,
+    first_index: Index,
+}
+
+fn append_content(message: &Message) -> Option<AppendContent> {
     match message {
         Message::AppendEntries {
             term,
             prev_index,
             entries,
             ..
-        } if !entries.is_empty() => Some((*term, *prev_index, entries.len())),
+        } if !entries.is_empty() => Some(AppendContent {
+            term: *term,
+            prev_index: *prev_index,
+            entry_count: entries.len(),
+        }),
         _ => None,
     }
 }
@@ -63,16 +102,15 @@ pub(crate) struct Hints {
     used_locks: BTreeSet<Rc<str>>,
     /// The serial number and the track of each client's last request that reached a server.
     subjects: BTreeMap<NodeId, (u32, Rc<str>)>,
-    /// The time of the last commit, and the first index that it committed.
-    batch: (u64, Index),
+    last_batch: CommitBatch,
     /// The request, by session and serial number, that each client is known to be queued for.
     queued: BTreeMap<NodeId, (u32, u32)>,
     /// The last entries that were sent on each link, by sender and receiver.
     appends: BTreeMap<(NodeId, NodeId), Append>,
-    /// The locks that each client holds, and the one that it waits for. The flag is true for the
-    /// shared mode.
-    held: BTreeMap<NodeId, Vec<(Rc<str>, bool)>>,
-    awaited: BTreeMap<NodeId, (Rc<str>, bool)>,
+    /// The locks that each client believes it holds.
+    held: BTreeMap<NodeId, Vec<Claim>>,
+    /// The lock that each client waits for.
+    awaited: BTreeMap<NodeId, Claim>,
 }
 
 fn append_hint(message: &Message) -> MessageHint {
@@ -108,7 +146,7 @@ fn request_hint(request: &ClientRequest) -> MessageHint {
         ClientRequest::Register => plain.saying(&["open session", "open"]),
         ClientRequest::Acquire(lock, mode) => {
             let short = format!("acquire {}", short_name(lock));
-            if mode.name() == "shared" {
+            if *mode == Mode::Shared {
                 plain.saying(&[&format!("{short} (shared)"), &short])
             } else {
                 plain.saying(&[&short])
@@ -211,12 +249,12 @@ fn follows_timeout(cx: &Cx<'_>) -> bool {
     step_input(trace, cx.id).is_some_and(|input| trace.record(input).kind == RecordKind::Timeout)
 }
 
-/// The lock of an `acquire` request, and whether the mode is shared.
-fn requested_lock(cx: &Cx<'_>) -> Option<(Rc<str>, bool)> {
+/// The lock that the record asks for, if it is an `acquire` request.
+fn requested_lock(cx: &Cx<'_>) -> Option<Claim> {
     let request = cx.request()?;
     let args = Values::new(request.operation.args, &request.args);
     match setup::parse_request(cx.ctx, request.node, request.operation.name, args) {
-        Ok(Request::Client(Job::Acquire(lock, mode), _)) => Some((lock, mode == Mode::Shared)),
+        Ok(Request::Client(Job::Acquire(lock, mode), _)) => Some(Claim::new(&lock, mode)),
         _ => None,
     }
 }
@@ -238,31 +276,53 @@ fn server_band(band: Band) -> BandHint {
     BandHint::new(hue, &[&format!("{word}, term {term}"), word])
 }
 
+/// The callout for a committed entry. `first_index` is the first one committed at the same time.
+fn commit_callout(ctx: &Ctx, applied: &AppliedEntry, first_index: Index) -> String {
+    let command = &*applied.entry.command;
+    match command {
+        Command::Expire { .. } => return labels::command_text(ctx, command),
+        Command::Configure(config) => return capitalised(&config.describe(ctx)),
+        _ => {}
+    }
+
+    if !applied.cycles.is_empty() {
+        "Deadlock".into()
+    } else if first_index < applied.index {
+        format!("Entries {first_index}–{} committed", applied.index)
+    } else {
+        format!("Entry {} committed", applied.index)
+    }
+}
+
 impl Hints {
     /// A client waits from its request until the final answer. Returns whether the record changes
     /// what it waits for.
     fn track_wait(&mut self, cx: &Cx<'_>) -> bool {
         let before = self.awaited.remove(&cx.record.node);
-        let has_ended = matches!(cx.record.kind, RecordKind::Reply | RecordKind::Crash)
-            || matches!(cx.note(), Some(Note::Believes(locks))
-                if matches!(locks.change, LockChange::Granted { .. } | LockChange::Released));
+        let is_settled = matches!(cx.note(), Some(Note::Believes(locks))
+            if matches!(locks.change, LockChange::Granted { .. } | LockChange::Released));
+        let has_ended =
+            is_settled || matches!(cx.record.kind, RecordKind::Reply | RecordKind::Crash);
+        let continued = if has_ended { None } else { before.clone() };
+
         let sent = cx.sent().find_map(|(_, message)| match message {
             Message::Ask {
                 ask: ClientRequest::Acquire(lock, mode),
                 ..
-            } => Some((Rc::clone(lock), *mode == Mode::Shared)),
+            } => Some(Claim::new(lock, *mode)),
             _ => None,
         });
-        // A client without a session cannot send its request yet.
-        let awaited = sent
-            .or(before.clone().filter(|_| !has_ended))
-            .or_else(|| requested_lock(cx));
+        // A client without a session cannot send its request yet, so the user's request counts too.
+        let awaited = sent.or(continued).or_else(|| requested_lock(cx));
+
         let has_changed = awaited != before;
-        self.awaited
-            .extend(awaited.map(|lock| (cx.record.node, lock)));
+        if let Some(claim) = awaited {
+            self.awaited.insert(cx.record.node, claim);
+        }
         has_changed
     }
 
+    /// Updates a client's band if its locks or its wait have changed.
     fn track_locks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let client = cx.record.node;
         let changes_wait = self.track_wait(cx);
@@ -272,27 +332,25 @@ impl Hints {
                 *held = locks
                     .held
                     .iter()
-                    .map(|(name, lock)| (Rc::clone(name), lock.mode == Mode::Shared))
+                    .map(|(name, lock)| Claim::new(name, lock.mode))
                     .collect()
             }
             _ if cx.record.kind == RecordKind::Crash => held.clear(),
             _ if cx.changes_band || changes_wait => {}
             _ => return,
         }
+
         // Re-entering a lock is no wait, but upgrading it is.
-        let awaited = self.awaited.get(&client).filter(|(lock, wants_shared)| {
-            !held
-                .iter()
-                .any(|(name, is_shared)| name == lock && (*wants_shared || !is_shared))
-        });
-        let awaited = awaited.map(|(name, is_shared)| (short_name(name), *is_shared));
-        let held: Vec<_> = held
-            .iter()
-            .map(|(name, is_shared)| (short_name(name), *is_shared))
-            .collect();
+        let awaited = self
+            .awaited
+            .get(&client)
+            .filter(|wanted| !held.iter().any(|claim| claim.covers(wanted)));
+        let label = |claim: &Claim| (short_name(&claim.lock), claim.is_shared);
+        let held_labels: Vec<_> = held.iter().map(label).collect();
+        let awaited_label = awaited.map(label);
         let band = lock_band(
-            &held,
-            awaited
+            &held_labels,
+            awaited_label
                 .as_ref()
                 .map(|(name, is_shared)| (name.as_str(), *is_shared)),
         );
@@ -305,8 +363,8 @@ impl Hints {
             .held
             .get(&client)?
             .iter()
-            .filter(|(name, _)| !self.locks.holds(client, name));
-        let names: Vec<String> = lost.map(|(name, _)| short_name(name)).collect();
+            .filter(|claim| !self.locks.holds(client, &claim.lock));
+        let names: Vec<String> = lost.map(|claim| short_name(&claim.lock)).collect();
         let locks = match names.len() {
             0 => return None,
             1 | 2 => names.join(" and "),
@@ -322,9 +380,11 @@ impl Hints {
     /// that committed it.
     fn track_commit(&mut self, cx: &Cx<'_>, applied: &AppliedEntry, hints: &mut Vec<Hint>) -> bool {
         let index_before = self.locks.index();
-        if !self.locks.apply(&cx.ctx.setup.locks, applied) {
+        let is_first_to_apply = self.locks.apply(&cx.ctx.setup.locks, applied);
+        if !is_first_to_apply {
             return false;
         }
+
         self.changed_locks.extend(
             applied
                 .effects
@@ -339,17 +399,21 @@ impl Hints {
         }
         self.changed_locks.dedup();
         self.used_locks.extend(self.changed_locks.iter().cloned());
+
+        // The entry may have taken a lock from a client that does not know it yet.
         clients.dedup();
-        hints.extend(
-            clients.into_iter().filter_map(|client| {
-                Some(Hint::Band(client, Some(self.false_belief_band(client)?)))
-            }),
-        );
+        for client in clients {
+            if let Some(band) = self.false_belief_band(client) {
+                hints.push(Hint::Band(client, Some(band)));
+            }
+        }
         true
     }
 
+    /// Counts a candidate's votes, for the callout at its election.
     fn track_campaign(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
+
         for (id, message) in cx.sent() {
             if let &Message::RequestVote { term, pre, .. } = message {
                 let fresh = Campaign {
@@ -365,6 +429,7 @@ impl Hints {
                 campaign.voters |= 1 << cx.history.trace.message(id).to;
             }
         }
+
         if let Some(&Message::Vote { term, granted, pre }) = cx.received() {
             let open = self
                 .campaigns
@@ -375,12 +440,20 @@ impl Hints {
                     campaign.votes |= 1 << cx.history.trace.message(cx.record.message).from;
                 }
                 Some(_) => {}
+                // The vote arrives after its campaign has ended.
                 None => hints.push(Hint::Fade(cx.record.message)),
             }
         }
-        if let Some(Note::Stands(status)) = cx.note()
-            && matches!(status.role, Role::Leader | Role::Follower)
-            && let Some(campaign) = self.campaigns.remove(&node)
+
+        // A campaign ends when its server becomes the leader or a follower.
+        let Some(Note::Stands(status)) = cx.note() else {
+            return;
+        };
+        if !matches!(status.role, Role::Leader | Role::Follower) {
+            return;
+        }
+        let ended = self.campaigns.remove(&node);
+        if let Some(campaign) = ended
             && status.role == Role::Leader
         {
             let votes = campaign.votes.count_ones();
@@ -410,31 +483,26 @@ impl Hints {
     /// Hides the repetitions of an append, unless they arrive.
     fn track_retries(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let link = |id: MessageId| {
-            (
-                cx.history.trace.message(id).from,
-                cx.history.trace.message(id).to,
-            )
+            let route = cx.history.trace.message(id);
+            (route.from, route.to)
         };
         for (id, message) in cx.sent() {
             let Some(content) = append_content(message) else {
                 continue;
             };
-            if self
-                .appends
-                .get(&link(id))
-                .is_some_and(|last| last.content == content && !last.has_arrived)
-            {
+            let last = self.appends.get(&link(id));
+            let is_retry = last.is_some_and(|last| last.content == content && !last.has_arrived);
+            if is_retry {
                 hints.push(Hint::Message(id, append_hint(message).hidden_as("retries")));
             } else {
-                self.appends.insert(
-                    link(id),
-                    Append {
-                        content,
-                        has_arrived: false,
-                    },
-                );
+                let append = Append {
+                    content,
+                    has_arrived: false,
+                };
+                self.appends.insert(link(id), append);
             }
         }
+
         if let Some(content) = cx.received().and_then(append_content) {
             hints.push(Hint::Reveal(cx.record.message));
             if let Some(last) = self.appends.get_mut(&link(cx.record.message)) {
@@ -450,30 +518,25 @@ impl Hints {
                 let is_news = self.track_commit(cx, applied, hints);
                 // What is applied at time 0 was committed before the run.
                 if is_news && cx.record.at_us > 0 {
-                    if self.batch.0 != cx.record.at_us {
-                        self.batch = (cx.record.at_us, applied.index);
+                    if self.last_batch.at_us != cx.record.at_us {
+                        self.last_batch = CommitBatch {
+                            at_us: cx.record.at_us,
+                            first_index: applied.index,
+                        };
                     }
-                    hints.push(Hint::Callout(match *applied.entry.command {
-                        Command::Expire { .. } => {
-                            labels::command_text(cx.ctx, &applied.entry.command)
-                        }
-                        Command::Configure(config) => capitalised(&config.describe(cx.ctx)),
-                        _ if !applied.cycles.is_empty() => "Deadlock".into(),
-                        _ if self.batch.1 < applied.index => {
-                            format!("Entries {}–{} committed", self.batch.1, applied.index)
-                        }
-                        _ => format!("Entry {} committed", applied.index),
-                    }));
+                    let text = commit_callout(cx.ctx, applied, self.last_batch.first_index);
+                    hints.push(Hint::Callout(text));
                 }
             }
             Some(Note::Stands(status)) if status.role == Role::Candidate && follows_timeout(cx) => {
                 // Repeated elections are short, and their bands have no room for the term.
                 let is_repeated = status.term > 2;
-                hints.push(Hint::Callout(if is_repeated {
+                let text = if is_repeated {
                     format!("Timeout: term {}", status.term)
                 } else {
                     "Timeout".into()
-                }));
+                };
+                hints.push(Hint::Callout(text));
             }
             Some(Note::Believes(locks))
                 if matches!(locks.change, LockChange::LeaseExpired { .. }) =>
@@ -509,16 +572,12 @@ impl DiagramHints<RaftLock> for Hints {
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         self.changed_locks.clear();
         for (id, message) in cx.sent() {
-            let hint = message_hint(cx, message);
-            let is_poll = self.is_poll(cx, id, message);
-            hints.push(Hint::Message(
-                id,
-                if is_poll {
-                    hint.faint().hidden_as("repeated requests")
-                } else {
-                    hint
-                },
-            ));
+            let mut hint = message_hint(cx, message);
+            if self.is_poll(cx, id, message) {
+                hint = hint.faint().hidden_as("repeated requests");
+            }
+            hints.push(Hint::Message(id, hint));
+
             // A rejection makes no sense without the heartbeat that it rejects.
             if let (Message::AppendReply { result: Err(_), .. }, Some((heartbeat, _))) =
                 (message, cx.trigger())
@@ -526,6 +585,7 @@ impl DiagramHints<RaftLock> for Hints {
                 hints.push(Hint::Reveal(heartbeat));
             }
         }
+
         if let Some(&Message::Answer {
             session,
             serial,
@@ -535,6 +595,7 @@ impl DiagramHints<RaftLock> for Hints {
         {
             self.queued.insert(cx.record.node, (session, serial));
         }
+
         if !cx.ctx.setup.servers.has(cx.record.node) {
             self.track_locks(cx, hints);
         } else if cx.changes_band {

@@ -169,22 +169,7 @@ pub(crate) fn views(
 }
 
 pub(crate) fn votes_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
-    let row = |(i, process): (usize, &ProcessView<'_, RaftLock>)| {
-        let Disk {
-            term, voted_for, ..
-        } = process.durable;
-        let names = |mask| config::format_servers(ctx, mask);
-        let Votes { granted, denied } = as_server(process)
-            .filter(|s| badges::should_show_votes(s))
-            .map_or_else(Votes::default, |server| server.votes);
-        let cells = vec![
-            Cell::plain(term.to_string()),
-            Cell::plain(names_or_dash(ctx, *voted_for)),
-            Cell::marked(names(granted), mark_if(granted != 0, Highlight::Own)),
-            Cell::marked(names(denied), mark_if(denied != 0, Highlight::Bad)),
-        ];
-        (ctx.names[i].clone(), cells)
-    };
+    let row = |(i, process): (usize, _)| (ctx.names[i].clone(), vote_cells(ctx, process));
     table_panel(
         "Votes",
         "Each server's term and vote on disk, and the replies each candidate has received.",
@@ -193,26 +178,27 @@ pub(crate) fn votes_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> P
     )
 }
 
+fn vote_cells(ctx: &Ctx, process: &ProcessView<'_, RaftLock>) -> Vec<Cell> {
+    let Disk {
+        term, voted_for, ..
+    } = process.durable;
+    let names = |mask| config::format_servers(ctx, mask);
+    let Votes { granted, denied } = as_server(process)
+        .filter(|s| badges::should_show_votes(s))
+        .map_or_else(Votes::default, |server| server.votes);
+    vec![
+        Cell::plain(term.to_string()),
+        Cell::plain(names_or_dash(ctx, *voted_for)),
+        Cell::marked(names(granted), mark_if(granted != 0, Highlight::Own)),
+        Cell::marked(names(denied), mark_if(denied != 0, Highlight::Bad)),
+    ]
+}
+
 pub(crate) fn failure_detector_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
-    let row = |(i, process): (usize, &ProcessView<'_, RaftLock>)| {
-        let cells = (0..ctx.setup.servers.count() as NodeId).map(|other| {
-            let Some(server) = as_server(process) else {
-                return Cell::plain("");
-            };
-            if usize::from(other) == i {
-                return Cell::marked("–", Highlight::Own);
-            }
-            match server
-                .detector
-                .suspects()
-                .iter()
-                .find(|(node, _)| *node == other)
-            {
-                Some((_, since_us)) => Cell::marked((since_us / 1000).to_string(), Highlight::Bad),
-                None => Cell::plain((server.detector.heard_us(other) / 1000).to_string()),
-            }
-        });
-        (ctx.names[i].clone(), cells.collect())
+    let row = |(me, process): (usize, _)| {
+        let cells =
+            (0..ctx.setup.servers.count() as NodeId).map(|peer| detector_cell(process, me, peer));
+        (ctx.names[me].clone(), cells.collect())
     };
     Panel::Table {
         title: "Failure detector".into(),
@@ -221,5 +207,21 @@ pub(crate) fn failure_detector_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftL
             .into(),
         columns: ctx.names[..ctx.setup.servers.count()].to_vec(),
         rows: servers.iter().enumerate().map(row).collect(),
+    }
+}
+
+/// When server `me` began to suspect `peer`, or else when it last heard from it.
+fn detector_cell(process: &ProcessView<'_, RaftLock>, me: usize, peer: NodeId) -> Cell {
+    let Some(server) = as_server(process) else {
+        return Cell::plain("");
+    };
+    if usize::from(peer) == me {
+        return Cell::marked("–", Highlight::Own);
+    }
+
+    let suspects = server.detector.suspects();
+    match suspects.iter().find(|(node, _)| *node == peer) {
+        Some((_, since_us)) => Cell::marked((since_us / 1000).to_string(), Highlight::Bad),
+        None => Cell::plain((server.detector.heard_us(peer) / 1000).to_string()),
     }
 }

@@ -164,17 +164,12 @@ pub(crate) fn step(
     {
         apply_session_status(client, session_status);
     }
+
     // Check the lease first: it may have expired while the client was paused.
     if is_lease_expired(ctx, client, out.now_us()) && !client.held.is_empty() {
-        restart_session(
-            ctx,
-            client,
-            LockChange::LeaseExpired {
-                sent_us: client.renewed_us,
-            },
-            out,
-        );
+        expire_lease(ctx, client, out);
     }
+
     match input {
         Input::Request {
             id,
@@ -220,6 +215,8 @@ pub(crate) fn step(
             )
         }
     }
+
+    // Any input can change the held locks, so update the timers and the record once, at the end.
     arm_keep_alive(ctx, client, out);
     update_lease_timer(ctx, client, out);
     if let Some(change) = client.lock_change.take() {
@@ -264,10 +261,10 @@ impl Client {
         if !self.registered {
             return Some(ClientRequest::Register);
         }
-        let active_job = self
-            .active_job
-            .as_ref()
-            .filter(|active_job| !active_job.holding)?;
+        let active_job = self.active_job.as_ref()?;
+        if active_job.holding {
+            return None;
+        }
         Some(match &active_job.job {
             Job::Acquire(resource, mode) => ClientRequest::Acquire(Rc::clone(resource), *mode),
             Job::Release(resource) => ClientRequest::Release(Rc::clone(resource)),
@@ -276,18 +273,24 @@ impl Client {
                 resources, mode, ..
             } => match resources.get(active_job.completed_commands) {
                 Some(resource) => ClientRequest::Acquire(Rc::clone(resource), *mode),
-                None => ClientRequest::Release(Rc::clone(
-                    &resources[active_job.completed_commands - resources.len()],
-                )),
+                // All locks are acquired, so release them in the same order.
+                None => {
+                    let released = active_job.completed_commands - resources.len();
+                    ClientRequest::Release(Rc::clone(&resources[released]))
+                }
             },
         })
     }
 
+    /// The serial number of the current request. A registration has the number 0.
+    fn current_serial(&self) -> u32 {
+        if self.registered { self.jobs.serial } else { 0 }
+    }
+
     fn request_message(&self, now_us: u64) -> Option<Message> {
-        let serial = if self.registered { self.jobs.serial } else { 0 };
         Some(Message::Ask {
             session: self.session,
-            serial,
+            serial: self.current_serial(),
             sent_us: now_us,
             ask: self.current_request()?,
         })
@@ -338,6 +341,7 @@ fn send_request(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     {
         drop_lock(ctx, client, resource);
     }
+
     client.leader.on_sent();
     out.send_with_note(
         client.leader.server,
@@ -345,11 +349,8 @@ fn send_request(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
         Note::Nothing,
         Some(client.disk_write()),
     );
-    out.arm(
-        Timer::Retry,
-        ctx.setup.retry_us,
-        ctx.setup.retry_us + ctx.setup.retry_us / 2,
-    );
+    let retry_us = ctx.setup.retry_us;
+    out.arm(Timer::Retry, retry_us, retry_us + retry_us / 2);
 }
 
 /// Drops a lock when its release is sent, because the next holder may get its grant before this
@@ -418,11 +419,10 @@ fn update_lease_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
         return;
     }
     match deadline_us {
-        Some(deadline_us) => out.arm(
-            Timer::Lease,
-            deadline_us - out.now_us(),
-            deadline_us - out.now_us(),
-        ),
+        Some(deadline_us) => {
+            let remaining_us = deadline_us - out.now_us();
+            out.arm(Timer::Lease, remaining_us, remaining_us);
+        }
         None => out.disarm(Timer::Lease),
     }
     client.lease_deadline_us = deadline_us;
@@ -441,16 +441,12 @@ fn on_reply(
     if session != client.session {
         return;
     }
+    client.keep_alive_unanswered = false;
+
     // Replies can be reordered, so an older one may report a grant that has since ended.
     let is_stale =
         session_status.is_some_and(|session_status| session_status.index < client.known_index);
-    client.keep_alive_unanswered = false;
-    let is_current = serial
-        == if client.registered {
-            client.jobs.serial
-        } else {
-            0
-        };
+    let is_current = serial == client.current_serial();
     match reply {
         ClientReply::NotLeader(_) | ClientReply::NotVoter(_) => {
             if serial > 0 && !is_current {
@@ -495,17 +491,12 @@ fn on_reply(
             if is_stale || is_lease_expired(ctx, client, out.now_us()) =>
         {
             client.leader.on_reply();
-            client.late_grants += u32::from(!is_stale && is_current);
+            if is_current && !is_stale {
+                client.late_grants += 1;
+            }
             if client.late_grants > LATE_GRANTS_MAX {
                 // Opening a new session frees the old session's locks.
-                restart_session(
-                    ctx,
-                    client,
-                    LockChange::LeaseExpired {
-                        sent_us: client.renewed_us,
-                    },
-                    out,
-                );
+                expire_lease(ctx, client, out);
             }
         }
         ClientReply::Outcome(outcome) if is_current && client.registered => {
@@ -531,6 +522,7 @@ fn on_outcome(
     let (Some(request), Some(active_job)) = (request, &mut client.active_job) else {
         return;
     };
+
     match (outcome, request) {
         (Outcome::Queued, _) => {
             active_job.queued = true;
@@ -552,14 +544,11 @@ fn on_outcome(
                 .iter()
                 .find(|(held, _)| *held == token)
                 .map_or(before.count + 1, |(_, count)| *count);
-            client.held.insert(
-                resource,
-                HeldLock {
-                    mode: mode.max(before.mode),
-                    token,
-                    count,
-                },
-            );
+            let mode = mode.max(before.mode);
+            client
+                .held
+                .insert(resource, HeldLock { mode, token, count });
+
             active_job.token = token;
             let us = out.now_us() - active_job.command_started_us;
             client.acquisition_us = Some(us);
@@ -575,6 +564,7 @@ fn on_outcome(
         // A mismatched outcome occurs only if a command took effect twice.
         _ => {}
     }
+
     out.disarm(Timer::Retry);
     advance_job(ctx, client, outcome, out);
 }
@@ -591,11 +581,15 @@ fn advance_job(ctx: &Ctx, client: &mut Client, outcome: Outcome, out: &mut Effec
     else {
         return finish_job(ctx, client, Some(outcome), None, out);
     };
+
     active_job.completed_commands += 1;
     active_job.command_started_us = out.now_us();
     // `NotHeld` means that the lock was revoked. The job still releases its remaining locks.
     active_job.lock_revoked |= outcome == Outcome::NotHeld;
-    if outcome == Outcome::Aborted || active_job.completed_commands == 2 * resources.len() {
+
+    // Each lock takes two commands: an acquire and a release.
+    let has_released_all = active_job.completed_commands == 2 * resources.len();
+    if outcome == Outcome::Aborted || has_released_all {
         let outcome = if active_job.lock_revoked {
             Outcome::Aborted
         } else {
@@ -603,12 +597,20 @@ fn advance_job(ctx: &Ctx, client: &mut Client, outcome: Outcome, out: &mut Effec
         };
         return finish_job(ctx, client, Some(outcome), None, out);
     }
-    if active_job.completed_commands == resources.len() {
+
+    let has_acquired_all = active_job.completed_commands == resources.len();
+    if has_acquired_all {
         active_job.holding = true;
         out.arm(Timer::Hold, *hold_us, *hold_us);
     } else {
         send_next_command(ctx, client, out);
     }
+}
+
+/// Restarts the session because its lease may have expired.
+fn expire_lease(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    let sent_us = client.renewed_us;
+    restart_session(ctx, client, LockChange::LeaseExpired { sent_us }, out);
 }
 
 /// Drops all locks and opens a new session, because the current one has expired or may have.
@@ -623,6 +625,7 @@ fn restart_session(ctx: &Ctx, client: &mut Client, change: LockChange, out: &mut
     }
     out.disarm(Timer::Retry);
     out.disarm(Timer::Hold);
+
     // A pending command fails with its session, but a read can continue in the new one.
     let is_read = client
         .active_job
@@ -631,6 +634,7 @@ fn restart_session(ctx: &Ctx, client: &mut Client, change: LockChange, out: &mut
     if !is_read {
         finish_job(ctx, client, Some(Outcome::Expired), None, out);
     }
+    // Send the registration, unless `finish_job` has started another job, which sent it.
     if is_read || client.active_job.is_none() {
         client.leader.reset_redirects();
         send_request(ctx, client, out);
@@ -668,11 +672,8 @@ fn finish_job(
 fn arm_keep_alive(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if needs_lease(client) && !client.keep_alive_armed {
         client.keep_alive_armed = true;
-        out.arm(
-            Timer::KeepAlive,
-            ctx.setup.lease_us / 4,
-            ctx.setup.lease_us / 4,
-        );
+        let interval_us = ctx.setup.lease_us / 4;
+        out.arm(Timer::KeepAlive, interval_us, interval_us);
     }
 }
 

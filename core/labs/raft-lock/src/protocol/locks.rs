@@ -270,11 +270,8 @@ impl LockTable {
             Command::Noop | Command::Configure(_) => {}
             Command::Register { client, session } => self.register(*client, *session, &mut result),
             Command::Expire { client, session } => {
-                if self
-                    .sessions
-                    .get(client)
-                    .is_some_and(|s| s.number == *session && !s.ended)
-                {
+                let is_open = |s: &Session| s.number == *session && !s.ended;
+                if self.sessions.get(client).is_some_and(is_open) {
                     self.remove_claims(
                         *client,
                         LockEffectKind::Expired,
@@ -296,13 +293,15 @@ impl LockTable {
                 resource,
                 mode,
             } => {
-                if self.should_execute(rules, call, &mut result) {
+                let is_admitted = self.admit_command(rules, call, &mut result);
+                if is_admitted {
                     let outcome = self.acquire(rules, index, call, resource, *mode, &mut result);
                     self.record_outcome(call, outcome, &mut result);
                 }
             }
             Command::Release { call, resource } => {
-                if self.should_execute(rules, call, &mut result) {
+                let is_admitted = self.admit_command(rules, call, &mut result);
+                if is_admitted {
                     let outcome = self.release(rules, call, resource, &mut result);
                     self.record_outcome(call, outcome, &mut result);
                 }
@@ -360,8 +359,9 @@ impl LockTable {
         });
     }
 
-    /// Whether a command should take effect: its session is open and it is not a duplicate (§8).
-    fn should_execute(
+    /// Records a command's serial number and returns true if it should take effect: its session is
+    /// open and it is not a duplicate (§8). Otherwise sets the reply, if the client needs one.
+    fn admit_command(
         &mut self,
         rules: &LockSettings,
         call: &CommandId,
@@ -379,6 +379,7 @@ impl LockTable {
             }
             return false;
         }
+
         if record.serial >= call.serial && !rules.no_dedupe {
             if record.serial == call.serial {
                 result.reply = Some(CommandReply {
@@ -389,6 +390,7 @@ impl LockTable {
             }
             return false;
         }
+
         record.serial = record.serial.max(call.serial);
         true
     }
@@ -415,8 +417,10 @@ impl LockTable {
         result: &mut ApplyResult,
     ) -> Outcome {
         let lock = self.resources.entry(Rc::clone(resource)).or_default();
-        let mut held = lock.holders.iter_mut().filter(|h| h.client == call.client);
-        if let Some(held) = held.find(|h| h.mode == Mode::Exclusive || mode == Mode::Shared) {
+
+        // Re-entering a lock succeeds at once, unless it is an upgrade.
+        let mut own_grants = lock.holders.iter_mut().filter(|h| h.client == call.client);
+        if let Some(held) = own_grants.find(|h| h.mode == Mode::Exclusive || mode == Mode::Shared) {
             held.count += 1;
             return Outcome::Granted(held.token);
         }
@@ -424,6 +428,7 @@ impl LockTable {
             // Reachable only if a command takes effect twice.
             return Outcome::Queued;
         }
+
         let upgrade = lock.holder(call.client).is_some();
         let position = lock.queue_position(upgrade);
         let blockers: BTreeSet<NodeId> = lock.blockers(position, call.client, mode).collect();
@@ -431,34 +436,34 @@ impl LockTable {
         let age = rules.age(call.client, *record.transaction_start.get_or_insert(index));
         record.claims.insert(Rc::clone(resource));
         record.outcome = Outcome::Queued;
+
+        let ungranted_effect = |kind| LockEffect {
+            client: call.client,
+            serial: call.serial,
+            resource: Rc::clone(resource),
+            kind,
+            mode,
+            token: 0,
+        };
         if rules.policy == DeadlockPolicy::WaitDie
             && blockers.iter().any(|other| self.age(rules, *other) < age)
         {
-            let client = call.client;
-            let serial = call.serial;
-            let resource = Rc::clone(resource);
-            result.effects.push(LockEffect {
-                client,
-                serial,
-                resource,
-                kind: LockEffectKind::Aborted,
-                mode,
-                token: 0,
-            });
+            result
+                .effects
+                .push(ungranted_effect(LockEffectKind::Aborted));
             self.abort(call.client, result);
             return Outcome::Aborted;
         }
+
         // Enqueue before wounding, so that the freed locks do not go to requests behind this one.
         let lock = self.resources.entry(Rc::clone(resource)).or_default();
-        lock.queue.insert(
-            position,
-            Waiter {
-                client: call.client,
-                serial: call.serial,
-                mode,
-                upgrade,
-            },
-        );
+        let waiter = Waiter {
+            client: call.client,
+            serial: call.serial,
+            mode,
+            upgrade,
+        };
+        lock.queue.insert(position, waiter);
         if rules.policy == DeadlockPolicy::WoundWait {
             let younger: Vec<NodeId> = blockers
                 .iter()
@@ -470,26 +475,21 @@ impl LockTable {
             }
         }
         self.grant_waiters(resource, result);
+
         let is_queued = self
             .resources
             .get(resource)
             .is_some_and(|l| l.queue.iter().any(|w| w.client == call.client));
         if is_queued {
-            let client = call.client;
-            let serial = call.serial;
-            let resource = Rc::clone(resource);
-            result.effects.push(LockEffect {
-                client,
-                serial,
-                resource,
-                kind: LockEffectKind::Queued,
-                mode,
-                token: 0,
-            });
+            result
+                .effects
+                .push(ungranted_effect(LockEffectKind::Queued));
+            if rules.policy == DeadlockPolicy::Detect {
+                self.break_cycles(rules, index, call.client, result);
+            }
         }
-        if is_queued && rules.policy == DeadlockPolicy::Detect {
-            self.break_cycles(rules, index, call.client, result);
-        }
+
+        // Read the outcome from the session, where a grant or an abort may have replaced `Queued`.
         self.sessions[&call.client].outcome
     }
 
@@ -535,6 +535,8 @@ impl LockTable {
                     .max_by_key(|(client, _)| self.age(rules, **client))
                     .map_or(victim, |(client, _)| *client);
             }
+
+            // Save the graph for display before the abort changes it.
             let members = cycle.clone();
             let edges = deadlock::wait_edges(self);
             let ages = self.ages();
@@ -545,6 +547,7 @@ impl LockTable {
                 edges,
                 ages,
             }));
+
             cycle.retain(|c| *c != victim);
             cycle.insert(0, victim);
             result.cycles.push(cycle);
@@ -575,6 +578,7 @@ impl LockTable {
             lock.holders[position].count -= 1;
             return Outcome::Kept(lock.holders[position].count);
         }
+
         let Holder { mode, token, .. } = lock.holders.remove(position);
         let client = call.client;
         let serial = call.serial;
@@ -589,6 +593,7 @@ impl LockTable {
             mode,
             token,
         });
+
         let record = self.session_entry(client, call.session);
         record.claims.remove(resource);
         if record.claims.is_empty() {
@@ -612,6 +617,7 @@ impl LockTable {
         let claims = std::mem::take(&mut record.claims);
         record.transaction_start = None;
         record.outcome = outcome;
+
         for resource in &claims {
             let Some(lock) = self.resources.get_mut(resource) else {
                 continue;
@@ -626,17 +632,16 @@ impl LockTable {
                     token,
                 });
             };
-            lock.queue
-                .iter()
-                .filter(|w| w.client == client)
-                .for_each(|w| push_effect(w.serial, w.mode, 0));
-            lock.holders
-                .iter()
-                .filter(|h| h.client == client)
-                .for_each(|h| push_effect(h.serial, h.mode, h.token));
+            for waiter in lock.queue.iter().filter(|w| w.client == client) {
+                push_effect(waiter.serial, waiter.mode, 0);
+            }
+            for holder in lock.holders.iter().filter(|h| h.client == client) {
+                push_effect(holder.serial, holder.mode, holder.token);
+            }
             lock.queue.retain(|w| w.client != client);
             lock.holders.retain(|h| h.client != client);
         }
+
         for resource in &claims {
             self.grant_waiters(resource, result);
         }
@@ -657,6 +662,7 @@ impl LockTable {
                 .queue
                 .pop_front()
                 .expect("the waiter being granted is at the front of the queue");
+
             self.last_token += 1;
             let token = self.last_token;
             // An upgrade counts as another acquisition.
@@ -669,6 +675,7 @@ impl LockTable {
                 token,
                 count,
             });
+
             let resource = Rc::clone(resource);
             result.effects.push(LockEffect {
                 client,
@@ -678,14 +685,13 @@ impl LockTable {
                 mode,
                 token,
             });
-            if let Some(record) = self
-                .sessions
-                .get_mut(&client)
-                .filter(|s| s.serial == serial)
+            if let Some(record) = self.sessions.get_mut(&client)
+                && record.serial == serial
             {
                 record.outcome = Outcome::Granted(token);
             }
         }
+
         if lock.holders.is_empty() && lock.queue.is_empty() {
             self.resources.remove(resource);
         }

@@ -181,6 +181,7 @@ impl Log {
         entries: &[Entry],
         skipped: SkippedChecks,
     ) -> Result<AppendSummary, Conflict> {
+        // Step 2: the log must contain the previous entry.
         if prev_index > self.last_index() {
             return Err(Conflict {
                 term: None,
@@ -197,8 +198,11 @@ impl Log {
                 index: self.first_index_of_term(prev_index, term),
             });
         }
+
+        // Steps 3 and 4: replace the log from the first entry that differs. If none differs, keep
+        // the later entries, because the append may be a delayed one.
         let last_new = prev_index + entries.len() as Index;
-        let before = self.last_index();
+        let old_last = self.last_index();
         let first_new = (prev_index + 1..)
             .zip(entries)
             .find(|(index, entry)| *index > self.base && self.term_at(*index) != Some(entry.term));
@@ -208,11 +212,12 @@ impl Log {
             for entry in &entries[(from - prev_index - 1) as usize..] {
                 self.push(entry.clone());
             }
-        } else if skipped.truncate_on_stale && last_new < before && last_new >= self.base {
+        } else if skipped.truncate_on_stale && last_new < old_last && last_new >= self.base {
             self.truncate_from(last_new + 1);
             first_changed = Some(last_new + 1);
         }
-        let dropped = first_changed.map_or(0, |from| (before + 1).saturating_sub(from));
+
+        let dropped = first_changed.map_or(0, |from| (old_last + 1).saturating_sub(from));
         Ok(AppendSummary {
             last_new,
             first_changed,

@@ -87,7 +87,7 @@ struct UnsavedChanges {
 
 /// Starts from what is on disk.
 pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Server {
-    let (index, machine) = match &disk.snapshot {
+    let (snapshot_index, machine) = match &disk.snapshot {
         Some(snapshot) => (snapshot.index, snapshot.machine.clone()),
         None => (0, LockTable::default()),
     };
@@ -103,8 +103,8 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         voted_for: disk.voted_for,
         log: disk.log.clone(),
         snapshot: disk.snapshot.clone(),
-        commit: index.max(start_commit),
-        applied: index,
+        commit: snapshot_index.max(start_commit),
+        applied: snapshot_index,
         machine,
         role: Role::Follower,
         leader: None,
@@ -120,6 +120,7 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         overwritten: Vec::new(),
         replies: requests::ReplyBatch::default(),
     };
+
     let booted = BootNote {
         term: disk.term,
         voted_for: disk.voted_for,
@@ -131,6 +132,7 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
             .collect(),
     };
     out.annotate_input(Some(Note::Booted(Box::new(booted))), None);
+
     let cx = StepContext {
         ctx,
         me,
@@ -184,6 +186,7 @@ pub(crate) fn step(
         } => membership::on_request(cx, server, id, *edit, out),
         Input::Request { .. } => unreachable!("lock operations go to clients, not servers"),
     }
+
     server.apply_committed(cx, out);
     membership::advance_change(cx, server, out);
     server.save(cx, out);
@@ -203,16 +206,11 @@ fn on_message(
             ..
         } => {
             election::on_request_vote(cx, server, from, message, out);
-            removal::notify_if_removed(
-                cx,
-                server,
-                from,
-                LogEnd {
-                    term: *last_term,
-                    index: *last_index,
-                },
-                out,
-            );
+            let last_entry = LogEnd {
+                term: *last_term,
+                index: *last_index,
+            };
+            removal::notify_if_removed(cx, server, from, last_entry, out);
         }
         Message::Vote { term, granted, pre } => {
             election::on_vote(cx, server, from, *term, *granted, *pre, out)
@@ -273,6 +271,8 @@ impl Server {
             self.unsaved.vote = true;
             self.leader = None;
         }
+
+        // Finish the membership change first, because it is part of the leader's state.
         if self.leader_state.is_some() {
             self.leader = None;
             membership::finish_change(cx, self, ReconfigureResult::Unknown, out);
@@ -380,6 +380,7 @@ impl Server {
         self.save(cx, out);
         let index = snapshot.index;
         let term = snapshot.term;
+
         let rest: Rc<[Entry]>;
         let (log, from) = if installed {
             self.log.install(index, term, snapshot.config);
@@ -393,19 +394,14 @@ impl Server {
                 self.log.last_index() + 1,
             )
         };
+
         self.snapshot = Some(Rc::clone(snapshot));
-        self.persist(
-            cx,
-            log,
-            from,
-            rest,
-            Some(SavedSnapshot {
-                index,
-                term,
-                installed,
-            }),
-            out,
-        );
+        let saved = SavedSnapshot {
+            index,
+            term,
+            installed,
+        };
+        self.persist(cx, log, from, rest, Some(saved), out);
     }
 
     /// Emits a `state` record if the role, term or suspects have changed.
@@ -441,12 +437,11 @@ impl Server {
         out: &mut Effects,
     ) {
         self.save(cx, out);
-        if cx.ctx.setup.servers.has(to)
-            && !matches!(
-                message,
-                Message::Vote { .. } | Message::AppendReply { .. } | Message::Removed(_)
-            )
-        {
+        let is_response = matches!(
+            message,
+            Message::Vote { .. } | Message::AppendReply { .. } | Message::Removed(_)
+        );
+        if cx.ctx.setup.servers.has(to) && !is_response {
             self.metrics.requests_sent += 1;
         }
         out.send(to, message);
@@ -454,7 +449,7 @@ impl Server {
 
     /// Applies committed entries in order (§5.3). A leader also replies to the clients.
     pub(crate) fn apply_committed(&mut self, cx: StepContext<'_, RaftLock>, out: &mut Effects) {
-        let before = self.applied;
+        let applied_before = self.applied;
         let has_no_requests = |leader: &LeaderState| leader.unconfirmed.is_empty();
         if self.applied < self.commit {
             self.save(cx, out);
@@ -462,6 +457,7 @@ impl Server {
             // Most steps are heartbeats, which leave nothing to reply to.
             return;
         }
+
         while self.applied < self.commit {
             // A committed entry can be missing only if the protocol is broken on purpose.
             let Some(entry) = self.log.entry(self.applied + 1).cloned() else {
@@ -474,24 +470,27 @@ impl Server {
             if self.role == Role::Leader {
                 requests::collect_replies(self, &result);
             }
-            let entry = AppliedEntry {
+
+            let metrics = self.leader_state.as_mut().map(|leader_state| {
+                leader_state.take_commit_metrics(self.applied, self.metrics.requests_sent)
+            });
+            let applied = AppliedEntry {
                 index: self.applied,
                 entry,
                 commit: self.commit,
                 effects: result.effects.into(),
                 cycles: result.cycles,
                 reply: result.reply,
-                metrics: self.leader_state.as_mut().map(|leader_state| {
-                    leader_state.take_commit_metrics(self.applied, self.metrics.requests_sent)
-                }),
+                metrics,
             };
-            out.deliver(Note::Applied(Box::new(entry)), None);
+            out.deliver(Note::Applied(Box::new(applied)), None);
         }
+
         // Renew leases first, because every reply reports the latest renewal.
-        let ready = read_index::take_confirmed(cx, self);
+        let confirmed = read_index::take_confirmed(cx, self);
         let replied_clients = requests::send_replies(cx, self, out);
-        read_index::reply_to_confirmed(cx, self, &ready, &replied_clients, out);
-        if self.applied > before {
+        read_index::reply_to_confirmed(cx, self, &confirmed, &replied_clients, out);
+        if self.applied > applied_before {
             snapshot::take_if_due(cx, self, out);
         }
     }

@@ -82,6 +82,38 @@ pub(crate) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
         voters => voters.min(servers),
     };
     let (election_min_us, election_max_us) = values.range_us("election_ms");
+
+    let locks = LockSettings {
+        policy,
+        timestamps: parse_timestamps(values)
+            .map_err(|e| InvalidValue::from_input_error("timestamps", e))?,
+        no_dedupe: is_on("no-dedupe"),
+        holders_only_graph: is_on("holders-only-graph"),
+        counted_release: values.text("release") == "one",
+        victim_outside_cycle: is_on("victim-outside-cycle"),
+    };
+    let skipped_checks = SkippedChecks {
+        no_log_check: is_on("no-log-check"),
+        truncate_on_stale: is_on("truncate-on-stale-append"),
+    };
+    let switches = Switches {
+        vote_not_persisted: is_on("vote-not-persisted"),
+        term_not_persisted: is_on("term-not-persisted"),
+        commit_previous_term: is_on("commit-previous-term"),
+        no_election_restriction: is_on("no-election-restriction"),
+        commit_min_last_index: is_on("commit-min-last-index"),
+        stale_reads: is_on("stale-reads"),
+        no_local_expiry: is_on("no-local-expiry"),
+        told_once: is_on("told-once"),
+        no_joint_consensus: is_on("no-joint-consensus"),
+        overlapping_changes: is_on("overlapping-changes"),
+        change_before_commit: is_on("change-before-commit"),
+        no_catch_up: is_on("no-catch-up"),
+        removed_leader_counts: is_on("removed-leader-counts"),
+        retire_before_commit: is_on("retire-before-commit"),
+        learners_never_vote: is_on("learners-never-vote"),
+    };
+
     let setup = Setup {
         servers: Servers(servers),
         config: Config::with_first_voters(voters),
@@ -100,38 +132,13 @@ pub(crate) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
         lease_us: values.int("lease_ms"),
         lock_wait_timeout_us: values.int("wait_ms"),
         retry_us: values.int("retry_ms"),
-        locks: LockSettings {
-            policy,
-            timestamps: parse_timestamps(values)
-                .map_err(|e| InvalidValue::from_input_error("timestamps", e))?,
-            no_dedupe: is_on("no-dedupe"),
-            holders_only_graph: is_on("holders-only-graph"),
-            counted_release: values.text("release") == "one",
-            victim_outside_cycle: is_on("victim-outside-cycle"),
-        },
-        skipped_checks: SkippedChecks {
-            no_log_check: is_on("no-log-check"),
-            truncate_on_stale: is_on("truncate-on-stale-append"),
-        },
-        broken: Switches {
-            vote_not_persisted: is_on("vote-not-persisted"),
-            term_not_persisted: is_on("term-not-persisted"),
-            commit_previous_term: is_on("commit-previous-term"),
-            no_election_restriction: is_on("no-election-restriction"),
-            commit_min_last_index: is_on("commit-min-last-index"),
-            stale_reads: is_on("stale-reads"),
-            no_local_expiry: is_on("no-local-expiry"),
-            told_once: is_on("told-once"),
-            no_joint_consensus: is_on("no-joint-consensus"),
-            overlapping_changes: is_on("overlapping-changes"),
-            change_before_commit: is_on("change-before-commit"),
-            no_catch_up: is_on("no-catch-up"),
-            removed_leader_counts: is_on("removed-leader-counts"),
-            retire_before_commit: is_on("retire-before-commit"),
-            learners_never_vote: is_on("learners-never-vote"),
-        },
+        locks,
+        skipped_checks,
+        broken: switches,
         initial_states: initial_state::parse(values, voters)?,
     };
+
+    // A follower must not time out between two heartbeats of a working leader.
     if setup.heartbeat_us >= setup.election_min_us {
         let message = "the election timeout must be longer than the heartbeat interval";
         return Err(InvalidValue::new(
@@ -263,12 +270,8 @@ fn parse_voters(ctx: &Ctx, payload: &Payload) -> Result<u16, InputError> {
     for item in doc.list()? {
         let name = item.string()?;
         // Hints parse requests too, and their context has the user's names.
-        match ctx
-            .setup
-            .servers
-            .all()
-            .find(|server| format!("S{}", server + 1) == name)
-        {
+        let mut servers = ctx.setup.servers.all();
+        match servers.find(|server| format!("S{}", server + 1) == name) {
             Some(server) => mask |= 1 << server,
             None => return item.error(format!("there is no server {name}")),
         }

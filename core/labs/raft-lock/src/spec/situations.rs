@@ -33,27 +33,14 @@ pub(crate) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> 
         .filter(|(i, s)| s.role != Role::Leader && s.may_campaign(ctx, *i))
         .map(|(i, _)| i)
         .collect();
-    let set_timers = |due: &dyn Fn(u64) -> u64| {
-        if leader.is_some() {
-            return SituationSetup::Cannot(
-                "the leader's heartbeats reset these timers: crash or isolate it first".into(),
-            );
-        }
-        let set = |(k, &node): (usize, &NodeId)| Action::Timer {
-            node,
-            timer: ELECTION_TIMER,
-            due_in_us: due(k as u64),
-        };
-        let enough = eligible.len() >= 2;
-        actions_or(
-            eligible.iter().enumerate().filter(|_| enough).map(set),
-            "too few servers have an election timer running",
-        )
-    };
-    let (min_timeout_us, max_timeout_us) = (ctx.setup.election_min_us, ctx.setup.election_max_us);
-    let step = (max_timeout_us - min_timeout_us) / (eligible.len() as u64).max(2).saturating_sub(1);
+
+    let set_timers = |due: &dyn Fn(u64) -> u64| set_election_timers(&eligible, leader, due);
+    let min_timeout_us = ctx.setup.election_min_us;
+    let gaps = (eligible.len() as u64).max(2) - 1;
+    let gap_us = (ctx.setup.election_max_us - min_timeout_us) / gaps;
     let on_leader =
         |action: &dyn Fn(NodeId) -> Action| actions_or(leader.map(action), "there is no leader");
+
     let situation = |name, says, how| Situation { name, says, how };
     vec![
         situation(
@@ -70,7 +57,7 @@ pub(crate) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> 
         situation(
             "Spread timers",
             "The election timers expire as far apart as possible, so one candidate wins.",
-            set_timers(&|k| min_timeout_us + k * step),
+            set_timers(&|k| min_timeout_us + k * gap_us),
         ),
         situation(
             "Align timers",
@@ -109,6 +96,28 @@ pub(crate) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> 
             add_server(ctx, servers, leader),
         ),
     ]
+}
+
+/// Sets the election timer of the `k`-th eligible server to expire in `due_in_us(k)`.
+fn set_election_timers(
+    eligible: &[NodeId],
+    leader: Option<NodeId>,
+    due_in_us: &dyn Fn(u64) -> u64,
+) -> SituationSetup {
+    if leader.is_some() {
+        return SituationSetup::Cannot(
+            "the leader's heartbeats reset these timers: crash or isolate it first".into(),
+        );
+    }
+
+    // It takes two timers to spread or align them.
+    let servers = if eligible.len() >= 2 { eligible } else { &[] };
+    let actions = (0..).zip(servers).map(|(k, &node)| Action::Timer {
+        node,
+        timer: ELECTION_TIMER,
+        due_in_us: due_in_us(k),
+    });
+    actions_or(actions, "too few servers have an election timer running")
 }
 
 /// Adds a server that has never been a member. A run's processes are fixed, so without a spare one
@@ -174,7 +183,8 @@ pub(crate) fn timing_advice(setup: &Setup, link: LinkSettings) -> TimingAdvice {
     let min_delay_us = link.delay.min_us();
     let mean_delay_us = link.delay.mean_us();
     let slow_delay_us = link.delay.p95_us();
-    let (min_timeout_us, max_timeout_us) = (setup.election_min_us, setup.election_max_us);
+    let min_timeout_us = setup.election_min_us;
+    let max_timeout_us = setup.election_max_us;
     // The number of heartbeats that should arrive within the shortest election timeout.
     let heartbeats_per_timeout =
         min_timeout_us.saturating_sub(slow_delay_us - min_delay_us) / setup.heartbeat_us;

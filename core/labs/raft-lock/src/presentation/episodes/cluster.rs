@@ -154,15 +154,16 @@ impl Observer<'_, '_> {
         };
         let last = prev_index + entries.len() as Index;
         let is_behind = self.server(server).missed_from & 1 << leader != 0;
-        if dropped > 0 || new > 0 && is_behind {
+        let gets_missed_entries = new > 0 && is_behind;
+        if dropped > 0 || gets_missed_entries {
             self.catch_up(leader, Fact::CatchUp { new, dropped }, last);
         } else if let Some(entry) = entries.last() {
             self.on_entries(leader, entry, last, new);
         }
     }
 
-    /// A log that is only too short needs no words, since its catch-up says so. In one that
-    /// conflicts, the search for the last match is the lesson.
+    /// A log that is merely too short needs no description, because its catch-up shows that. For a
+    /// conflicting log, the search for the last matching entry is the lesson.
     fn on_rejection(&mut self, leader: NodeId, prev_index: Index, conflict: Conflict) {
         let receipt = self.state.input;
         let server = self.server(self.record.node);

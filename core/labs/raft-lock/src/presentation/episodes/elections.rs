@@ -163,13 +163,12 @@ impl Observer<'_, '_> {
         let server = self.record.node;
         let input = self.state.input;
         let config = self.server(server).config;
-        let (config, voters) = (Some(config), config.all_voters());
         let fresh = Campaign {
             server,
             send: self.id,
-            config,
+            config: Some(config),
             is_prevote,
-            voters,
+            voters: config.all_voters(),
             votes: 1 << server,
             ..Campaign::default()
         };
@@ -376,7 +375,10 @@ impl Observer<'_, '_> {
         };
         let missing = &mut campaign.missing[usize::from(voter)];
         let Some(Note::Voted(vote)) = note else {
-            *missing = missing.or(loss.filter(|_| campaign.heard & 1 << voter == 0));
+            let was_heard = campaign.heard & 1 << voter != 0;
+            if !was_heard {
+                *missing = missing.or(loss);
+            }
             return self.classify(episode);
         };
         *missing = match vote.reason {
@@ -412,7 +414,8 @@ impl Observer<'_, '_> {
         if counts {
             campaign.missing[usize::from(voter)] = loss;
         }
-        if loss.is_some() || !is_current && campaign.send != send {
+        let is_outdated = !is_current && campaign.send != send;
+        if loss.is_some() || is_outdated {
             return self.classify(episode);
         }
         if is_current {

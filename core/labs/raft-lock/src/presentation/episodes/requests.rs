@@ -279,7 +279,9 @@ impl Observer<'_, '_> {
                 let command = self.client(client).command(serial);
                 let is_first = |commit: RecordId| self.at(commit).cause == self.at(send).cause;
                 let commit = command.and_then(|command| self.state.operations.get(command)?.commit);
-                self.assign(self.id, command.filter(|_| commit.is_some_and(is_first)));
+                let is_first_reply = commit.is_some_and(is_first);
+                let episode = if is_first_reply { command } else { None };
+                self.assign(self.id, episode);
             }
             _ => {
                 // One `send` record may answer several reads.

@@ -213,6 +213,8 @@ impl<'b> Writer<'_, 'b> {
         if table.resources.is_empty() {
             return vec!["no lock is held".into()];
         }
+
+        // Locks with the same holders and no waiters share a clause.
         let owners = |lock: &Resource| {
             lock.holders
                 .iter()
@@ -226,16 +228,19 @@ impl<'b> Writer<'_, 'b> {
                 a.queue.is_empty() && b.queue.is_empty() && owners(a) == owners(b)
             })
             .collect();
+
         if groups.len() > LISTED_MAX {
             let waiters = table.resources.values().map(|lock| lock.queue.len()).sum();
-            let held = count_in_words(table.resources.len(), "", "locks are held");
-            let waits =
-                (waiters > 0).then(|| count_in_words(waiters, "client waits", "clients wait"));
-            return [held].into_iter().chain(waits).collect();
+            let mut totals = vec![count_in_words(table.resources.len(), "", "locks are held")];
+            if waiters > 0 {
+                totals.push(count_in_words(waiters, "client waits", "clients wait"));
+            }
+            return totals;
         }
+
         let mut clauses = Vec::new();
         for group in groups {
-            let lock = group[0].1;
+            let (_, lock) = group[0];
             let names: Vec<&str> = group.iter().map(|(name, _)| &***name).collect();
             let holders: Vec<NodeId> = lock.holders.iter().map(|holder| holder.client).collect();
             let waiters: Vec<NodeId> = lock.queue.iter().map(|waiter| waiter.client).collect();
@@ -243,24 +248,20 @@ impl<'b> Writer<'_, 'b> {
                 .holders
                 .iter()
                 .all(|holder| holder.mode == Mode::Shared);
-            let verb = agree(
-                holders.len(),
-                if is_shared { "holds shared" } else { "holds" },
-                "share",
-            );
+            let singular = if is_shared { "holds shared" } else { "holds" };
+            let verb = agree(holders.len(), singular, "share");
             let is_believed = holders
                 .iter()
                 .any(|&holder| names.iter().any(|lock| believes(holder, lock)));
-            let holders = self.names(&holders);
+
+            let holder_names = self.names(&holders);
             let locks = lock_names(&names);
-            clauses.push(if is_believed {
-                format!("{holders} {verb} {locks}")
+            if is_believed {
+                clauses.push(format!("{holder_names} {verb} {locks}"));
             } else {
-                format!(
-                    "{locks} {} assigned to {holders}",
-                    agree(names.len(), "is", "are")
-                )
-            });
+                let are = agree(names.len(), "is", "are");
+                clauses.push(format!("{locks} {are} assigned to {holder_names}"));
+            }
             if !waiters.is_empty() {
                 clauses.push(format!(
                     "{} {} for it",
@@ -274,21 +275,24 @@ impl<'b> Writer<'_, 'b> {
 
     pub(super) fn outcome(&self) -> String {
         let state = self.state;
-        let leader = self.state.leader();
-        let mut clauses = vec![leader.map_or("There is no leader".into(), |leader| {
-            let limit = if state.reaches_majority(self.log, leader) {
-                ""
-            } else {
-                " without a majority"
-            };
-            format!(
-                "{} leads in term {}{limit}",
-                self.name(leader),
-                state.server(leader).term
-            )
-        })];
+        let leader = state.leader();
+        let leadership = match leader {
+            None => "There is no leader".into(),
+            Some(leader) => {
+                let limit = if state.reaches_majority(self.log, leader) {
+                    ""
+                } else {
+                    " without a majority"
+                };
+                let term = state.server(leader).term;
+                format!("{} leads in term {term}{limit}", self.name(leader))
+            }
+        };
+        let mut clauses = vec![leadership];
         let deposed = state.leaders().filter(|&other| Some(other) != leader);
         clauses.extend(deposed.map(|other| format!("{} also believes it leads", self.name(other))));
+
+        // Describe the locks, unless no client has asked for anything.
         if state.operations.values().next().is_some() {
             let believes = |client: NodeId, lock: &str| {
                 self.believed_locks(state.clients[usize::from(client)].belief)
@@ -305,6 +309,8 @@ impl<'b> Writer<'_, 'b> {
         {
             clauses.push("a deadlock remains".into());
         }
+
+        // Describe the clients' false beliefs and their unfinished requests.
         let mut unanswered = Vec::new();
         for (node, client) in (0..).zip(&state.clients) {
             let mut lost = self.believed_locks(client.belief);
@@ -342,6 +348,8 @@ impl<'b> Writer<'_, 'b> {
                 agree(unanswered.len(), "has", "have")
             ));
         }
+
+        // Begin with the size of the cluster, or with its voters if not all servers vote.
         let voters = leader.map(|leader| state.server(leader).config.all_voters());
         let size = match voters.filter(|voters| voters.count_ones() as usize != state.servers.len())
         {

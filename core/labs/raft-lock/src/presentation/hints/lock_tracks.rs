@@ -12,22 +12,17 @@ use std::rc::Rc;
 /// The clients' full names and their letters, or only their number if there are many.
 fn client_names(ctx: &Ctx, clients: impl Iterator<Item = NodeId>) -> [String; 2] {
     let names: Vec<&str> = clients.map(|client| ctx.name(client)).collect();
-    let full = if names.len() > 2 {
-        format!("{} clients", names.len())
-    } else {
-        names.join(" and ")
-    };
+    if names.len() > 2 {
+        let count = format!("{} clients", names.len());
+        return [count.clone(), count];
+    }
+
     let letters = names.iter().map(|name| {
         name.strip_prefix("client_")
             .filter(|rest| rest.len() == 1)
             .unwrap_or(name)
     });
-    let short = if names.len() > 2 {
-        full.clone()
-    } else {
-        Vec::from_iter(letters).join(" and ")
-    };
-    [full, short]
+    [names.join(" and "), Vec::from_iter(letters).join(" and ")]
 }
 
 fn track_band(ctx: &Ctx, lock: Option<&Resource>) -> BandHint {
@@ -39,7 +34,8 @@ fn track_band(ctx: &Ctx, lock: Option<&Resource>) -> BandHint {
     if lock.queue.is_empty() {
         return BandHint::new(Hue::Blue, &[&holders, &short_holders]);
     }
-    let verb = if lock.queue.len() == 1 {
+
+    let waits = if lock.queue.len() == 1 {
         "waits"
     } else {
         "wait"
@@ -50,7 +46,7 @@ fn track_band(ctx: &Ctx, lock: Option<&Resource>) -> BandHint {
     } else {
         "hold"
     };
-    let both = |holders: &str, waiters: &str| format!("{holders} {holds}, {waiters} {verb}");
+    let both = |holders: &str, waiters: &str| format!("{holders} {holds}, {waiters} {waits}");
     BandHint::new(
         Hue::Amber,
         &[
@@ -84,6 +80,7 @@ impl Hints {
             hints.push(TrackHint::Subject(Rc::clone(&subject)));
             self.subjects.insert(client, (*serial, subject));
         }
+
         let answered = cx.sent().find_map(|(id, message)| {
             let Message::Answer { serial, .. } = message else {
                 return None;
@@ -92,12 +89,13 @@ impl Hints {
                 .get(&cx.history.trace.message(id).to)
                 .filter(|(asked, _)| asked == serial)
         });
-        hints.extend(answered.map(|(_, subject)| TrackHint::Subject(Rc::clone(subject))));
-        hints.extend(
-            self.changed_locks
-                .first()
-                .map(|lock| TrackHint::Subject(subject(lock))),
-        );
+        if let Some((_, subject)) = answered {
+            hints.push(TrackHint::Subject(Rc::clone(subject)));
+        }
+
+        if let Some(lock) = self.changed_locks.first() {
+            hints.push(TrackHint::Subject(subject(lock)));
+        }
         for lock in &self.changed_locks {
             let band = track_band(cx.ctx, self.locks.table.resources.get(lock));
             hints.push(TrackHint::Band(

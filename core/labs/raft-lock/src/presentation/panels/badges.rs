@@ -39,39 +39,48 @@ pub(crate) fn badges(
     processes: &[ProcessView<'_, RaftLock>],
 ) -> Vec<(NodeId, Vec<Badge>)> {
     let servers = &processes[..ctx.setup.servers.count()];
-    let vote_badges = |(me, processes): (usize, &ProcessView<'_, RaftLock>)| {
-        let server = as_server(processes).filter(|server| should_show_votes(server))?;
-        let me = me as NodeId;
-        let granted = granted_votes(server, me, servers);
-        let vote = |other: usize| {
-            let bit = 1 << other;
-            let disk = servers[other].durable;
-            // The voter's disk reveals a vote that is still in transit. PreVotes are not persisted.
-            let has_voted = disk.term == server.term && disk.voted_for == Some(me);
-            let sign = match server.votes.denied {
-                _ if granted & bit != 0 => BadgeStatus::Have,
-                denied if denied & bit != 0 => BadgeStatus::Refused,
-                _ if has_voted && server.role == Role::Candidate => BadgeStatus::Coming,
-                _ => BadgeStatus::Open,
-            };
-            Badge {
-                sign,
-                name: ctx.names[other].clone(),
-                says: format!("vote from {}", ctx.names[other]),
-            }
-        };
-        Some((
-            me,
-            config::servers_in(server.config(ctx).all_voters())
-                .map(usize::from)
-                .map(vote)
-                .collect(),
-        ))
-    };
-    let mut all: Vec<(NodeId, Vec<Badge>)> =
-        servers.iter().enumerate().filter_map(vote_badges).collect();
+    let mut all = Vec::new();
+    for (me, process) in (0..).zip(servers) {
+        if let Some(server) = as_server(process)
+            && should_show_votes(server)
+        {
+            all.push((me, vote_badges(ctx, server, me, servers)));
+        }
+    }
     all.extend(queue_position_badges(servers));
     all
+}
+
+/// A badge for each voter, with its vote for `server`.
+fn vote_badges(
+    ctx: &Ctx,
+    server: &Server,
+    me: NodeId,
+    servers: &[ProcessView<'_, RaftLock>],
+) -> Vec<Badge> {
+    let granted = granted_votes(server, me, servers);
+    let mut badges = Vec::new();
+    for voter in config::servers_in(server.config(ctx).all_voters()).map(usize::from) {
+        let bit = 1 << voter;
+        let disk = servers[voter].durable;
+        // The voter's disk reveals a vote that is still in transit. PreVotes are not persisted.
+        let has_voted = disk.term == server.term && disk.voted_for == Some(me);
+        let sign = if granted & bit != 0 {
+            BadgeStatus::Have
+        } else if server.votes.denied & bit != 0 {
+            BadgeStatus::Refused
+        } else if has_voted && server.role == Role::Candidate {
+            BadgeStatus::Coming
+        } else {
+            BadgeStatus::Open
+        };
+        badges.push(Badge {
+            sign,
+            name: ctx.names[voter].clone(),
+            says: format!("vote from {}", ctx.names[voter]),
+        });
+    }
+    badges
 }
 
 /// Each waiting client's queue position, according to the most up-to-date server.

@@ -1,7 +1,7 @@
 //! The panel that shows which configuration each server uses.
 
 use crate::protocol::log::config::format_servers;
-use crate::protocol::{Ctx, RaftLock, as_server};
+use crate::protocol::{Ctx, Index, RaftLock, as_server};
 use lightcone_lab_common::display::table_panel;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
@@ -10,52 +10,20 @@ use lightcone_trace::frame::{Cell, Highlight, Panel};
 
 /// `None` if the run neither sets nor changes its voters.
 pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<Panel> {
-    if !ctx.setup.explicit_voters
-        && servers
-            .iter()
-            .all(|process| process.durable.log.config_index() == 0)
-    {
+    let has_changed = |process: &ProcessView<'_, RaftLock>| process.durable.log.config_index() > 0;
+    if !ctx.setup.explicit_voters && !servers.iter().any(has_changed) {
         return None;
     }
-    let commit = servers
+
+    let latest_committed = servers
         .iter()
         .filter_map(as_server)
         .map(|s| s.log.config_entry(s.commit).map_or(0, |(index, _)| index))
         .max();
-    let row = |(me, process): (NodeId, &ProcessView<'_, RaftLock>)| {
-        let server = as_server(process);
-        let log = server.map_or(&process.durable.log, |server| &server.log);
-        let index = log.config_index();
-        let config = log.config_at(ctx, index);
-        let entry = if index == 0 {
-            "initial".into()
-        } else {
-            index.to_string()
-        };
-        let (status, mark) = match server {
-            None => (", down", Highlight::Plain),
-            Some(_) if Some(index) < commit => (", outdated", Highlight::Behind),
-            Some(server) if index > server.commit => (", pending", Highlight::Held),
-            Some(_) => ("", Highlight::Plain),
-        };
-        let majority = |mask: u16| match mask {
-            0 => Cell::plain(""),
-            _ => Cell::plain(format!(
-                "{} of {}",
-                mask.count_ones() / 2 + 1,
-                format_servers(ctx, mask)
-            )),
-        };
-        let why = (mark == Highlight::Held).then_some(Topic::Held.about(me, 0));
-        let learners = Cell::plain(format_servers(ctx, config.learners & !config.old_voters));
+    let row = |(me, process)| {
         (
             ctx.name(me).to_string(),
-            vec![
-                Cell::marked(entry + status, mark).with_question(why),
-                majority(config.old_voters),
-                majority(config.voters),
-                learners,
-            ],
+            row_cells(ctx, me, process, latest_committed),
         )
     };
     Some(table_panel(
@@ -65,4 +33,44 @@ pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<
         &["Entry", "Old voters", "Voters", "Learners"],
         (0..).zip(servers).map(row),
     ))
+}
+
+/// `latest_committed` is the index of the latest configuration that a running server has committed.
+fn row_cells(
+    ctx: &Ctx,
+    me: NodeId,
+    process: &ProcessView<'_, RaftLock>,
+    latest_committed: Option<Index>,
+) -> Vec<Cell> {
+    let server = as_server(process);
+    let log = server.map_or(&process.durable.log, |server| &server.log);
+    let index = log.config_index();
+    let config = log.config_at(ctx, index);
+
+    let entry = if index == 0 {
+        "initial".into()
+    } else {
+        index.to_string()
+    };
+    let (status, mark) = match server {
+        None => (", down", Highlight::Plain),
+        Some(_) if Some(index) < latest_committed => (", outdated", Highlight::Behind),
+        Some(server) if index > server.commit => (", pending", Highlight::Held),
+        Some(_) => ("", Highlight::Plain),
+    };
+    let why = (mark == Highlight::Held).then_some(Topic::Held.about(me, 0));
+    vec![
+        Cell::marked(entry + status, mark).with_question(why),
+        majority_cell(ctx, config.old_voters),
+        majority_cell(ctx, config.voters),
+        Cell::plain(format_servers(ctx, config.learners & !config.old_voters)),
+    ]
+}
+
+fn majority_cell(ctx: &Ctx, voters: u16) -> Cell {
+    if voters == 0 {
+        return Cell::plain("");
+    }
+    let majority = voters.count_ones() / 2 + 1;
+    Cell::plain(format!("{majority} of {}", format_servers(ctx, voters)))
 }

@@ -2,7 +2,7 @@
 
 use super::hold_count_suffix;
 use crate::protocol::locks::deadlock::{self, WaitEdge};
-use crate::protocol::locks::{Age, Deadlock, Holder, LockEffect, LockEffectKind, Resource};
+use crate::protocol::locks::{Age, Deadlock, Holder, LockEffect, LockEffectKind, Resource, Waiter};
 use crate::protocol::{AppliedEntry, Ctx, Index, Note, RaftLock, most_applied_server};
 use lightcone_lab_common::display::{mark_if, table_panel};
 use lightcone_lab_common::labels::shorten;
@@ -17,43 +17,17 @@ use std::rc::Rc;
 const LOCKS_MAX: usize = 60;
 /// An empty view looks this far back for its last state, which bounds the cost of a frame.
 const SEARCHED_RECORDS_MAX: usize = 5_000;
+/// Number of palette colours that clients cycle through.
+const TONES: NodeId = 7;
 
 pub(crate) fn lock_table_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
-    let rows = most_applied_server(servers)
+    let locks = most_applied_server(servers)
         .into_iter()
         .flat_map(|server| server.machine.resources.iter())
         .take(LOCKS_MAX);
-    let row = |(name, lock): (&Rc<str>, &Resource)| {
-        let holders: Vec<String> = lock.holders.iter().map(|h| holder_text(ctx, h)).collect();
-        let queue: Vec<String> = lock
-            .queue
-            .iter()
-            .map(|w| {
-                format!(
-                    "{} {}{}",
-                    ctx.name(w.client),
-                    w.mode.name(),
-                    if w.upgrade { " upgrade" } else { "" }
-                )
-            })
-            .collect();
-        let queue_cell = Cell::marked(
-            queue.join(" → "),
-            mark_if(!queue.is_empty(), Highlight::Held),
-        );
-        let why = lock
-            .queue
-            .front()
-            .map(|first| Topic::Waiting.about(first.client, 0));
-        (
-            shorten(name),
-            vec![
-                Cell::marked(holders.join(", "), Highlight::Own),
-                queue_cell.with_question(why),
-            ],
-        )
-    };
-    let rows: Vec<_> = rows.map(row).collect();
+    let rows: Vec<_> = locks
+        .map(|(name, lock)| (shorten(name), lock_cells(ctx, lock)))
+        .collect();
     if rows.is_empty() {
         return table_panel("Locks", "Nobody holds a lock.", &[], rows);
     }
@@ -63,6 +37,30 @@ pub(crate) fn lock_table_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>])
                token and any repeat acquisitions. Waiting clients are listed in queue order.",
         &["Held by", "Waiting"],
         rows,
+    )
+}
+
+/// A lock's holders and its queue.
+fn lock_cells(ctx: &Ctx, lock: &Resource) -> Vec<Cell> {
+    let holders: Vec<String> = lock.holders.iter().map(|h| holder_text(ctx, h)).collect();
+    let queue: Vec<String> = lock.queue.iter().map(|w| waiter_text(ctx, w)).collect();
+    let queue_mark = mark_if(!queue.is_empty(), Highlight::Held);
+    let why = lock
+        .queue
+        .front()
+        .map(|first| Topic::Waiting.about(first.client, 0));
+    vec![
+        Cell::marked(holders.join(", "), Highlight::Own),
+        Cell::marked(queue.join(" → "), queue_mark).with_question(why),
+    ]
+}
+
+fn waiter_text(ctx: &Ctx, waiter: &Waiter) -> String {
+    let upgrade = if waiter.upgrade { " upgrade" } else { "" };
+    format!(
+        "{} {}{upgrade}",
+        ctx.name(waiter.client),
+        waiter.mode.name()
     )
 }
 
@@ -274,12 +272,10 @@ impl WaitGraphData {
 
 fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
     // Draw no nodes if no client is waiting.
-    let mut clients: BTreeSet<NodeId> = data
-        .ages
-        .keys()
-        .copied()
-        .filter(|_| !data.edges.is_empty())
-        .collect();
+    let mut clients: BTreeSet<NodeId> = BTreeSet::new();
+    if !data.edges.is_empty() {
+        clients.extend(data.ages.keys().copied());
+    }
     if data.is_past {
         clients.extend(
             data.edges
@@ -287,32 +283,7 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
                 .flat_map(|wait| [wait.waiter, wait.blocker]),
         );
     }
-    let node = |client: &NodeId| {
-        let start = data
-            .ages
-            .get(client)
-            .map(|start| match ctx.setup.locks.age(*client, *start) {
-                Age::Timestamp(timestamp) => format!("timestamp {timestamp}"),
-                Age::SinceEntry(index) => format!("since entry {index}"),
-            })
-            .unwrap_or_default();
-        let (mark, description) = match data.victim {
-            Some(victim) if victim == *client => (Highlight::Bad, format!("{start}, victim")),
-            _ if data.cycle.contains(client) => (Highlight::Held, start),
-            _ => (Highlight::Plain, start),
-        };
-        let tone = Some((client % 7) as u8);
-        let is_waiting = !data.is_past && data.edges.iter().any(|wait| wait.waiter == *client);
-        let why = is_waiting.then_some(Topic::Waiting.about(*client, 0));
-        GraphNode {
-            label: ctx.name(*client).into(),
-            says: description,
-            tone,
-            mark,
-            at: None,
-            why,
-        }
-    };
+
     let position = |client: NodeId| clients.iter().position(|c| *c == client);
     let edge = |wait: &WaitEdge| {
         let from = position(wait.waiter)?;
@@ -328,7 +299,36 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
     Panel::Graph {
         title: "Who waits for whom".into(),
         says: data.description.clone(),
-        nodes: clients.iter().map(node).collect(),
+        nodes: clients
+            .iter()
+            .map(|&client| graph_node(ctx, data, client))
+            .collect(),
         edges: data.edges.iter().filter_map(edge).collect(),
+    }
+}
+
+fn graph_node(ctx: &Ctx, data: &WaitGraphData, client: NodeId) -> GraphNode {
+    let start = data.ages.get(&client);
+    let age = match start.map(|start| ctx.setup.locks.age(client, *start)) {
+        Some(Age::Timestamp(timestamp)) => format!("timestamp {timestamp}"),
+        Some(Age::SinceEntry(index)) => format!("since entry {index}"),
+        None => String::new(),
+    };
+    let (mark, description) = if data.victim == Some(client) {
+        (Highlight::Bad, format!("{age}, victim"))
+    } else if data.cycle.contains(&client) {
+        (Highlight::Held, age)
+    } else {
+        (Highlight::Plain, age)
+    };
+
+    let is_waiting = !data.is_past && data.edges.iter().any(|wait| wait.waiter == client);
+    GraphNode {
+        label: ctx.name(client).into(),
+        says: description,
+        tone: Some((client % TONES) as u8),
+        mark,
+        at: None,
+        why: is_waiting.then_some(Topic::Waiting.about(client, 0)),
     }
 }

@@ -92,26 +92,7 @@ pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
         .filter_map(as_server)
         .filter(|s| s.leader_state.is_some())
         .max_by_key(|s| s.term);
-    let row = |(i, process): (usize, &ProcessView<'_, RaftLock>)| {
-        let server = as_server(process);
-        let role_band = server.and_then(|_| band(ctx, i as NodeId, process));
-        MatrixRow {
-            head: ctx.names[i].clone(),
-            says: role_band
-                .map_or_else(|| "down".into(), |band| band.text_with_counter_name("term")),
-            tone: role_band.map(|band| band.tone),
-            why: server
-                .filter(|s| matches!(s.role, Role::Leader | Role::Candidate))
-                .map(|_| Topic::Elected.about(i as NodeId, 0)),
-            cells: row_cells(ctx, server, logs[i], leader, range),
-            pins: row_pins(
-                i,
-                server,
-                leader.filter(|leader| leader.config(ctx).is_member(i as NodeId)),
-                range,
-            ),
-        }
-    };
+    let row = |(i, process): (usize, _)| server_row(ctx, i, process, logs[i], leader, range);
     Panel::Matrix {
         title: "Logs".into(),
         says: "Each box shows an entry's term. Filled: known to be committed; outlined: not yet; \
@@ -122,6 +103,30 @@ pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
             .map(|index| index.to_string())
             .collect(),
         rows: servers.iter().enumerate().map(row).collect(),
+    }
+}
+
+fn server_row(
+    ctx: &Ctx,
+    i: usize,
+    process: &ProcessView<'_, RaftLock>,
+    log: &Log,
+    leader: Option<&Server>,
+    range: IndexRange,
+) -> MatrixRow {
+    let me = i as NodeId;
+    let server = as_server(process);
+    let role_band = server.and_then(|_| band(ctx, me, process));
+    let has_campaigned = server.is_some_and(|s| matches!(s.role, Role::Leader | Role::Candidate));
+    // The leader replicates only to members, so its indices for other servers mean nothing.
+    let own_leader = leader.filter(|leader| leader.config(ctx).is_member(me));
+    MatrixRow {
+        head: ctx.names[i].clone(),
+        says: role_band.map_or_else(|| "down".into(), |band| band.text_with_counter_name("term")),
+        tone: role_band.map(|band| band.tone),
+        why: has_campaigned.then(|| Topic::Elected.about(me, 0)),
+        cells: row_cells(ctx, server, log, leader, range),
+        pins: row_pins(i, server, own_leader, range),
     }
 }
 

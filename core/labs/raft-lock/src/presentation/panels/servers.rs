@@ -24,25 +24,7 @@ pub(super) fn panel(
         log.last_index() - log.base() > SEPARATE_ENTRIES_MAX
     };
     let groups_entries = servers.iter().any(is_long);
-    let row = |(me, process): (NodeId, &ProcessView<'_, RaftLock>)| {
-        let server = as_server(process);
-        let disk = process.durable;
-        let (term, vote, log) = server.map_or((disk.term, disk.voted_for, &disk.log), |s| {
-            (s.term, s.voted_for, &s.log)
-        });
-        ChipRow::new(vec![
-            vec![Chip::bold(ctx.name(me))],
-            vec![role_chip(ctx, me, process)],
-            vec![Chip::text(term.to_string())],
-            vote.map_or_else(dash, |candidate| vec![Chip::text(ctx.name(candidate))]),
-            log_cell(
-                log,
-                server.map(|server| server.commit),
-                groups_entries,
-                prefix.row_limit(ROWS_MAX),
-            ),
-        ])
-    };
+    let row = |(me, process)| server_row(prefix, me, process, groups_entries);
     let columns = [
         "Server",
         "Role",
@@ -59,7 +41,34 @@ pub(super) fn panel(
     )
 }
 
-/// Who has the newest entry that ends a log and that no server knows to be committed.
+fn server_row(
+    prefix: &TracePrefix<'_, RaftLock>,
+    me: NodeId,
+    process: &ProcessView<'_, RaftLock>,
+    groups_entries: bool,
+) -> ChipRow {
+    let ctx = prefix.ctx;
+    let server = as_server(process);
+    let disk = process.durable;
+    let (term, vote, log) = server.map_or((disk.term, disk.voted_for, &disk.log), |s| {
+        (s.term, s.voted_for, &s.log)
+    });
+    ChipRow::new(vec![
+        vec![Chip::bold(ctx.name(me))],
+        vec![role_chip(ctx, me, process)],
+        vec![Chip::text(term.to_string())],
+        vote.map_or_else(dash, |candidate| vec![Chip::text(ctx.name(candidate))]),
+        log_cell(
+            log,
+            server.map(|server| server.commit),
+            groups_entries,
+            prefix.row_limit(ROWS_MAX),
+        ),
+    ])
+}
+
+/// Says which servers have the newest entry that ends a log and that no server knows to be
+/// committed.
 fn describe_uncommitted_entry(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<String> {
     let logs: Vec<(&Log, Index)> = servers
         .iter()

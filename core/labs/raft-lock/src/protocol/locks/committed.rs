@@ -16,11 +16,12 @@ impl CommittedLocks {
         self.entries.len() as Index
     }
 
-    /// Returns whether the entry is applied for the first time.
+    /// Applies an entry if it is new, and returns whether it is applied for the first time.
     pub(crate) fn apply(&mut self, rules: &LockSettings, applied: &AppliedEntry) -> bool {
         let position = applied.index as usize - 1;
+        // Only a leader records metrics.
+        let is_leader = applied.metrics.is_some();
         if let Some(known) = self.entries.get(position) {
-            let is_leader = applied.metrics.is_some();
             if !is_leader || *known == applied.entry {
                 return false;
             }
@@ -33,8 +34,9 @@ impl CommittedLocks {
             }
         } else if position > self.entries.len() {
             // This server continues the history that was replaced.
-            return applied.metrics.is_some();
+            return is_leader;
         }
+
         self.table
             .apply(rules, applied.index, &applied.entry.command);
         self.entries.push(applied.entry.clone());

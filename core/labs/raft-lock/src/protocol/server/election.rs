@@ -90,25 +90,26 @@ fn request_votes(
         granted: 1 << cx.me,
         denied: 0,
     };
+
     let last_index = server.log.last_index();
     let last_term = server.log.last_term();
-    for peer in servers_in(server.config(cx.ctx).all_voters() & !(1 << cx.me)) {
-        server.send(
-            cx,
-            peer,
-            Message::RequestVote {
-                term,
-                last_index,
-                last_term,
-                pre,
-                transfer,
-            },
-            out,
-        );
+    let other_voters = server.config(cx.ctx).all_voters() & !(1 << cx.me);
+    for peer in servers_in(other_voters) {
+        let request = Message::RequestVote {
+            term,
+            last_index,
+            last_term,
+            pre,
+            transfer,
+        };
+        server.send(cx, peer, request, out);
     }
+
+    // A sole voter has already won.
     check_election_result(cx, server, out);
 }
 
+/// Figure 2, RequestVote RPC, receiver. A PreVote changes neither the term nor the vote.
 pub(crate) fn on_request_vote(
     cx: StepContext<'_, RaftLock>,
     server: &mut Server,
@@ -127,60 +128,59 @@ pub(crate) fn on_request_vote(
         unreachable!("on_request_vote is called only for RequestVote")
     };
     let setup = &cx.ctx.setup;
+    let note = |reason| {
+        Some(Note::Voted(VoteNote {
+            pre,
+            candidate: from,
+            reason,
+        }))
+    };
+
     // A server votes even if its configuration, which may be outdated, does not list it (thesis
     // 4.1).
     if setup.broken.learners_never_vote && !server.config(cx.ctx).is_voter(cx.me) {
-        return out.annotate_input(
-            Some(Note::Voted(VoteNote {
-                pre,
-                candidate: from,
-                reason: VoteReason::NotVoter,
-            })),
-            None,
-        );
+        return out.annotate_input(note(VoteReason::NotVoter), None);
     }
-    let reason = if term < server.term || pre && term == server.term {
+
+    // A PreVote proposes the candidate's next term, which must be new to this server.
+    let is_stale = if pre {
+        term <= server.term
+    } else {
+        term < server.term
+    };
+    // PreVote and CheckQuorum protect an active leader, unless it asked for the election itself.
+    let is_disruptive = setup.check_quorum && term > server.term;
+    let protects_leader = !transfer && (pre || is_disruptive);
+    let reason = if is_stale {
         VoteReason::StaleTerm {
             current: server.term,
             proposed: term,
         }
-    } else if let Some(leader) = active_leader(cx, server)
-        && !transfer
-        && (pre || setup.check_quorum && term > server.term)
-    {
+    } else if protects_leader && let Some(leader) = active_leader(cx, server) {
         VoteReason::HasLeader(leader)
     } else {
         if !pre && term > server.term {
             server.become_follower(cx, term, out);
         }
-        decide_vote(
-            cx,
-            server,
-            from,
-            LogEnd {
-                term: last_term,
-                index: last_index,
-            },
-            pre,
-        )
+        let last_entry = LogEnd {
+            term: last_term,
+            index: last_index,
+        };
+        decide_vote(cx, server, from, last_entry, pre)
     };
+
     let granted = reason == VoteReason::Granted;
     if granted && !pre {
         server.vote_for(from);
         reset_timer(cx, out);
     }
-    out.annotate_input(
-        Some(Note::Voted(VoteNote {
-            pre,
-            candidate: from,
-            reason,
-        })),
-        None,
-    );
+    out.annotate_input(note(reason), None);
+
     if !pre && matches!(reason, VoteReason::HasLeader(_)) {
         // Ignore the request entirely (thesis 4.2.3). A reply would tell the candidate nothing new.
         return;
     }
+    // A granted PreVote repeats the proposed term, so that the candidate can match it to its round.
     let term = if pre && granted { term } else { server.term };
     server.send(cx, from, Message::Vote { term, granted, pre }, out);
 }
@@ -194,35 +194,34 @@ fn decide_vote(
     proposed: LogEnd,
     pre: bool,
 ) -> VoteReason {
-    let log = &server.log;
-    match server.voted_for {
-        Some(other) if !pre && !can_vote_for(server.voted_for, from) => {
-            VoteReason::AlreadyVoted(other)
-        }
-        _ if !log.is_candidate_up_to_date(proposed.term, proposed.index)
-            && !cx.ctx.setup.broken.no_election_restriction =>
-        {
-            VoteReason::LogOutdated {
-                current: LogEnd {
-                    term: log.last_term(),
-                    index: log.last_index(),
-                },
-                proposed,
-            }
-        }
-        _ => VoteReason::Granted,
+    if !pre
+        && let Some(other) = server.voted_for
+        && !can_vote_for(server.voted_for, from)
+    {
+        return VoteReason::AlreadyVoted(other);
     }
+
+    let log = &server.log;
+    let is_up_to_date = log.is_candidate_up_to_date(proposed.term, proposed.index);
+    if !is_up_to_date && !cx.ctx.setup.broken.no_election_restriction {
+        let current = LogEnd {
+            term: log.last_term(),
+            index: log.last_index(),
+        };
+        return VoteReason::LogOutdated { current, proposed };
+    }
+    VoteReason::Granted
 }
 
 /// The current leader, if this server has heard from it within the minimum election timeout (thesis
 /// 4.2.3).
 fn active_leader(cx: StepContext<'_, RaftLock>, server: &Server) -> Option<NodeId> {
-    match server.role {
-        Role::Leader => Some(cx.me),
-        _ => server
-            .leader
-            .filter(|_| cx.now_us < server.leader_heard_us + cx.ctx.setup.election_min_us),
+    if server.role == Role::Leader {
+        return Some(cx.me);
     }
+    let leader = server.leader?;
+    let is_recent = cx.now_us < server.leader_heard_us + cx.ctx.setup.election_min_us;
+    is_recent.then_some(leader)
 }
 
 pub(crate) fn on_vote(
@@ -234,9 +233,11 @@ pub(crate) fn on_vote(
     pre: bool,
     out: &mut Effects,
 ) {
+    // A granted PreVote carries the proposed term, not the voter's own.
     if term > server.term && !(pre && granted) {
         return server.become_follower(cx, term, out);
     }
+
     let is_current = match server.role {
         Role::PreCandidate => pre && (!granted || term == server.term + 1),
         Role::Candidate => !pre && term == server.term,
@@ -254,14 +255,9 @@ pub(crate) fn on_vote(
 }
 
 fn check_election_result(cx: StepContext<'_, RaftLock>, server: &mut Server, out: &mut Effects) {
-    match (
-        count_votes(
-            server.config(cx.ctx),
-            server.votes.granted,
-            server.votes.denied,
-        ),
-        server.role,
-    ) {
+    let Votes { granted, denied } = server.votes;
+    let result = count_votes(server.config(cx.ctx), granted, denied);
+    match (result, server.role) {
         (ElectionResult::Won, Role::PreCandidate) => become_candidate(cx, server, false, out),
         (ElectionResult::Won, Role::Candidate) => become_leader(cx, server, out),
         (ElectionResult::Lost, Role::Candidate) if cx.ctx.setup.stay_candidate => {}
@@ -276,10 +272,12 @@ fn become_leader(cx: StepContext<'_, RaftLock>, server: &mut Server, out: &mut E
     let setup = &cx.ctx.setup;
     server.role = Role::Leader;
     server.leader = Some(cx.me);
+
     let leaderless_us = cx.now_us - server.leader_heard_us;
     server.metrics.elections += 1;
     server.leaderless_us = Some(leaderless_us);
     server.leader_heard_us = cx.now_us;
+
     server.detector.reset(cx.now_us);
     let leader_state = LeaderState::new(
         setup.servers.count(),
@@ -288,10 +286,12 @@ fn become_leader(cx: StepContext<'_, RaftLock>, server: &mut Server, out: &mut E
         cx.now_us,
     );
     server.leader_state = Some(Box::new(leader_state));
+
     out.disarm(Timer::Election);
     if setup.check_quorum {
         out.arm(Timer::Quorum, setup.election_max_us, setup.election_max_us);
     }
+
     // An interrupted membership change cannot finish until the leader commits an entry of its own
     // term.
     if setup.noop || server.log.config_index() > 0 {
@@ -313,9 +313,6 @@ pub(crate) fn on_quorum_timeout(
     if !server.config(cx.ctx).is_quorum(responded) {
         return server.become_follower(cx, server.term, out);
     }
-    out.arm(
-        Timer::Quorum,
-        cx.ctx.setup.election_max_us,
-        cx.ctx.setup.election_max_us,
-    );
+    let timeout_us = cx.ctx.setup.election_max_us;
+    out.arm(Timer::Quorum, timeout_us, timeout_us);
 }

@@ -110,6 +110,7 @@ pub(crate) fn on_request(
             });
             if !may_change(cx, server) {
                 out.annotate_input(Some(Note::ChangeDelayed), None);
+                // Append a no-op, because the leader must first commit an entry of its own term.
                 if server.log.last_term() != server.term {
                     propose(cx, server, Command::Noop, out);
                 }
@@ -127,20 +128,22 @@ pub(crate) fn finish_change(
     result: ReconfigureResult,
     out: &mut Effects,
 ) {
-    if let Some(pending) = server
-        .leader_state
-        .as_mut()
-        .and_then(|leader_state| leader_state.membership_change.take())
-    {
+    let Some(leader_state) = &mut server.leader_state else {
+        return;
+    };
+    if let Some(pending) = leader_state.membership_change.take() {
         out.disarm(Timer::CatchUp);
         reply(cx, server, pending.request, result, out);
     }
 }
 
+/// Whether the leader may append another configuration.
 fn may_change(cx: StepContext<'_, RaftLock>, server: &Server) -> bool {
     let broken = &cx.ctx.setup.broken;
-    (server.log.term_at(server.commit) == Some(server.term) || broken.change_before_commit)
-        && (server.log.config_index() <= server.commit || broken.overlapping_changes)
+    let has_committed_own_term = server.log.term_at(server.commit) == Some(server.term);
+    let is_config_committed = server.log.config_index() <= server.commit;
+    (has_committed_own_term || broken.change_before_commit)
+        && (is_config_committed || broken.overlapping_changes)
 }
 
 /// Takes every step of a change that is possible now.
@@ -156,12 +159,14 @@ pub(crate) fn advance_change(
         if idle || !may_change(cx, server) {
             return;
         }
+
         if goal == Some(config) {
             finish_change(cx, server, ReconfigureResult::Done, out);
         }
         if !config.is_voter(cx.me) {
             return hand_over_leadership(cx, server, config, out);
         }
+
         let last_index = server.log.last_index();
         let Some(leader_state) = &mut server.leader_state else {
             return;
@@ -170,18 +175,16 @@ pub(crate) fn advance_change(
             return;
         };
         for changed in servers_in(config.members() ^ next.members()) {
-            // The leader does not contact other servers, so their silence means nothing.
+            // The leader contacts only members, so the silence of a non-member means nothing.
             leader_state.last_response_us[usize::from(changed)] = cx.now_us;
             server.detector.clear_suspicion(changed);
         }
         if cx.ctx.setup.check_quorum && next.all_voters() != config.all_voters() {
             // The new quorum needs a full timeout to reply.
-            out.arm(
-                Timer::Quorum,
-                cx.ctx.setup.election_max_us,
-                cx.ctx.setup.election_max_us,
-            );
+            let timeout_us = cx.ctx.setup.election_max_us;
+            out.arm(Timer::Quorum, timeout_us, timeout_us);
         }
+
         propose(cx, server, Command::Configure(next), out);
         server.apply_committed(cx, out);
     }
@@ -195,16 +198,20 @@ fn next_config(
     last_index: Index,
     out: &mut Effects,
 ) -> Option<Config> {
+    // A joint configuration is always completed, even by a new leader that has no goal.
     if config.is_joint() {
         return Some(Config {
             old_voters: 0,
             ..config
         });
     }
+
     let setup = &cx.ctx.setup;
     let goal = leader_state.membership_change?.goal;
     let joining = goal.voters & !config.voters;
     let leaving = config.voters & !goal.voters;
+
+    // New voters first become learners and catch up.
     if joining != 0 && !setup.broken.no_catch_up {
         if joining & !config.learners != 0 {
             return Some(Config {
@@ -212,10 +219,12 @@ fn next_config(
                 ..config
             });
         }
-        if !advance_catch_up(cx, leader_state, joining, last_index, out) {
+        let has_caught_up = advance_catch_up(cx, leader_state, joining, last_index, out);
+        if !has_caught_up {
             return None;
         }
     }
+
     if joining | leaving == 0 || setup.broken.no_joint_consensus {
         return Some(goal);
     }
@@ -225,8 +234,9 @@ fn next_config(
             ..goal
         });
     }
-    // Adding first preserves fault tolerance. The leader goes last, because its removal ends the
-    // change.
+
+    // Change one voter at a time. Adding first preserves fault tolerance. The leader goes last,
+    // because its removal ends the change.
     let server = [joining, leaving & !(1 << cx.me), leaving]
         .into_iter()
         .flat_map(servers_in)
@@ -239,8 +249,8 @@ fn next_config(
     })
 }
 
-/// Catch-up runs in rounds, each up to the end of the log at its start, until one takes less than
-/// an election timeout.
+/// Advances the learners' catch-up and returns whether it is done. It runs in rounds, each up to
+/// the end of the log at its start, until one takes less than an election timeout.
 fn advance_catch_up(
     cx: StepContext<'_, RaftLock>,
     leader_state: &mut LeaderState,
@@ -257,17 +267,15 @@ fn advance_catch_up(
         match pending.catch_up {
             CatchUpState::Done => return true,
             CatchUpState::NotStarted => {
-                out.arm(
-                    Timer::CatchUp,
-                    CATCH_UP_TIMEOUTS * timeout_us,
-                    CATCH_UP_TIMEOUTS * timeout_us,
-                );
+                let limit_us = CATCH_UP_TIMEOUTS * timeout_us;
+                out.arm(Timer::CatchUp, limit_us, limit_us);
             }
             CatchUpState::Round { target, since_us } => {
-                if !servers_in(learners).map(usize::from).all(|i| {
+                let is_round_complete = servers_in(learners).map(usize::from).all(|i| {
                     leader_state.match_index[i] >= target
                         && is_recent(leader_state.last_response_us[i])
-                }) {
+                });
+                if !is_round_complete {
                     return false;
                 }
                 if is_recent(since_us) {
@@ -298,6 +306,7 @@ fn hand_over_leadership(
     if server.log.config_index() > server.commit {
         return;
     }
+
     let matched = |voter: &NodeId| leader_state.match_index[usize::from(*voter)];
     let successor = servers_in(config.voters).max_by_key(matched);
     server.become_follower(cx, server.term, out);

@@ -2,11 +2,10 @@
 //! status queries for applied commands, and lease renewals. A leader that was deposed without
 //! noticing must not answer them.
 
-use super::replication::{self, LeaderState, SessionTime};
+use super::replication::{self, SessionTime};
 use super::{Server, requests};
 use crate::protocol::{
-    ClientReply, Command, CommandId, Config, Effects, Index, LockTable, Outcome, RaftLock, Role,
-    Snapshot,
+    ClientReply, Command, CommandId, Effects, Index, LockTable, Outcome, RaftLock, Role, Snapshot,
 };
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
@@ -59,6 +58,7 @@ pub(crate) fn await_confirmation(
     if reply != PendingReply::NoReply && server.log.last_term() != server.term {
         replication::append(cx, server, Command::Noop);
     }
+
     let commit = server.commit;
     let last = server.log.last_index();
     let Some(leader_state) = &mut server.leader_state else {
@@ -73,6 +73,7 @@ pub(crate) fn await_confirmation(
     } else {
         commit.max(leader_state.term_start_index)
     };
+
     // Per client and kind of reply, keep only the oldest message, which is confirmed first, and the
     // newest.
     let is_same_kind =
@@ -109,16 +110,6 @@ pub(crate) fn on_read(
     replication::broadcast(cx, server, out);
 }
 
-/// The last round that a majority has answered.
-fn confirmed_round(
-    cx: StepContext<'_, RaftLock>,
-    config: Config,
-    leader_state: &mut LeaderState,
-) -> u32 {
-    leader_state.acked_rounds[usize::from(cx.me)] = leader_state.round;
-    config.quorum_value(&leader_state.acked_rounds)
-}
-
 /// Removes and returns the messages whose round is confirmed and whose index is applied. Renews
 /// their leases.
 pub(crate) fn take_confirmed(
@@ -126,25 +117,22 @@ pub(crate) fn take_confirmed(
     server: &mut Server,
 ) -> Vec<UnconfirmedRequest> {
     let config = server.config(cx.ctx);
-    let Some(leader_state) = server
-        .leader_state
-        .as_mut()
-        .filter(|leader_state| !leader_state.unconfirmed.is_empty())
-    else {
+    let Some(leader_state) = &mut server.leader_state else {
         return Vec::new();
     };
-    if server.role != Role::Leader {
+    if leader_state.unconfirmed.is_empty() || server.role != Role::Leader {
         return Vec::new();
     }
-    let confirmed = confirmed_round(cx, config, leader_state);
+
+    // The leader counts towards the majority, so it acknowledges its own latest round.
+    leader_state.acked_rounds[usize::from(cx.me)] = leader_state.round;
+    let confirmed_round = config.quorum_value(&leader_state.acked_rounds);
     let applied = server.applied;
-    let ready =
-        |request: &UnconfirmedRequest| request.round <= confirmed && request.index <= applied;
-    let ready = Vec::from_iter(
-        leader_state
-            .unconfirmed
-            .extract_if(.., |request| ready(request)),
-    );
+    let is_ready = |request: &mut UnconfirmedRequest| {
+        request.round <= confirmed_round && request.index <= applied
+    };
+    let ready = Vec::from_iter(leader_state.unconfirmed.extract_if(.., is_ready));
+
     for UnconfirmedRequest { call, sent_us, .. } in &ready {
         let renewal = SessionTime {
             session: call.session,
@@ -179,14 +167,7 @@ pub(crate) fn reply_to_confirmed(
                 }
             }
             PendingReply::KeepAliveAck => {
-                let supersedes = |(j, w): (usize, &UnconfirmedRequest)| {
-                    w.call.client == client
-                        && (matches!(
-                            w.reply,
-                            PendingReply::LockTable | PendingReply::CommandStatus
-                        ) || j > i && w.reply == *reply)
-                };
-                if replied_clients.contains(&client) || ready.iter().enumerate().any(supersedes) {
+                if replied_clients.contains(&client) || is_ack_superseded(ready, i) {
                     continue;
                 }
                 let ended = requests::has_session_ended(server, client, session);
@@ -195,20 +176,29 @@ pub(crate) fn reply_to_confirmed(
                 } else {
                     ClientReply::Alive
                 };
-                requests::send_reply(
-                    cx,
-                    server,
-                    CommandId {
-                        client,
-                        session,
-                        serial: 0,
-                    },
-                    body,
-                    out,
-                );
+                let call = CommandId {
+                    client,
+                    session,
+                    serial: 0,
+                };
+                requests::send_reply(cx, server, call, body, out);
             }
         }
     }
+}
+
+/// Whether another message in `ready` makes it unnecessary to acknowledge the keep-alive at
+/// `position`. Every reply reports the latest lease renewal, so one reply per client is enough.
+fn is_ack_superseded(ready: &[UnconfirmedRequest], position: usize) -> bool {
+    let client = ready[position].call.client;
+    ready.iter().enumerate().any(|(i, other)| {
+        let supersedes = match other.reply {
+            PendingReply::LockTable | PendingReply::CommandStatus => true,
+            PendingReply::KeepAliveAck => i > position,
+            PendingReply::NoReply => false,
+        };
+        other.call.client == client && supersedes
+    })
 }
 
 fn send_lock_table(

@@ -20,15 +20,15 @@ pub struct RemovalNotice {
 }
 
 impl RemovalNotice {
-    /// Whether a server whose log ends at `last_entry` is out. With a later entry, it may have been
-    /// added again.
+    /// Whether a server whose log ends at `last_entry` has been removed. A server with an entry
+    /// after the notice may have been added again.
     fn excludes(self, server: NodeId, last_entry: LogEnd) -> bool {
-        self.voters & (1 << server) == 0
-            && last_entry
-                <= LogEnd {
-                    term: self.term,
-                    index: self.index,
-                }
+        let is_voter = self.voters & (1 << server) != 0;
+        let notice_entry = LogEnd {
+            term: self.term,
+            index: self.index,
+        };
+        !is_voter && last_entry <= notice_entry
     }
 }
 
@@ -36,13 +36,11 @@ impl Server {
     /// Whether a notice overrides the configuration in this server's log.
     pub(crate) fn is_retired(&self, me: NodeId) -> bool {
         self.removal_notice.is_some_and(|notice| {
-            notice.excludes(
-                me,
-                LogEnd {
-                    term: self.log.last_term(),
-                    index: self.log.last_index(),
-                },
-            )
+            let last_entry = LogEnd {
+                term: self.log.last_term(),
+                index: self.log.last_index(),
+            };
+            notice.excludes(me, last_entry)
         })
     }
 
@@ -51,8 +49,8 @@ impl Server {
         // 4.6).
         let index = self.log.config_index();
         let leaving = index > self.commit && self.log.config_at(ctx, index - 1).is_voter(me);
-        !self.is_retired(me)
-            && (self.config(ctx).is_voter(me) || leaving && !ctx.setup.broken.retire_before_commit)
+        let may_still_lead = leaving && !ctx.setup.broken.retire_before_commit;
+        !self.is_retired(me) && (self.config(ctx).is_voter(me) || may_still_lead)
     }
 }
 
@@ -71,10 +69,10 @@ pub(crate) fn notify_if_removed(
         index,
         voters,
     });
+
     // Notices are passed on, because the candidate may know only servers that were removed too.
-    if let Some(notice) = own_notice
-        .max(server.removal_notice)
-        .filter(|notice| notice.excludes(candidate, last_entry))
+    if let Some(notice) = own_notice.max(server.removal_notice)
+        && notice.excludes(candidate, last_entry)
     {
         server.send(cx, candidate, Message::Removed(notice), out);
     }

@@ -154,21 +154,23 @@ fn send_new_entries(cx: StepContext<'_, RaftLock>, server: &mut Server, out: &mu
         let Some(leader_state) = &server.leader_state else {
             return;
         };
-        if !leader_state.has_entries_in_flight(peer) {
-            send_append(cx, server, peer, out);
-        } else {
+        if leader_state.has_entries_in_flight(peer) {
             sent_to_all = false;
+        } else {
+            send_append(cx, server, peer, out);
         }
     }
     if sent_to_all {
         // Every follower just got an append, so postpone the heartbeat.
-        out.arm(
-            Timer::Heartbeat,
-            cx.ctx.setup.heartbeat_us,
-            cx.ctx.setup.heartbeat_us,
-        );
+        reset_heartbeat_timer(cx, out);
     }
+    // A sole voter commits without waiting for replies.
     advance_commit(cx, server);
+}
+
+fn reset_heartbeat_timer(cx: StepContext<'_, RaftLock>, out: &mut Effects) {
+    let interval_us = cx.ctx.setup.heartbeat_us;
+    out.arm(Timer::Heartbeat, interval_us, interval_us);
 }
 
 /// Sends every follower its missing entries, or a heartbeat.
@@ -177,11 +179,7 @@ pub(crate) fn broadcast(cx: StepContext<'_, RaftLock>, server: &mut Server, out:
         send_append(cx, server, peer, out);
     }
     server.save(cx, out);
-    out.arm(
-        Timer::Heartbeat,
-        cx.ctx.setup.heartbeat_us,
-        cx.ctx.setup.heartbeat_us,
-    );
+    reset_heartbeat_timer(cx, out);
     advance_commit(cx, server);
 }
 
@@ -191,26 +189,28 @@ pub(crate) fn on_heartbeat(cx: StepContext<'_, RaftLock>, server: &mut Server, o
     let Some(leader_state) = &mut server.leader_state else {
         return;
     };
+
     let timeout_us = cx.ctx.setup.election_max_us;
     for peer in config.peers(cx.me) {
         if cx.now_us > leader_state.last_response_us[usize::from(peer)] + timeout_us {
             server.detector.suspect(peer, cx.now_us);
         }
     }
+
+    // Record how long a majority is known to have followed this leader.
     let mut response_times_us = leader_state.last_response_us.clone();
     response_times_us[usize::from(cx.me)] = cx.now_us;
     let confirmed_us = config.quorum_value(&response_times_us);
     let from_us = leader_state.confirmed_until_us;
     if confirmed_us > from_us {
         leader_state.confirmed_until_us = confirmed_us;
-        out.annotate_input(
-            Some(Note::Led {
-                from_us,
-                to_us: confirmed_us,
-            }),
-            None,
-        );
+        let led = Note::Led {
+            from_us,
+            to_us: confirmed_us,
+        };
+        out.annotate_input(Some(led), None);
     }
+
     requests::check_client_timeouts(cx, server);
     broadcast(cx, server, out);
 }
@@ -225,12 +225,14 @@ fn send_append(
     let Some(leader_state) = &mut server.leader_state else {
         return;
     };
+
     // `next` can be past the end only if another leader has overwritten this leader's log.
     let next = leader_state.next_index[usize::from(peer)].min(server.log.last_index() + 1);
     if next <= server.log.base() {
         leader_state.sent_index[usize::from(peer)] = server.log.base();
         return snapshot::send(cx, server, peer, out);
     }
+
     let probing = leader_state.probing & (1 << peer) != 0;
     let entries = if probing {
         Vec::new()
@@ -238,6 +240,7 @@ fn send_append(
         server.log.slice(next, cx.ctx.setup.max_append_entries)
     };
     leader_state.sent_index[usize::from(peer)] = next - 1 + entries.len() as Index;
+
     let round = leader_state.round;
     let prev_index = next - 1;
     let prev_term = server
@@ -278,6 +281,8 @@ pub(crate) fn on_append(
     };
     let round = *round;
     let note = |result| Some(Note::Appended(AppendNote { result }));
+
+    // Step 1: reject the leader of an earlier term.
     if *term < server.term {
         return reject_stale_term(cx, server, from, round, out);
     }
@@ -285,6 +290,9 @@ pub(crate) fn on_append(
     server
         .detector
         .adopt_suspects(*suspects, cx.me, from, cx.now_us);
+
+    // Steps 2 to 4: check the previous entry, delete conflicting entries and append the new ones.
+    // Copy the old entries first, because the log panel shows those that are overwritten.
     let old_entries: Vec<(Index, Term)> = server
         .log
         .iter_from(prev_index + 1)
@@ -307,13 +315,14 @@ pub(crate) fn on_append(
             Err(conflict)
         }
         Ok(accepted) => {
-            if let Some(from) = accepted.first_changed {
-                server.mark_log_unsaved(from);
-                server.remember_overwritten(old_entries, from);
+            let mut new = 0;
+            if let Some(first_changed) = accepted.first_changed {
+                server.mark_log_unsaved(first_changed);
+                server.remember_overwritten(old_entries, first_changed);
+                new = (server.log.last_index() + 1).saturating_sub(first_changed);
             }
-            let new = accepted
-                .first_changed
-                .map_or(0, |from| (server.log.last_index() + 1).saturating_sub(from));
+
+            // Step 5: adopt the leader's commit index.
             server.commit = if cx.ctx.setup.broken.commit_min_last_index {
                 (*commit).min(server.log.last_index())
             } else {
@@ -321,27 +330,23 @@ pub(crate) fn on_append(
                 // leader.
                 server.commit.max((*commit).min(accepted.last_new))
             };
-            out.annotate_input(
-                note(AppendResult::Accepted {
-                    new,
-                    dropped: accepted.dropped,
-                    commit: server.commit,
-                }),
-                None,
-            );
+
+            let appended = AppendResult::Accepted {
+                new,
+                dropped: accepted.dropped,
+                commit: server.commit,
+            };
+            out.annotate_input(note(appended), None);
             Ok(accepted.last_new)
         }
     };
-    server.send(
-        cx,
-        from,
-        Message::AppendReply {
-            term: server.term,
-            result,
-            round,
-        },
-        out,
-    );
+
+    let reply = Message::AppendReply {
+        term: server.term,
+        result,
+        round,
+    };
+    server.send(cx, from, reply, out);
 }
 
 /// Accepts the sender as the leader of `term`.
@@ -382,9 +387,12 @@ pub(crate) fn on_append_reply(
     if term != server.term {
         return;
     }
+
+    // Even a rejection shows that the follower is alive and accepts this leader.
     leader_state.responded |= 1 << from;
     leader_state.last_response_us[peer] = cx.now_us;
     leader_state.acked_rounds[peer] = leader_state.acked_rounds[peer].max(round);
+
     match result {
         Ok(matched) => {
             leader_state.match_index[peer] = leader_state.match_index[peer].max(matched);
@@ -408,10 +416,12 @@ pub(crate) fn on_append_reply(
             out.annotate_input(Some(Note::SteppedBack { next }), None);
         }
     }
+
     let needs_entries = leader_state.next_index[peer] <= server.log.last_index()
         && !leader_state.has_entries_in_flight(from);
     advance_commit(cx, server);
     server.apply_committed(cx, out);
+    // The follower may have been removed since the append was sent.
     if needs_entries && server.config(cx.ctx).is_member(from) {
         send_append(cx, server, from, out);
     }
@@ -428,6 +438,7 @@ fn advance_commit(cx: StepContext<'_, RaftLock>, server: &mut Server) {
     let Some(leader_state) = &mut server.leader_state else {
         return;
     };
+
     leader_state.match_index[usize::from(cx.me)] = server.log.last_index();
     let commit = commit_index(
         config,
@@ -438,15 +449,18 @@ fn advance_commit(cx: StepContext<'_, RaftLock>, server: &mut Server) {
         any_term,
     );
     server.commit = commit;
+
+    // Measure the latency of each newly committed entry.
     while let Some((index, appended_us)) = leader_state
         .appended_us
         .pop_front_if(|(index, _)| *index <= commit)
     {
         server.metrics.commits += 1;
-        server.metrics.commit_latency_us += cx.now_us - appended_us;
+        let latency_us = cx.now_us - appended_us;
+        server.metrics.commit_latency_us += latency_us;
         leader_state
             .commit_latencies_us
-            .push_back((index, cx.now_us - appended_us));
+            .push_back((index, latency_us));
     }
 }
 
@@ -461,18 +475,16 @@ pub(super) fn reject_stale_term(
     let term = server.term;
     let result = AppendResult::StaleTerm { current: term };
     out.annotate_input(Some(Note::Appended(AppendNote { result })), None);
-    let result = Err(Conflict {
+
+    // No entry has index 0, so this conflict marks a rejection for the term alone.
+    let conflict = Conflict {
         term: None,
         index: 0,
-    });
-    server.send(
-        cx,
-        leader,
-        Message::AppendReply {
-            term,
-            result,
-            round,
-        },
-        out,
-    );
+    };
+    let reply = Message::AppendReply {
+        term,
+        result: Err(conflict),
+        round,
+    };
+    server.send(cx, leader, reply, out);
 }

@@ -6,13 +6,17 @@ use super::replication::{SessionSerial, SessionTime, append, propose};
 use crate::protocol::locks::{ApplyResult, CommandReply, DeadlockPolicy, LockEffectKind};
 use crate::protocol::log::config::config_json;
 use crate::protocol::{
-    ClientReply, ClientRequest, Command, CommandId, Ctx, Effects, Message, Note, Outcome, RaftLock,
-    ServerReplyNote, SessionStatus,
+    ClientReply, ClientRequest, Command, CommandId, Ctx, Effects, LockTable, Message, Note,
+    Outcome, RaftLock, ServerReplyNote, SessionStatus,
 };
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+
+/// Replaces the start of a wait once its `Withdraw` entry is appended, so that the leader appends
+/// only one.
+const ALREADY_WITHDRAWN: u64 = u64::MAX;
 
 /// The replies that result from the entries applied in one step.
 #[derive(Clone, Debug, Default)]
@@ -44,6 +48,7 @@ pub(crate) fn on_client_request(
         return send_reply(cx, server, call, ClientReply::NotLeader(None), out);
     }
     record_client_contact(server, client, session, cx.now_us);
+
     let command = match request {
         ClientRequest::Locks => return read_index::on_read(cx, server, call, sent_us, out),
         ClientRequest::Register => Command::Register { client, session },
@@ -57,45 +62,35 @@ pub(crate) fn on_client_request(
             resource: Rc::clone(resource),
         },
     };
+
+    // Clients retry, so the command may be a duplicate that must not be appended again (§8).
     if !cx.ctx.setup.locks.no_dedupe {
         match command_status(server, &call) {
             // Expiry is final, so this reply does not need confirmed leadership.
             Some(Outcome::Expired) => {
-                return send_reply(
-                    cx,
-                    server,
-                    call,
-                    ClientReply::Outcome(Outcome::Expired),
-                    out,
-                );
+                let expired = ClientReply::Outcome(Outcome::Expired);
+                return send_reply(cx, server, call, expired, out);
             }
             Some(_) => {
-                return read_index::await_confirmation(
-                    cx,
-                    server,
-                    call,
-                    sent_us,
-                    PendingReply::CommandStatus,
-                );
+                let reply = PendingReply::CommandStatus;
+                return read_index::await_confirmation(cx, server, call, sent_us, reply);
             }
             None => {}
         }
+
         let Some(leader_state) = &mut server.leader_state else {
             return;
         };
-        let last = leader_state.last_proposed.entry(client).or_default();
-        if *last >= (SessionSerial { session, serial }) {
+        let position = SessionSerial { session, serial };
+        let last_proposed = leader_state.last_proposed.entry(client).or_default();
+        if *last_proposed >= position {
             // The command is already in the log and will be answered when it is applied.
-            return read_index::await_confirmation(
-                cx,
-                server,
-                call,
-                sent_us,
-                PendingReply::NoReply,
-            );
+            let reply = PendingReply::NoReply;
+            return read_index::await_confirmation(cx, server, call, sent_us, reply);
         }
-        *last = SessionSerial { session, serial };
+        *last_proposed = position;
     }
+
     read_index::await_confirmation(cx, server, call, sent_us, PendingReply::NoReply);
     propose(cx, server, command, out);
 }
@@ -112,8 +107,12 @@ fn redirect_reply(cx: StepContext<'_, RaftLock>, server: &Server) -> ClientReply
 
 /// Whether a session has expired or been replaced by a newer one.
 pub(crate) fn has_session_ended(server: &Server, client: NodeId, session: u32) -> bool {
-    let record = server.machine.sessions.get(&client);
-    record.is_some_and(|s| s.number > session || s.number == session && s.ended)
+    let Some(record) = server.machine.sessions.get(&client) else {
+        return false;
+    };
+    let is_replaced = record.number > session;
+    let has_expired = record.number == session && record.ended;
+    is_replaced || has_expired
 }
 
 /// The current outcome of a command that was already applied, used to answer duplicates.
@@ -205,30 +204,28 @@ pub(crate) fn send_reply(
         serial,
     } = call;
     let status = session_status(cx, server, client, session);
-    server.send(
-        cx,
-        client,
-        Message::Answer {
-            session,
-            serial,
-            told: status,
-            answer,
-        },
-        out,
-    );
+    let message = Message::Answer {
+        session,
+        serial,
+        told: status,
+        answer,
+    };
+    server.send(cx, client, message, out);
 }
 
 /// Collects the replies for an applied entry: to its own client, and to clients that gained or lost
 /// a lock.
 pub(crate) fn collect_replies(server: &mut Server, result: &ApplyResult) {
     let replies = &mut server.replies;
-    replies
-        .outcomes
-        .extend(result.reply.map(|reply| (reply.client, reply)));
-    let own = result.reply.map(|reply| (reply.client, reply.serial));
+    if let Some(reply) = result.reply {
+        replies.outcomes.insert(reply.client, reply);
+    }
+
+    let own_command = result.reply.map(|reply| (reply.client, reply.serial));
     for effect in &result.effects {
         let outcome = match effect.kind {
             LockEffectKind::Granted => Outcome::Granted(effect.token),
+            // An effect with a token ends a grant; one without ends a queued request.
             LockEffectKind::Aborted if effect.token > 0 => {
                 replies
                     .revoked_tokens
@@ -240,15 +237,13 @@ pub(crate) fn collect_replies(server: &mut Server, result: &ApplyResult) {
             LockEffectKind::Aborted => Outcome::Aborted,
             LockEffectKind::Queued | LockEffectKind::Released | LockEffectKind::Expired => continue,
         };
-        if own != Some((effect.client, effect.serial)) {
-            replies.outcomes.insert(
-                effect.client,
-                CommandReply {
-                    client: effect.client,
-                    serial: effect.serial,
-                    outcome,
-                },
-            );
+        if own_command != Some((effect.client, effect.serial)) {
+            let reply = CommandReply {
+                client: effect.client,
+                serial: effect.serial,
+                outcome,
+            };
+            replies.outcomes.insert(effect.client, reply);
         }
     }
 }
@@ -266,48 +261,35 @@ pub(crate) fn send_replies(
         .chain(replies.outcomes.keys())
         .copied()
         .collect();
-    let session =
-        |server: &Server, client| server.machine.sessions.get(&client).map_or(0, |s| s.number);
-    // A client that gets an outcome learns of revoked grants from that reply, so it needs no
-    // `Gone`.
-    for (client, tokens) in replies
-        .revoked_tokens
-        .into_iter()
-        .filter(|(client, _)| !replies.outcomes.contains_key(client))
-    {
-        let session = session(server, client);
-        send_reply(
-            cx,
-            server,
-            CommandId {
-                client,
-                session,
-                serial: 0,
-            },
-            ClientReply::Gone(tokens.into()),
-            out,
-        );
+
+    for (client, tokens) in replies.revoked_tokens {
+        // A client that gets an outcome learns of revoked grants from that reply, so it needs no
+        // `Gone`.
+        if replies.outcomes.contains_key(&client) {
+            continue;
+        }
+        let call = command_id(&server.machine, client, 0);
+        send_reply(cx, server, call, ClientReply::Gone(tokens.into()), out);
     }
-    for CommandReply {
-        client,
-        serial,
-        outcome,
-    } in replies.outcomes.into_values()
-    {
-        let session = session(server, client);
-        send_reply(
-            cx,
-            server,
-            CommandId {
-                client,
-                session,
-                serial,
-            },
-            ClientReply::Outcome(outcome),
-            out,
-        );
+
+    for reply in replies.outcomes.into_values() {
+        let call = command_id(&server.machine, reply.client, reply.serial);
+        send_reply(cx, server, call, ClientReply::Outcome(reply.outcome), out);
     }
     recipients
+}
+
+/// The id of the command with this serial number in the client's current session.
+fn command_id(table: &LockTable, client: NodeId, serial: u32) -> CommandId {
+    let session = table
+        .sessions
+        .get(&client)
+        .map_or(0, |record| record.number);
+    CommandId {
+        client,
+        session,
+        serial,
+    }
 }
 
 /// Appends entries that expire sessions and, under the timeout policy, abort long waits. Called at
@@ -318,6 +300,8 @@ pub(crate) fn check_client_timeouts(cx: StepContext<'_, RaftLock>, server: &mut 
         return;
     };
     let mut commands = Vec::new();
+
+    // Expire the sessions that hold or await a lock but have been silent for a whole lease.
     for (&client, record) in &server.machine.sessions {
         if record.ended || record.claims.is_empty() {
             continue;
@@ -329,45 +313,32 @@ pub(crate) fn check_client_timeouts(cx: StepContext<'_, RaftLock>, server: &mut 
         // A new leader gives every client a full lease, because the previous leader may have just
         // renewed it.
         let heard_us = contact.map_or(leader_state.elected_at_us, |contact| contact.at_us);
-        let expired = cx.now_us > heard_us + setup.lease_us;
-        if expired
-            && leader_state
-                .expiring_sessions
-                .insert((client, record.number))
-        {
-            commands.push(Command::Expire {
-                client,
-                session: record.number,
-            });
+        if cx.now_us <= heard_us + setup.lease_us {
+            continue;
+        }
+        let session = record.number;
+        let is_newly_expired = leader_state.expiring_sessions.insert((client, session));
+        if is_newly_expired {
+            commands.push(Command::Expire { client, session });
         }
     }
+
+    // Withdraw the requests that have waited too long. Rebuilding the map drops finished waits.
     if setup.locks.policy == DeadlockPolicy::Timeout {
-        let before = std::mem::take(&mut leader_state.queued_since_us);
-        for waiter in server
-            .machine
-            .resources
-            .values()
-            .flat_map(|lock| &lock.queue)
-        {
+        let earlier_waits = std::mem::take(&mut leader_state.queued_since_us);
+        let locks = server.machine.resources.values();
+        for waiter in locks.flat_map(|lock| &lock.queue) {
             let key = (waiter.client, waiter.serial);
-            let mut since_us = before.get(&key).copied().unwrap_or(cx.now_us);
-            if since_us != u64::MAX && cx.now_us > since_us + setup.lock_wait_timeout_us {
-                since_us = u64::MAX;
-                let session = server
-                    .machine
-                    .sessions
-                    .get(&waiter.client)
-                    .map_or(0, |s| s.number);
-                let call = CommandId {
-                    client: waiter.client,
-                    session,
-                    serial: waiter.serial,
-                };
+            let mut since_us = earlier_waits.get(&key).copied().unwrap_or(cx.now_us);
+            if since_us != ALREADY_WITHDRAWN && cx.now_us > since_us + setup.lock_wait_timeout_us {
+                since_us = ALREADY_WITHDRAWN;
+                let call = command_id(&server.machine, waiter.client, waiter.serial);
                 commands.push(Command::Withdraw { call });
             }
             leader_state.queued_since_us.insert(key, since_us);
         }
     }
+
     for command in commands {
         append(cx, server, command);
     }
@@ -375,6 +346,10 @@ pub(crate) fn check_client_timeouts(cx: StepContext<'_, RaftLock>, server: &mut 
 
 pub(crate) fn on_metrics(ctx: &Ctx, server: &Server, request: RecordId, out: &mut Effects) {
     let metrics = &server.metrics;
+    let mean_latency_us = metrics
+        .commit_latency_us
+        .checked_div(metrics.commits)
+        .unwrap_or(0);
     let mut values = vec![
         ("role", lightcone_base::json::quote(server.role.name())),
         ("term", server.term.to_string()),
@@ -384,14 +359,7 @@ pub(crate) fn on_metrics(ctx: &Ctx, server: &Server, request: RecordId, out: &mu
         ("elections_won", metrics.elections.to_string()),
         ("requests_to_servers", metrics.requests_sent.to_string()),
         ("rounds", metrics.commits.to_string()),
-        (
-            "round_us",
-            metrics
-                .commit_latency_us
-                .checked_div(metrics.commits)
-                .unwrap_or(0)
-                .to_string(),
-        ),
+        ("round_us", mean_latency_us.to_string()),
         ("deadlocks", server.machine.deadlocks.to_string()),
         ("locks", server.machine.resources.len().to_string()),
     ];

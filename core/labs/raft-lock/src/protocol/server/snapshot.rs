@@ -44,16 +44,12 @@ pub(crate) fn send(
         .leader_state
         .as_ref()
         .map_or(0, |leader_state| leader_state.round);
-    server.send(
-        cx,
-        peer,
-        Message::InstallSnapshot {
-            term: server.term,
-            snapshot,
-            round,
-        },
-        out,
-    );
+    let message = Message::InstallSnapshot {
+        term: server.term,
+        snapshot,
+        round,
+    };
+    server.send(cx, peer, message, out);
 }
 
 /// Figure 13, InstallSnapshot RPC, receiver.
@@ -66,35 +62,29 @@ pub(crate) fn on_install(
     round: u32,
     out: &mut Effects,
 ) {
-    let note = |result| Some(Note::Appended(AppendNote { result }));
     if term < server.term {
         return reject_stale_term(cx, server, from, round, out);
     }
     follow_leader(cx, server, from, term, out);
+
     // A stale or duplicate snapshot covers only entries that are already committed here.
     let needed = snapshot.index > server.commit;
-    out.annotate_input(
-        note(AppendResult::Snapshot {
-            index: snapshot.index,
-            needed,
-        }),
-        None,
-    );
+    let result = AppendResult::Snapshot {
+        index: snapshot.index,
+        needed,
+    };
+    out.annotate_input(Some(Note::Appended(AppendNote { result })), None);
     if needed {
         server.machine = snapshot.machine.clone();
         server.commit = snapshot.index;
         server.applied = snapshot.index;
         server.save_snapshot(cx, snapshot, true, out);
     }
-    let result = Ok(snapshot.index);
-    server.send(
-        cx,
-        from,
-        Message::AppendReply {
-            term: server.term,
-            result,
-            round,
-        },
-        out,
-    );
+
+    let reply = Message::AppendReply {
+        term: server.term,
+        result: Ok(snapshot.index),
+        round,
+    };
+    server.send(cx, from, reply, out);
 }

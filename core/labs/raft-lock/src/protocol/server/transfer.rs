@@ -64,8 +64,8 @@ pub(crate) fn advance_transfer(
     let Some(transfer) = &mut leader_state.transfer else {
         return;
     };
-    if transfer.timeout_now_sent || leader_state.match_index[usize::from(transfer.to)] < last_index
-    {
+    let is_behind = leader_state.match_index[usize::from(transfer.to)] < last_index;
+    if transfer.timeout_now_sent || is_behind {
         return;
     }
     transfer.timeout_now_sent = true;
@@ -88,11 +88,10 @@ pub(crate) fn on_timeout_now(
 
 /// Abandons a transfer that has not completed within an election timeout.
 pub(crate) fn on_timeout(server: &mut Server, out: &mut Effects) {
-    if let Some(transfer) = server
-        .leader_state
-        .as_mut()
-        .and_then(|leader_state| leader_state.transfer.take())
-    {
+    let Some(leader_state) = &mut server.leader_state else {
+        return;
+    };
+    if let Some(transfer) = leader_state.transfer.take() {
         reply(out, transfer.request, transfer.to, "timed out");
     }
 }

@@ -29,6 +29,10 @@ impl InitialState {
         log_end(&self.log)
     }
 
+    fn last_term(&self) -> u32 {
+        self.log.last().copied().unwrap_or(0)
+    }
+
     /// The entries of all terms before `term`.
     fn log_before(&self, term: u32) -> &[u32] {
         &self.log[..self.log.partition_point(|other| *other < term)]
@@ -46,8 +50,10 @@ pub(super) fn parse(given: Values<'_>, voters: usize) -> Result<Vec<InitialState
     let mut states = vec![InitialState::default(); voters];
     let error_in =
         |setting: &'static str| move |e: InputError| InvalidValue::from_input_error(setting, e);
+
     parse_per_server(&given.json("logs"), &mut states, parse_log).map_err(error_in("logs"))?;
     check_log_matching(&states).map_err(|message| ("logs", message))?;
+
     // A majority voted in the highest term of any log, so by default all servers start in that
     // term.
     let highest = states
@@ -58,21 +64,23 @@ pub(super) fn parse(given: Values<'_>, voters: usize) -> Result<Vec<InitialState
         .unwrap_or(0);
     states.iter_mut().for_each(|state| state.term = highest);
     let parse_term = |state: &mut InitialState, given: &JsonValue<'_>| {
-        state.term = given.int(u64::from(state.last_term_and_index().0), TERM_MAX)? as u32;
+        state.term = given.int(u64::from(state.last_term()), TERM_MAX)? as u32;
         Ok(())
     };
     parse_per_server(&given.json("terms"), &mut states, parse_term).map_err(error_in("terms"))?;
+
     let servers = states.len();
     let parse_vote = |state: &mut InitialState, given: &JsonValue<'_>| {
         let name = given.string()?;
-        let server = (0..servers).find(|i| name == format!("S{}", i + 1));
-        state.voted_for = Some(
-            server.map_or_else(|| given.error(format!("there is no server {name}")), Ok)? as NodeId,
-        );
+        let Some(server) = (0..servers).find(|i| name == format!("S{}", i + 1)) else {
+            return given.error(format!("there is no server {name}"));
+        };
+        state.voted_for = Some(server as NodeId);
         Ok(())
     };
     parse_per_server(&given.json("votes"), &mut states, parse_vote).map_err(error_in("votes"))?;
     check_one_leader_per_term(&states).map_err(|message| ("terms", message))?;
+
     let parse_commit = |state: &mut InitialState, given: &JsonValue<'_>| {
         state.commit = given.int(0, state.log.len() as u64)? as u32;
         Ok(())
@@ -80,6 +88,7 @@ pub(super) fn parse(given: Values<'_>, voters: usize) -> Result<Vec<InitialState
     parse_per_server(&given.json("commits"), &mut states, parse_commit)
         .map_err(error_in("commits"))?;
     check_commits(&states)?;
+
     states.resize(given.count("servers"), InitialState::default());
     Ok(states)
 }
@@ -103,7 +112,7 @@ fn parse_per_server(
 fn parse_log(state: &mut InitialState, value: &JsonValue<'_>) -> Result<(), InputError> {
     for term in value.list()? {
         let number = term.int(1, TERM_MAX)? as u32;
-        if state.last_term_and_index().0 > number {
+        if state.last_term() > number {
             return term.error("terms in a log must not decrease");
         }
         state.log.push(number);
@@ -131,6 +140,7 @@ fn check_log_matching(states: &[InitialState]) -> Result<(), String> {
                     "S{i} and S{j} have the same term at index {last_match} but differ before it"
                 ));
             }
+
             // A single leader wrote all entries of a term, at consecutive indices.
             let first_position =
                 |log: &[u32], term: u32| log.iter().position(|other| *other == term);
@@ -152,7 +162,8 @@ fn check_log_matching(states: &[InitialState]) -> Result<(), String> {
 fn check_one_leader_per_term(states: &[InitialState]) -> Result<(), String> {
     for &term in states.iter().flat_map(|state| &state.log) {
         let can_vote = |state: &&InitialState| {
-            state.term < term || state.term == term && state.voted_for.is_none()
+            let has_unused_vote = state.term == term && state.voted_for.is_none();
+            state.term < term || has_unused_vote
         };
         let has_candidate = states.iter().any(|state| state.term < term);
         let votes = states.iter().filter(can_vote).count();
@@ -170,11 +181,10 @@ fn check_one_leader_per_term(states: &[InitialState]) -> Result<(), String> {
 /// (§5.4).
 fn check_commits(states: &[InitialState]) -> Result<(), InvalidValue> {
     let majority = states.len() / 2 + 1;
-    for (i, state) in states
-        .iter()
-        .enumerate()
-        .filter(|(_, state)| state.commit > 0)
-    {
+    for (i, state) in states.iter().enumerate() {
+        if state.commit == 0 {
+            continue;
+        }
         let server = i + 1;
         let commit = state.commit as usize;
         let has_entries =
@@ -191,11 +201,11 @@ fn check_commits(states: &[InitialState]) -> Result<(), InvalidValue> {
                 states.len()
             )));
         }
-        for (k, other) in states
-            .iter()
-            .enumerate()
-            .filter(|(_, other)| !has_entries(other))
-        {
+
+        for (k, other) in states.iter().enumerate() {
+            if has_entries(other) {
+                continue;
+            }
             let votes = states
                 .iter()
                 .filter(|voter| voter.last_term_and_index() <= other.last_term_and_index())
@@ -223,27 +233,17 @@ pub(crate) fn impossible_election(states: &[InitialState]) -> Option<String> {
                 .map(|term| (*term, state.log_before(*term)))
         })
         .collect();
+
     leader_logs.iter().find_map(|(&term, leader_log)| {
-        let may_have_voted = |voter: &InitialState| {
-            let log = voter.log_before(term);
-            // A later leader may have sent the newer entries after the vote, as in Figure 8.
-            let may_have_sent = |later| {
-                leader_logs
-                    .get(&later)
-                    .is_none_or(|later_log| later_log.starts_with(log))
-            };
-            voter.term >= term
-                && (log_end(log) <= log_end(leader_log)
-                    || (term + 1..=voter.term).any(may_have_sent))
-        };
         let others = (1..)
             .zip(states)
-            .filter(|(_, voter)| !may_have_voted(voter));
+            .filter(|(_, voter)| !may_have_voted(voter, term, leader_log, &leader_logs));
         let others: Vec<String> = others.map(|(number, _)| format!("S{number}")).collect();
         let (last, rest) = others.split_last()?;
         if 2 * others.len() < states.len() {
             return None;
         }
+
         let names = if rest.is_empty() {
             last.clone()
         } else {
@@ -255,5 +255,28 @@ pub(crate) fn impossible_election(states: &[InitialState]) -> Option<String> {
              that S{holder} has before entry {}, because {names} cannot have voted for it",
             leader_log.len() + 1
         ))
+    })
+}
+
+/// Whether `voter` may have voted for the leader of `term`, whose log was `leader_log`.
+fn may_have_voted(
+    voter: &InitialState,
+    term: u32,
+    leader_log: &[u32],
+    leader_logs: &BTreeMap<u32, &[u32]>,
+) -> bool {
+    if voter.term < term {
+        return false;
+    }
+    let log = voter.log_before(term);
+    if log_end(log) <= log_end(leader_log) {
+        return true;
+    }
+
+    // A later leader may have sent the newer entries after the vote, as in Figure 8.
+    (term + 1..=voter.term).any(|later| {
+        leader_logs
+            .get(&later)
+            .is_none_or(|later_log| later_log.starts_with(log))
     })
 }

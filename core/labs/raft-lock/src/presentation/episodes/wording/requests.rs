@@ -369,7 +369,11 @@ impl Writer<'_, '_> {
     pub(super) fn describe_operations(&self, episodes: &[EpisodeId]) -> Option<Wording> {
         let mut clients = Vec::new();
         let mut open = 0;
-        let [mut grants, mut waits, mut releases, mut reads, mut aborts] = [0; 5];
+        let mut grants = 0;
+        let mut waits = 0;
+        let mut releases = 0;
+        let mut reads = 0;
+        let mut aborts = 0;
         for &episode in episodes {
             let operation = self.state.operations.get(episode)?;
             open += usize::from(operation.commit.is_none());
