@@ -71,23 +71,11 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let title = "Queue".to_string();
     let tree = most_applied_server(processes).map(|server| &server.tree);
     let queues = tree.map(queues_by_lock).unwrap_or_default();
-    let Some(tree) = tree.filter(|_| !queues.is_empty()) else {
-        let has_attempts = processes
-            .iter()
-            .filter_map(as_client)
-            .any(|client| !client.locks.is_empty());
-        let caption = if has_attempts {
-            "The queue is empty."
-        } else {
-            "No client is holding or waiting for a lock."
-        };
-        return Panel::Graph {
-            title,
-            says: caption.into(),
-            nodes: Vec::new(),
-            edges: Vec::new(),
-        };
+    let tree = match tree {
+        Some(tree) if !queues.is_empty() => tree,
+        _ => return empty_queue_panel(title, processes),
     };
+
     let mut graph = QueueGraph::default();
     let mut row = 0;
     for (lock, queue) in queues.into_iter().take(LOCKS_MAX) {
@@ -100,6 +88,24 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
         says: caption,
         nodes: graph.nodes,
         edges: graph.edges,
+    }
+}
+
+fn empty_queue_panel(title: String, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
+    let has_attempts = processes
+        .iter()
+        .filter_map(as_client)
+        .any(|client| !client.locks.is_empty());
+    let caption = if has_attempts {
+        "The queue is empty."
+    } else {
+        "No client is holding or waiting for a lock."
+    };
+    Panel::Graph {
+        title,
+        says: caption.into(),
+        nodes: Vec::new(),
+        edges: Vec::new(),
     }
 }
 
@@ -227,29 +233,7 @@ fn access_log_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
             rows: Vec::new(),
         };
     };
-    let row = |(i, entry): (usize, &AccessLogEntry)| {
-        let (result, mark) = match entry.accepted {
-            true if entry.stale => ("accepted but stale", Highlight::Bad),
-            true => ("accepted", Highlight::Plain),
-            false => ("rejected", Highlight::Missing),
-        };
-        let cells = vec![
-            Cell::marked(result, mark)
-                .with_question(is_stale(entry).then_some(Topic::Rejected.about(entry.client, i))),
-            Cell::plain(ctx.name(entry.client)),
-            Cell::marked(
-                entry.access.token.to_string(),
-                mark_if(entry.stale, Highlight::Behind),
-            ),
-            Cell::plain(describe_file_op(
-                &entry.access.op,
-                &mut JsonObject::new(),
-                Quoting::Off,
-            )),
-            Cell::plain((entry.at_us / 1000).to_string()),
-        ];
-        ((i + 1).to_string(), cells)
-    };
+    let row = |(i, entry): (usize, _)| ((i + 1).to_string(), access_cells(ctx, i, entry));
     let newest = || {
         (0..file.access_log.len())
             .rev()
@@ -271,4 +255,28 @@ fn access_log_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
             .map(row)
             .collect(),
     }
+}
+
+/// The cells of the `i`-th access.
+fn access_cells(ctx: &Ctx, i: usize, entry: &AccessLogEntry) -> Vec<Cell> {
+    let (result, mark) = match entry.accepted {
+        true if entry.stale => ("accepted but stale", Highlight::Bad),
+        true => ("accepted", Highlight::Plain),
+        false => ("rejected", Highlight::Missing),
+    };
+    vec![
+        Cell::marked(result, mark)
+            .with_question(is_stale(entry).then_some(Topic::Rejected.about(entry.client, i))),
+        Cell::plain(ctx.name(entry.client)),
+        Cell::marked(
+            entry.access.token.to_string(),
+            mark_if(entry.stale, Highlight::Behind),
+        ),
+        Cell::plain(describe_file_op(
+            &entry.access.op,
+            &mut JsonObject::new(),
+            Quoting::Off,
+        )),
+        Cell::plain((entry.at_us / 1000).to_string()),
+    ]
 }

@@ -81,6 +81,7 @@ impl Check<ZkLock> for AcknowledgedSurvives {
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
+        // Compare each applied transaction with the first one that was applied at its position.
         if let Some(entry) = applied_entry(cx, record) {
             let position = entry.index as usize - 1;
             if position == self.first_applied.len() {
@@ -104,6 +105,8 @@ impl Check<ZkLock> for AcknowledgedSurvives {
             }
             return None;
         }
+
+        // A push shows its client all transactions up to its zxid.
         if record.kind != RecordKind::Receive {
             return None;
         }
@@ -123,18 +126,17 @@ impl Check<ZkLock> for AcknowledgedSurvives {
         {
             return None;
         }
-        let before = std::mem::replace(
-            &mut self.acknowledged,
-            SeenPrefix {
-                length: count,
-                record_id: id,
-            },
-        )
-        .length;
-        self.violation(cx).filter(|_| {
-            self.first_mismatch
-                .is_some_and(|mismatch| mismatch.position >= before)
-        })
+
+        // Report a mismatch only once, when the acknowledged prefix first reaches it.
+        let length_before = self.acknowledged.length;
+        self.acknowledged = SeenPrefix {
+            length: count,
+            record_id: id,
+        };
+        if self.first_mismatch?.position < length_before {
+            return None;
+        }
+        self.violation(cx)
     }
 
     fn settled(

@@ -246,12 +246,10 @@ impl ClientsAgree {
         let tree = &leader.tree;
         for (me, client) in running_clients(processes) {
             let client_name = ctx.name(me);
-            if client.session != 0
-                && tree
-                    .sessions
-                    .get(&client.session)
-                    .is_none_or(|session| session.client != me)
-            {
+
+            // The servers must know the client's session, and the client must be connected.
+            let known_session = tree.sessions.get(&client.session);
+            if client.session != 0 && known_session.is_none_or(|session| session.client != me) {
                 return disagreement(format!(
                     "{client_name} believes session {} is open, but the servers have no such \
                      session.",
@@ -261,13 +259,12 @@ impl ClientsAgree {
             if client.session != 0 && client.state != ConnectionState::Connected {
                 return disagreement(format!("{client_name} has a session but no connection."));
             }
+
+            // Each held lock must still have its node, not a later one with the same path.
             for attempt in client.locks.values().filter(|a| a.is_held()) {
                 let node = attempt.node.as_ref()?;
-                if tree
-                    .nodes
-                    .get(&node.path)
-                    .is_none_or(|znode| znode.czxid != node.czxid)
-                {
+                let znode = tree.nodes.get(&node.path);
+                if znode.is_none_or(|znode| znode.czxid != node.czxid) {
                     let explain = format!(
                         "{client_name} believes it holds {}, but its node is gone",
                         quote_name(&attempt.path)
@@ -281,12 +278,11 @@ impl ClientsAgree {
                     });
                 }
             }
-            for (session, _) in tree
-                .sessions
-                .iter()
-                .filter(|(_, session)| session.client == me)
-            {
-                if *session != client.session && !is_session_timeout_running(cx, leader, *session) {
+
+            // A session that the client has left must be on its way to expiring.
+            for (session, record) in &tree.sessions {
+                let is_abandoned = record.client == me && *session != client.session;
+                if is_abandoned && !is_session_timeout_running(cx, leader, *session) {
                     return disagreement(format!(
                         "{client_name}'s session {session} is still open, but {client_name} no \
                          longer uses it."

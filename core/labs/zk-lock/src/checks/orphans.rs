@@ -29,7 +29,10 @@ fn lock_held_by<'a>(tree: &Tree, path: &'a str) -> Option<&'a str> {
         .into_iter()
         .filter_map(parse_queue_position);
     queue
-        .all(|other| other.seq >= own.seq || other.shared && own.shared)
+        .all(|other| {
+            let is_compatible = other.shared && own.shared;
+            other.seq >= own.seq || is_compatible
+        })
         .then_some(lock)
 }
 

@@ -5,7 +5,7 @@ use super::panels::lock_queues::{find_attempt, watcher_names};
 use super::panels::{file, most_applied_server};
 use crate::protocol::client::recipe::AttemptPhase;
 use crate::protocol::note::{
-    AccessNote, ConnectionStatus, DOWNGRADE_REASON, LockStatus, SessionEvent,
+    AccessNote, BOOT_REASON, ConnectionStatus, DOWNGRADE_REASON, LockStatus, SessionEvent,
 };
 use crate::protocol::tree::{Op, Path, TreeChange, node_name, parent, parse_queue_position};
 use crate::protocol::{Message, Note, Origin, ServerState, SessionVerdict, ToServer, ZkLock};
@@ -28,15 +28,13 @@ pub(crate) fn explain_event(past: &PastSearch<'_, ZkLock>) -> Option<Explanation
             Some(explain_election(past, me).at(Some(past.id)))
         }
         Note::Stands(status) if status.state == ServerState::Looking => {
+            if status.reason == BOOT_REASON {
+                return None;
+            }
             let last_zab_message = past.last_received(&|envelope, body| {
                 envelope.to == me && matches!(body, Message::Zab(_))
             });
-            let is_boot = status.reason == "it starts";
-            if is_boot {
-                None
-            } else {
-                past.rule_explanation(&[last_zab_message])
-            }
+            past.rule_explanation(&[last_zab_message])
         }
         Note::Lock(lock)
             if lock.status == LockStatus::Waiting && lock.reason != DOWNGRADE_REASON =>
@@ -130,24 +128,27 @@ pub(crate) fn explain_panel_item(
         );
     };
     let is_releasing = matches!(attempt.phase, AttemptPhase::Held);
-    let explanation = explain_wait(past, client, path, &tree.nodes.keys().collect::<Vec<_>>())
-        .filter(|_| !is_releasing)
-        .unwrap_or_else(|| {
-            let state = if is_releasing {
-                "is releasing the lock, but its node is not deleted yet"
-            } else {
-                "has no conflicting node ahead of it, but has not learned that yet"
-            };
-            let arrows = [
-                past.last_sent(&|envelope, _| envelope.from == client),
-                past.last_sent(&|envelope, _| envelope.to == client),
-            ];
-            past.explanation(format!("{} {state}.", ctx.name(client)), &arrows)
-                .at(past.last_note(
-                    client,
-                    &|note| matches!(note, Note::Lock(lock) if lock.node == *path),
-                ))
-        });
+    let wait = if is_releasing {
+        None
+    } else {
+        explain_wait(past, client, path, &tree.nodes.keys().collect::<Vec<_>>())
+    };
+    let explanation = wait.unwrap_or_else(|| {
+        let state = if is_releasing {
+            "is releasing the lock, but its node is not deleted yet"
+        } else {
+            "has no conflicting node ahead of it, but has not learned that yet"
+        };
+        let arrows = [
+            past.last_sent(&|envelope, _| envelope.from == client),
+            past.last_sent(&|envelope, _| envelope.to == client),
+        ];
+        past.explanation(format!("{} {state}.", ctx.name(client)), &arrows)
+            .at(past.last_note(
+                client,
+                &|note| matches!(note, Note::Lock(lock) if lock.node == *path),
+            ))
+    });
     Some(explanation)
 }
 

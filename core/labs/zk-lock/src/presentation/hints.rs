@@ -147,13 +147,15 @@ fn server_hint(zab: &Zab) -> MessageHint {
 impl Hints {
     fn message(&self, cx: &Cx<'_>, to: NodeId, message: &Message) -> MessageHint {
         let minor = MessageHint::new(Hue::Grey).faint();
-        let session = |client: NodeId, hint: MessageHint| {
+        // A client's first connection counts as upkeep. Only reconnections are shown.
+        let hide_first_connection = |client: NodeId, hint: MessageHint| {
             if self.connected.contains(&client) {
                 hint
             } else {
                 hint.hidden_as(UPKEEP)
             }
         };
+
         match message {
             Message::Notification { vote, .. } => MessageHint::new(Hue::Amber)
                 .saying(&[&format!("vote {}", cx.ctx.name(vote.leader)), "vote"]),
@@ -165,7 +167,7 @@ impl Hints {
             Message::ToServer {
                 says: ToServer::Connect { .. },
                 ..
-            } => session(
+            } => hide_first_connection(
                 cx.record.node,
                 MessageHint::new(Hue::Black).saying(&["connect"]),
             ),
@@ -186,7 +188,7 @@ impl Hints {
                     .saying(&["expired"])
                     .faint()
                     .hidden_as(UPKEEP),
-                _ => session(to, minor),
+                _ => hide_first_connection(to, minor),
             },
             Message::Access(request) => {
                 let text =

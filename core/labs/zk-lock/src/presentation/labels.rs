@@ -461,13 +461,15 @@ fn describe_to_client(body: &ToClient, data: &mut JsonObject) -> String {
 /// The sequence number in a name from the lock recipe, such as `c1.4-lock-0000000003`. Labels omit
 /// the guid.
 fn lock_sequence_number(name: &str) -> Option<i64> {
-    let (client, serial) = name.strip_prefix('c')?.split_once('-')?.0.split_once('.')?;
+    let (guid, _) = name.strip_prefix('c')?.split_once('-')?;
+    let (client, serial) = guid.split_once('.')?;
     let is_guid = [client, serial]
         .iter()
         .all(|part| part.parse::<u32>().is_ok());
-    tree::parse_queue_position(name)
-        .filter(|_| is_guid)
-        .map(|position| position.seq)
+    if !is_guid {
+        return None;
+    }
+    tree::parse_queue_position(name).map(|position| position.seq)
 }
 
 /// Label and `data` of a tree operation's result.

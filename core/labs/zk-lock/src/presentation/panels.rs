@@ -270,60 +270,55 @@ pub(crate) fn badges(
     processes: &[ProcessView<'_, ZkLock>],
 ) -> Vec<(NodeId, Vec<Badge>)> {
     let servers = &processes[..ctx.setup.servers.count()];
-    let server_badges = |(me, processes): (usize, &ProcessView<'_, ZkLock>)| {
-        let server = as_server(processes)?;
-        let badges = match &server.role {
-            Role::Following(_) => return None,
-            Role::Looking(looking) => (0..servers.len() as NodeId)
-                .map(|other| {
-                    let sign = match looking.votes.get(&other) {
-                        Some(vote) if *vote == server.vote => BadgeStatus::Have,
-                        Some(_) => BadgeStatus::Refused,
-                        None => BadgeStatus::Open,
-                    };
-                    let name = ctx.name(other).to_string();
-                    let tooltip = format!("{name} votes for {} too", ctx.name(server.vote.leader));
-                    Badge {
-                        sign,
-                        name,
-                        says: tooltip,
-                    }
-                })
-                .collect(),
+    let mut all = Vec::new();
+    for (me, process) in (0..).zip(servers) {
+        if let Some(server) = as_server(process)
+            && let Some(badges) = server_badges(ctx, me, server)
+        {
+            all.push((me, badges));
+        }
+    }
+    all
+}
+
+fn server_badges(ctx: &Ctx, me: NodeId, server: &Server) -> Option<Vec<Badge>> {
+    let mut badges = Vec::new();
+    match &server.role {
+        Role::Following(_) => return None,
+        Role::Looking(looking) => {
+            for other in ctx.setup.servers.all() {
+                let sign = match looking.votes.get(&other) {
+                    Some(vote) if *vote == server.vote => BadgeStatus::Have,
+                    Some(_) => BadgeStatus::Refused,
+                    None => BadgeStatus::Open,
+                };
+                let name = ctx.name(other).to_string();
+                let says = format!("{name} votes for {} too", ctx.name(server.vote.leader));
+                badges.push(Badge { sign, name, says });
+            }
+        }
+        Role::Leading(leader_state) => {
             // Show no badges while all proposals are committed.
-            Role::Leading(_)
-                if server.is_serving() && server.committed == server.log.last_zxid() =>
-            {
+            let last_zxid = server.log.last_zxid();
+            if server.is_serving() && server.committed == last_zxid {
                 return None;
             }
-            Role::Leading(leader_state) => (0..servers.len() as NodeId)
-                .map(|other| {
-                    let is_up_to_date = |zxid| zxid >= server.log.last_zxid();
-                    let sign = match leader_state.followers.get(&other) {
-                        _ if usize::from(other) == me => BadgeStatus::Have,
-                        Some(follower) if is_up_to_date(follower.acked) && server.is_serving() => {
-                            BadgeStatus::Have
-                        }
-                        Some(_) => BadgeStatus::Coming,
-                        None => BadgeStatus::Open,
-                    };
-                    let name = ctx.name(other).to_string();
-                    let tooltip = format!("{name} has {} on disk", server.log.last_zxid());
-                    Badge {
-                        sign,
-                        name,
-                        says: tooltip,
+            for other in ctx.setup.servers.all() {
+                let sign = match leader_state.followers.get(&other) {
+                    _ if other == me => BadgeStatus::Have,
+                    Some(follower) if follower.acked >= last_zxid && server.is_serving() => {
+                        BadgeStatus::Have
                     }
-                })
-                .collect(),
-        };
-        Some((me as NodeId, badges))
-    };
-    servers
-        .iter()
-        .enumerate()
-        .filter_map(server_badges)
-        .collect()
+                    Some(_) => BadgeStatus::Coming,
+                    None => BadgeStatus::Open,
+                };
+                let name = ctx.name(other).to_string();
+                let says = format!("{name} has {last_zxid} on disk");
+                badges.push(Badge { sign, name, says });
+            }
+        }
+    }
+    Some(badges)
 }
 
 pub(crate) fn views(
@@ -340,13 +335,11 @@ pub(crate) fn views(
         ensemble::epochs_panel(ctx, processes),
     ];
     // A rejection must be visible without scrolling.
-    panels.insert(
-        if file::has_stale_access(ctx, processes) {
-            0
-        } else {
-            2
-        },
-        file::access_log_panel(prefix, processes),
-    );
+    let position = if file::has_stale_access(ctx, processes) {
+        0
+    } else {
+        2
+    };
+    panels.insert(position, file::access_log_panel(prefix, processes));
     panels
 }

@@ -3,8 +3,8 @@
 use super::labels::{change_text, vote_text};
 use crate::protocol::file::FileOp;
 use crate::protocol::note::{
-    AccessNote, DOWNGRADE_REASON, LockNote, LockStatus, PersistNote, RejectReason, SessionEvent,
-    StatusNote, VoteNote,
+    AccessNote, BOOT_REASON, DOWNGRADE_REASON, LockNote, LockStatus, PersistNote, RejectReason,
+    SessionEvent, StatusNote, VoteNote, WRONG_SESSION_REASON,
 };
 use crate::protocol::tree::TreeChange;
 use crate::protocol::{Ctx, Entry, Note, ServerState, SessionVerdict};
@@ -107,7 +107,7 @@ pub(crate) fn rule_for_event(
 /// cannot be reworded.
 fn reword_stored_reason(stored: &'static str) -> &'static str {
     match stored {
-        "it starts" => "it has just started",
+        BOOT_REASON => "it has just started",
         "too few follow it" => "it has too few followers",
         "a majority votes for that one" => "a majority voted for that server",
         "a majority votes for it" => "a majority voted for it",
@@ -120,9 +120,7 @@ fn reword_stored_reason(stored: &'static str) -> &'static str {
         "nothing was heard of the server for too long" | "nothing is heard of the server" => {
             "the server has been silent for too long"
         }
-        "the server takes it for another session" => {
-            "the server has a different session on this connection"
-        }
+        WRONG_SESSION_REASON => "the server has a different session on this connection",
         "a server has taken it in" => "a server has accepted the client",
         "its session is over" => "its session has ended",
         plain => plain,

@@ -162,12 +162,14 @@ pub(crate) fn step(
     input: Input<'_, ZkLock>,
     out: &mut Effects,
 ) {
+    // Check the session first: it may have timed out while the client was paused.
     if ctx.setup.local_expiry
         && client.session != 0
         && client.renewed_us + client.setup.session_us <= out.now_us()
     {
         connection::on_session_end(ctx, client, "its own clock says so", out);
     }
+
     match input {
         Input::Request { id, request } => on_request(ctx, client, id, request, out),
         Input::Message {
@@ -198,6 +200,8 @@ pub(crate) fn step(
             )
         }
     }
+
+    // Any input may unblock waiting work, so start whatever is possible now.
     reentrant::resolve_deferred(ctx, client, out);
     file_jobs::start_next_job(ctx, client, out);
     send_next_request(ctx, client, out);
@@ -225,8 +229,10 @@ fn on_request(ctx: &Ctx, client: &mut Client, id: RecordId, job: &Job, out: &mut
             client.jobs.push(id, job.clone());
         }
     }
+
     let reopens = client.state == ConnectionState::Closed && client.needs_session();
-    if reopens || client.session == 0 && client.state == ConnectionState::Disconnected {
+    let needs_first_session = client.session == 0 && client.state == ConnectionState::Disconnected;
+    if reopens || needs_first_session {
         connection::connect(ctx, client, out);
     }
 }
@@ -244,6 +250,7 @@ fn on_server_message(ctx: &Ctx, client: &mut Client, body: &ToClient, out: &mut 
             out,
         );
     }
+
     connection::reset_silence_timer(client, out);
     match body {
         ToClient::Connected { session, .. } => connection::on_connected(ctx, client, *session, out),
@@ -280,10 +287,10 @@ fn on_push(ctx: &Ctx, client: &mut Client, push: Push, out: &mut Effects) {
             since_us,
         } => {
             // A deletion is reported once, but ends every watch on the node.
-            let is_deleted =
-                |existing: &Watch| event == WatchEvent::Deleted && existing.path == watch.path;
+            let fired = watch.clone().normalised();
             client.watches.retain(|existing| {
-                !is_deleted(existing) && existing.clone().normalised() != watch.clone().normalised()
+                let is_deleted = event == WatchEvent::Deleted && existing.path == watch.path;
+                !is_deleted && existing.clone().normalised() != fired
             });
             recipe::on_watch_event(client, &watch, since_us);
         }
@@ -299,21 +306,11 @@ fn on_push(ctx: &Ctx, client: &mut Client, push: Push, out: &mut Effects) {
                 RequestSource::Lock(id) => recipe::on_reply(ctx, client, id, &op, &result, out),
                 RequestSource::TreeOp(request) => {
                     remember_watch(client, &op, &result);
-                    let ok = !matches!(result, OpResult::Failed(_));
-                    let result_name = match &result {
-                        OpResult::Failed(fault) => fault.name(),
-                        _ => "ok",
+                    let outcome = match &result {
+                        OpResult::Failed(fault) => JobResult::failure(fault.name()),
+                        _ => JobResult::success("ok"),
                     };
-                    reply_to_user(
-                        request,
-                        Job::Tree(op),
-                        JobResult {
-                            name: result_name,
-                            ok,
-                        },
-                        Some(result),
-                        out,
-                    );
+                    reply_to_user(request, Job::Tree(op), outcome, Some(result), out);
                 }
             }
         }
@@ -384,11 +381,7 @@ fn send_request(ctx: &Ctx, client: &Client, out: &mut Effects) {
         says: body,
     };
     out.send_with_write(client.picker.server, message, Write::Serial(client.serial));
-    out.arm(
-        Timer::Retry,
-        ctx.setup.retry_us,
-        ctx.setup.retry_us + ctx.setup.retry_us / 2,
-    );
+    connection::arm_retry_timer(ctx, out);
 }
 
 impl Client {

@@ -114,12 +114,9 @@ impl File {
 
     /// Whether a token is too old for an access.
     fn is_stale(&self, setup: &Setup, access: &FileRequest) -> bool {
-        let checked = match setup.broken {
-            _ if setup.broken.no_fencing => false,
-            _ if setup.broken.fence_writes_only => !access.op.is_read(),
-            _ => true,
-        };
-        checked && access.token < self.fence
+        let is_unfenced_read = setup.broken.fence_writes_only && access.op.is_read();
+        let is_checked = !setup.broken.no_fencing && !is_unfenced_read;
+        is_checked && access.token < self.fence
     }
 
     fn apply(&mut self, file_op: &FileOp) {
@@ -182,44 +179,53 @@ fn on_access(
         // A duplicate gets the original reply and has no effect.
         Some((n, verdict)) if *n == access.seq => verdict.clone(),
         Some((n, _)) if *n > access.seq => return,
-        _ => {
-            let verdict = file.handle_access(setup, access);
-            file.last_results
-                .insert(access.token, (access.seq, verdict.clone()));
-            if file.last_results.len() > TOKENS_MAX {
-                file.last_results.pop_first();
-            }
-            let accepted = matches!(verdict, AccessResult::Accepted { .. });
-            let stale = access.token < file.highest_token;
-            file.highest_token = file.highest_token.max(access.token);
-            file.access_log.push(AccessLogEntry {
-                at_us: out.now_us(),
-                client,
-                access: access.clone(),
-                accepted,
-                stale,
-            });
-            let note = AccessNote {
-                client,
-                request: access.clone(),
-                accepted,
-                counter: file.counter,
-                line_count: file.lines.len() as u32,
-                fence: file.fence,
-            };
-            out.state_with_write(
-                Note::Accessed(Box::new(note)),
-                Write::File(Rc::new(file.clone())),
-            );
-            verdict
-        }
+        _ => on_new_access(setup, file, client, access, out),
     };
-    out.send(
+    let reply = Message::Accessed {
+        token: access.token,
+        n: access.seq,
+        verdict,
+    };
+    out.send(client, reply);
+}
+
+/// Applies or rejects an access that is not a duplicate, then logs it and persists the file.
+fn on_new_access(
+    setup: &Setup,
+    file: &mut File,
+    client: NodeId,
+    access: &FileRequest,
+    out: &mut Effects,
+) -> AccessResult {
+    let verdict = file.handle_access(setup, access);
+
+    // Keep the result, so that a duplicate can be answered.
+    file.last_results
+        .insert(access.token, (access.seq, verdict.clone()));
+    if file.last_results.len() > TOKENS_MAX {
+        file.last_results.pop_first();
+    }
+
+    let accepted = matches!(verdict, AccessResult::Accepted { .. });
+    let stale = access.token < file.highest_token;
+    file.highest_token = file.highest_token.max(access.token);
+    file.access_log.push(AccessLogEntry {
+        at_us: out.now_us(),
         client,
-        Message::Accessed {
-            token: access.token,
-            n: access.seq,
-            verdict,
-        },
-    );
+        access: access.clone(),
+        accepted,
+        stale,
+    });
+
+    let note = AccessNote {
+        client,
+        request: access.clone(),
+        accepted,
+        counter: file.counter,
+        line_count: file.lines.len() as u32,
+        fence: file.fence,
+    };
+    let write = Write::File(Rc::new(file.clone()));
+    out.state_with_write(Note::Accessed(Box::new(note)), write);
+    verdict
 }

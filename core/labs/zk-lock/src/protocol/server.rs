@@ -6,7 +6,7 @@ mod following;
 pub(crate) mod leading;
 pub(crate) mod sessions;
 
-use super::note::{PersistNote, SessionEvent, StatusNote};
+use super::note::{BOOT_REASON, PersistNote, SessionEvent, StatusNote};
 use super::tree::{Tree, TreeChange};
 use super::{
     Ctx, Disk, Effects, Entry, Message, Note, ServerState, Snapshot, Timer, TxnLog, Vote, Write,
@@ -86,16 +86,13 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         connections: BTreeMap::new(),
         recorded_status: None,
     };
-    election::start_election(
-        StepContext {
-            ctx,
-            me,
-            now_us: out.now_us(),
-        },
-        &mut server,
-        "it starts",
-        out,
-    );
+
+    let cx = StepContext {
+        ctx,
+        me,
+        now_us: out.now_us(),
+    };
+    election::start_election(cx, &mut server, BOOT_REASON, out);
     server
 }
 
@@ -309,9 +306,9 @@ impl Server {
         if entries.is_empty() {
             return;
         }
-        entries
-            .iter()
-            .for_each(|entry| self.log.push(entry.clone()));
+        for entry in &entries {
+            self.log.push(entry.clone());
+        }
         let entries: Rc<[Entry]> = entries.into();
         out.persist(
             Note::Saved(PersistNote::Entries(Rc::clone(&entries))),
@@ -367,12 +364,11 @@ impl Server {
         if !self.is_serving() {
             return;
         }
-        while let Some(entry) = self
-            .log
-            .entry(self.applied.index + 1)
-            .filter(|e| e.zxid <= self.committed)
-            .cloned()
+
+        while let Some(entry) = self.log.entry(self.applied.index + 1)
+            && entry.zxid <= self.committed
         {
+            let entry = entry.clone();
             self.applied = LogPosition {
                 index: entry.index,
                 zxid: entry.zxid,
@@ -381,37 +377,9 @@ impl Server {
                 self.tree
                     .apply(entry.zxid, &entry.txn.change, cx.ctx.setup.first_sequence);
             out.deliver(Note::Applied(Box::new(entry.clone())), None);
-            match &entry.txn.change {
-                TreeChange::Open {
-                    session, client, ..
-                } => {
-                    let session = *session;
-                    let client = *client;
-                    out.state(Note::Session {
-                        session,
-                        client,
-                        event: SessionEvent::Opened,
-                    });
-                }
-                TreeChange::Close {
-                    session,
-                    client,
-                    expired,
-                    ..
-                } => {
-                    let event = if *expired {
-                        SessionEvent::Expired
-                    } else {
-                        SessionEvent::Closed
-                    };
-                    out.state(Note::Session {
-                        session: *session,
-                        client: *client,
-                        event,
-                    });
-                }
-                _ => {}
-            }
+            record_session_event(&entry.txn.change, out);
+
+            // A client must get its watch events before any reply that reflects the change.
             clients::fire_watches(self, &events, entry.at_us, out);
             clients::reply_to_applied(self, &entry, out);
         }
@@ -428,13 +396,11 @@ impl Server {
         self.log.compact(&snapshot);
         self.snapshot = Some(Rc::clone(&snapshot));
         let note = Note::Saved(PersistNote::Snapshot(snapshot.zxid, false));
-        out.persist(
-            note,
-            Write::Snapshot {
-                snapshot,
-                installed: false,
-            },
-        );
+        let write = Write::Snapshot {
+            snapshot,
+            installed: false,
+        };
+        out.persist(note, write);
     }
 
     fn take_snapshot(&self) -> Snapshot {
@@ -444,6 +410,34 @@ impl Server {
             tree: self.tree.clone(),
         }
     }
+}
+
+/// Emits a `state` record if the change opens or ends a session.
+fn record_session_event(change: &TreeChange, out: &mut Effects) {
+    let (session, client, event) = match *change {
+        TreeChange::Open {
+            session, client, ..
+        } => (session, client, SessionEvent::Opened),
+        TreeChange::Close {
+            session,
+            client,
+            expired,
+            ..
+        } => {
+            let event = if expired {
+                SessionEvent::Expired
+            } else {
+                SessionEvent::Closed
+            };
+            (session, client, event)
+        }
+        _ => return,
+    };
+    out.state(Note::Session {
+        session,
+        client,
+        event,
+    });
 }
 
 fn send_zab(to: NodeId, zab: Zab, out: &mut Effects) {

@@ -253,6 +253,13 @@ impl WatchEvent {
     }
 }
 
+fn watch_on(path: &Path, kind: WatchKind) -> Watch {
+    Watch {
+        path: Rc::clone(path),
+        kind,
+    }
+}
+
 /// The path of a node's parent. The root has none.
 pub(crate) fn parent(path: &str) -> Option<&str> {
     let (parent_path, _) = path.rsplit_once('/')?;
@@ -437,21 +444,19 @@ impl Tree {
                 conn,
             } => {
                 self.sessions_opened = self.sessions_opened.max(*session);
-                self.sessions.insert(
-                    *session,
-                    Session {
-                        client: *client,
-                        conn: *conn,
-                    },
-                );
+                let opened = Session {
+                    client: *client,
+                    conn: *conn,
+                };
+                self.sessions.insert(*session, opened);
             }
             TreeChange::Close {
                 session, deleted, ..
             } => {
                 self.sessions.remove(session);
-                deleted
-                    .iter()
-                    .for_each(|path| self.remove(zxid, path, &mut events));
+                for path in deleted.iter() {
+                    self.remove(zxid, path, &mut events);
+                }
             }
             TreeChange::Create { path, data, owner } => {
                 let node = Znode {
@@ -464,27 +469,16 @@ impl Tree {
                     data: Rc::clone(data),
                 };
                 self.nodes.insert(Rc::clone(path), node);
-                events.push((
-                    Watch {
-                        path: Rc::clone(path),
-                        kind: WatchKind::Node,
-                    },
-                    WatchEvent::Created,
-                ));
+                events.push((watch_on(path, WatchKind::Node), WatchEvent::Created));
                 self.update_parent(zxid, path, true, &mut events);
             }
             TreeChange::Delete { path } => self.remove(zxid, path, &mut events),
             TreeChange::Set { path, data } => {
                 if let Some(node) = self.nodes.get_mut(path) {
-                    (node.mzxid, node.version, node.data) =
-                        (zxid, node.version + 1, Rc::clone(data));
-                    events.push((
-                        Watch {
-                            path: Rc::clone(path),
-                            kind: WatchKind::Node,
-                        },
-                        WatchEvent::Changed,
-                    ));
+                    node.mzxid = zxid;
+                    node.version += 1;
+                    node.data = Rc::clone(data);
+                    events.push((watch_on(path, WatchKind::Node), WatchEvent::Changed));
                 }
             }
             TreeChange::Sync | TreeChange::Failed(_) => {}
@@ -493,21 +487,10 @@ impl Tree {
     }
 
     fn remove(&mut self, zxid: Zxid, path: &Path, events: &mut Vec<(Watch, WatchEvent)>) {
-        if self.nodes.remove(path).is_some() {
-            events.push((
-                Watch {
-                    path: Rc::clone(path),
-                    kind: WatchKind::Node,
-                },
-                WatchEvent::Deleted,
-            ));
-            events.push((
-                Watch {
-                    path: Rc::clone(path),
-                    kind: WatchKind::Children,
-                },
-                WatchEvent::Deleted,
-            ));
+        let removed = self.nodes.remove(path);
+        if removed.is_some() {
+            events.push((watch_on(path, WatchKind::Node), WatchEvent::Deleted));
+            events.push((watch_on(path, WatchKind::Children), WatchEvent::Deleted));
             self.update_parent(zxid, path, false, events);
         }
     }

@@ -21,12 +21,13 @@ pub(crate) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Ve
     let holder_server = holder
         .and_then(|h| as_client(&processes[usize::from(h)]))
         .map(|c| c.picker.server);
+    let running_server =
+        holder_server.filter(|server| as_server(&processes[usize::from(*server)]).is_some());
+
     let on_leader =
         |action: &dyn Fn(NodeId) -> Action| actions_or(leader.map(action), "there is no leader");
     let on_holder =
         |action: &dyn Fn(NodeId) -> Action| actions_or(holder.map(action), "nobody holds a lock");
-    let server =
-        holder_server.filter(|server| as_server(&processes[usize::from(*server)]).is_some());
     let situation = |name, says, how| Situation { name, says, how };
     vec![
         situation(
@@ -49,7 +50,7 @@ pub(crate) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Ve
             "Crash holder's server",
             "The lock holder's server crashes. The session continues on another server.",
             actions_or(
-                server.map(Action::Crash),
+                running_server.map(Action::Crash),
                 "nobody holds a lock, or the holder's server is down",
             ),
         ),

@@ -43,7 +43,8 @@ impl Episodes {
         } else {
             client.jobs.push_back(event.id);
         }
-        if !is_tree_op && !is_busy || name == "close" {
+        let starts_at_once = !is_tree_op && !is_busy;
+        if starts_at_once || name == "close" {
             client.episode = Some(episode);
             client.is_between_turns = false;
         }
@@ -174,15 +175,18 @@ impl Episodes {
         let is_repeated = is_alone
             && previous.is_some_and(|(last, client)| (last + 1, client) == (episode, node));
         let request = current.filter(|&episode| *event.log.episode(episode).kind == REQUEST);
+        let clients_with_work = self
+            .clients
+            .iter()
+            .filter(|client| client.has_work())
+            .count();
         let turn = event.log.episode_mut(episode);
         turn.kind = if is_repeated { &REPEATED_TURN } else { &TURN };
-        turn.joined_to = request.filter(|_| {
-            self.clients
-                .iter()
-                .filter(|client| client.has_work())
-                .count()
-                == 1
-        });
+        turn.joined_to = if clients_with_work == 1 {
+            request
+        } else {
+            None
+        };
         self.client(node).episode = Some(episode);
         self.add_fact(event, episode, Fact::Granted(grant));
     }

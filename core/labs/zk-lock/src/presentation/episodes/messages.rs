@@ -94,6 +94,8 @@ impl Episodes {
         if record.kind == RecordKind::Send && !event.cx.ctx.setup.servers.has(record.node) {
             self.on_client_send(event);
         }
+
+        // Pushes are resent, so report each watch event and each answer only once.
         if let Message::ToClient { conn, says } = message
             && let ToClient::Push { seq, what, zxid } = says
         {
@@ -127,12 +129,15 @@ impl Episodes {
                 _ => {}
             }
         }
+
         let activity = match self.owner_of(message, envelope.from, envelope.to) {
             Owner::Activity(activity) => activity,
             Owner::Cause => return,
             Owner::Nobody => return event.log.assign(event.id, None),
         };
         let episode = self.extend(event, activity);
+
+        // A timeout without an episode joins the episode of the message that it sends.
         let is_timed = record.kind == RecordKind::Send
             && history.trace.record(self.input).kind == RecordKind::Timeout;
         if is_timed && record.cause == self.input && event.log.owner(self.input).is_none() {
@@ -143,7 +148,7 @@ impl Episodes {
         }
     }
 
-    /// Retries would repeat the fact many times.
+    /// Adds a fact to an episode only once, because retries would repeat it many times.
     fn tell_once(&mut self, event: &mut Event<'_, '_>, episode: EpisodeId, fact: Fact) {
         if !self.has_fact(Some(episode), |known| *known == fact) {
             self.add_fact(event, episode, fact);
@@ -163,8 +168,10 @@ impl Episodes {
             _ => return,
         };
         let is_listing = matches!(op, Some(Op::List { .. }));
-        let is_read =
-            |path: &tree::Path| path == read || is_listing && tree::parent(path) == Some(read);
+        let is_read = |path: &tree::Path| {
+            let is_listed = is_listing && tree::parent(path) == Some(read);
+            path == read || is_listed
+        };
         let mut missed = self
             .commits
             .iter()
@@ -232,11 +239,19 @@ impl Episodes {
                     ..
                 },
             ) => {
-                let is_new = std::mem::replace(&mut client.arrived_cxid, *cxid) != *cxid;
-                let joins = matches!(op, Op::Create { kind, .. } if kind.sequential)
+                let is_new = client.arrived_cxid != *cxid;
+                client.arrived_cxid = *cxid;
+
+                // Feature only the first sequential create of an episode as joining the queue.
+                let mut joins = false;
+                if matches!(op, Op::Create { kind, .. } if kind.sequential)
                     && !client.is_between_turns
-                    && client.featured_create.replace(episode) != Some(episode);
-                if joins || is_new && (client.is_tree_op || is_delete) {
+                {
+                    joins = client.featured_create != Some(episode);
+                    client.featured_create = Some(episode);
+                }
+                let is_notable = is_new && (client.is_tree_op || is_delete);
+                if joins || is_notable {
                     event.log.feature(event.id);
                 }
             }

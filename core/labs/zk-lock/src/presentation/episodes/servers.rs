@@ -45,7 +45,8 @@ impl Episodes {
         let is_decided = self.has_fact(self.election, |fact| {
             matches!(fact, Fact::Leading | Fact::Following)
         });
-        if is_decided || self.epoch > 0 && !self.has_fact(self.election, |_| true) {
+        let has_only_late_votes = self.epoch > 0 && !self.has_fact(self.election, |_| true);
+        if is_decided || has_only_late_votes {
             self.election = None;
         }
     }

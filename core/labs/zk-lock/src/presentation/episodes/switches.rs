@@ -11,7 +11,7 @@ pub(super) const PERSISTENT_NODES: &str =
     "Ephemeral nodes are switched off, so its node stays in the queue.";
 
 impl Episodes {
-    /// The sentence that follows a fact, if a switch has a part in it.
+    /// A sentence that names the switch that caused a fact, if any did.
     pub(super) fn switch_behind(&self, event: &Event<'_, '_>, fact: &Fact) -> Option<&'static str> {
         let broken = &event.cx.ctx.setup.broken;
         let record = event.record;
@@ -20,6 +20,7 @@ impl Episodes {
                 .claim(status)
                 .is_some()
         };
+
         let (applies, sentence) = match (fact, event.cx.history.note(record)) {
             (Fact::Accessed { .. }, Some(Note::Accessed(access))) if broken.no_fencing => (
                 access.request.token < access.fence,

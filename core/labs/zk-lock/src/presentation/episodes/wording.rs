@@ -526,7 +526,8 @@ pub(super) fn describe(cx: &Cx<'_>, kind: &EpisodeKind, facts: &[(RecordId, Fact
     let mut heading = capitalised(kind.singular);
     let mut clauses = Vec::new();
     for (id, fact) in facts {
-        let (id, record) = (*id, cx.history.trace.record(*id));
+        let id = *id;
+        let record = cx.history.trace.record(id);
         let subject = subject_of(cx, id, fact);
         let mut clause = Writer {
             cx,
@@ -537,23 +538,22 @@ pub(super) fn describe(cx: &Cx<'_>, kind: &EpisodeKind, facts: &[(RecordId, Fact
         .clause(fact)
         .expect("a fact has the record that its clause needs");
         clause.heading = part_heading(cx, id, fact);
-        match fact {
-            Fact::Left if *kind == REQUEST && clauses.is_empty() => heading = "Unlock".into(),
-            _ if matches!(fact, Fact::Granted(_))
-                || [&SEQUEL, &SEARCH, &RECONNECTION].contains(&kind) =>
-            {
-                heading = clause.heading.clone().unwrap_or(heading)
-            }
-            _ => {}
+
+        let takes_clause_heading =
+            matches!(fact, Fact::Granted(_)) || [&SEQUEL, &SEARCH, &RECONNECTION].contains(&kind);
+        if matches!(fact, Fact::Left) && *kind == REQUEST && clauses.is_empty() {
+            heading = "Unlock".into();
+        } else if takes_clause_heading {
+            heading = clause.heading.clone().unwrap_or(heading);
         }
         if let Some(job @ (Job::Tree(_) | Job::Cancel(_))) = job_of(cx, record)
             && *kind == REQUEST
         {
-            heading = capitalised(if job.name() == "ls" {
-                "list"
-            } else {
-                job.name()
-            });
+            let verb = match job {
+                Job::Tree(Op::List { .. }) => "list",
+                _ => job.name(),
+            };
+            heading = capitalised(verb);
         }
         clauses.push(clause);
     }

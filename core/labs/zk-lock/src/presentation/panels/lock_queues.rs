@@ -3,7 +3,7 @@
 use super::most_applied_server;
 use crate::protocol::client::recipe::LockAttempt;
 use crate::protocol::tree::{Path, Znode, node_name};
-use crate::protocol::{Ctx, ZkLock, Zxid, as_client, as_server};
+use crate::protocol::{Ctx, Server, ZkLock, Zxid, as_client, as_server};
 use lightcone_lab_common::display::{list_names, mark_if, table_panel};
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
@@ -54,33 +54,8 @@ pub(crate) fn tree_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Pa
         return table_panel("Tree", "No server is running.", &[], []);
     };
     let row = |(i, (path, node)): (usize, (&Path, &Znode))| {
-        let depth = path.matches('/').count();
-        let head = if depth == 1 {
-            path.to_string()
-        } else {
-            format!("{}/{}", "  ".repeat(depth - 1), node_name(path))
-        };
-        let owner = match server.tree.sessions.get(&node.owner) {
-            Some(session) => Cell::plain(format!("{} ({})", node.owner, ctx.name(session.client))),
-            None if node.owner == 0 => Cell::plain("–"),
-            None => Cell::marked(format!("{} (ended)", node.owner), Highlight::Bad),
-        };
-        let watchers = watcher_names(ctx, processes, path);
-        let mark = mark_if(!watchers.is_empty(), Highlight::Held);
-        let next = if node.owner == 0 {
-            node.next_sequence.to_string()
-        } else {
-            "–".into()
-        };
-        let cells = vec![
-            owner,
-            Cell::plain(node.czxid.to_string()),
-            Cell::plain(node.version.to_string()),
-            Cell::plain(next),
-            Cell::marked(watchers, mark)
-                .with_question((mark == Highlight::Held).then_some(Topic::Held.about(0, i))),
-        ];
-        (head, cells)
+        let cells = node_cells(ctx, processes, server, i, path, node);
+        (indented_name(path), cells)
     };
     let rows: Vec<_> = server
         .tree
@@ -92,4 +67,45 @@ pub(crate) fn tree_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Pa
         .collect();
     let columns = ["Session", "Created", "Version", "Next number", "Watched by"];
     table_panel("Tree", caption, &columns, rows)
+}
+
+/// A node's name, indented by its depth in the tree.
+fn indented_name(path: &Path) -> String {
+    let depth = path.matches('/').count();
+    if depth == 1 {
+        path.to_string()
+    } else {
+        format!("{}/{}", "  ".repeat(depth - 1), node_name(path))
+    }
+}
+
+/// The cells of the `i`-th node in the tree of `server`.
+fn node_cells(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, ZkLock>],
+    server: &Server,
+    i: usize,
+    path: &Path,
+    node: &Znode,
+) -> Vec<Cell> {
+    let owner = match server.tree.sessions.get(&node.owner) {
+        Some(session) => Cell::plain(format!("{} ({})", node.owner, ctx.name(session.client))),
+        None if node.owner == 0 => Cell::plain("–"),
+        None => Cell::marked(format!("{} (ended)", node.owner), Highlight::Bad),
+    };
+    let watchers = watcher_names(ctx, processes, path);
+    let mark = mark_if(!watchers.is_empty(), Highlight::Held);
+    let next = if node.owner == 0 {
+        node.next_sequence.to_string()
+    } else {
+        "–".into()
+    };
+    vec![
+        owner,
+        Cell::plain(node.czxid.to_string()),
+        Cell::plain(node.version.to_string()),
+        Cell::plain(next),
+        Cell::marked(watchers, mark)
+            .with_question((mark == Highlight::Held).then_some(Topic::Held.about(0, i))),
+    ]
 }

@@ -7,7 +7,7 @@ use crate::protocol::note::LockStatus;
 use crate::protocol::tree::{
     Path, SessionId, Tree, TreeChange, node_name, parent, parse_queue_position,
 };
-use crate::protocol::{Note, ZkLock, Zxid};
+use crate::protocol::{Ctx, Note, ZkLock, Zxid};
 use lightcone_lab_common::chips::{ROWS_MAX, dash, omission_note};
 use lightcone_lab_common::labels::{join_names, shorten};
 use lightcone_protocol::{ProcessView, TracePrefix};
@@ -121,12 +121,15 @@ pub(super) fn panel(
     let ctx = prefix.ctx;
     let tree = most_applied_server(processes).map(|server| &server.tree);
     let mut nodes = lock_nodes(prefix, tree);
+
+    // Keep all live nodes, but only the last `ROWS_MAX` removed ones.
     let removed_count = nodes.iter().filter(|node| node.removal.is_some()).count();
     let mut removed_so_far = 0;
     nodes.retain(|node| {
         removed_so_far += usize::from(node.removal.is_some());
         node.removal.is_none() || removed_so_far + ROWS_MAX > removed_count
     });
+
     let has_several_locks = nodes
         .iter()
         .any(|node| parent(node.path) != parent(nodes[0].path));
@@ -135,26 +138,33 @@ pub(super) fn panel(
     let mut holders = Vec::new();
     for node in &nodes {
         let attempt = find_attempt(processes, node.path, node.czxid);
-        let holder = attempt
-            .filter(|(_, attempt)| attempt.is_held() && node.removal.is_none())
+        let believer = attempt
+            .filter(|(_, attempt)| attempt.is_held())
             .map(|(client, _)| client);
-        holders.extend(holder.filter(|client| !holders.contains(client)));
+        let is_live = node.removal.is_none();
+        if is_live
+            && let Some(holder) = believer
+            && !holders.contains(&holder)
+        {
+            holders.push(holder);
+        }
+
         let (state, detail) = match (node.removal, attempt) {
-            (Some(removal), _) => describe_removal(
-                node,
-                removal,
-                attempt.is_some_and(|(_, attempt)| attempt.is_held()),
-            ),
+            (Some(removal), _) => describe_removal(node, removal, believer.is_some()),
             (None, Some((_, attempt))) => describe_attempt(node, attempt, &nodes),
             (None, None) => describe_unclaimed(node, processes, tree),
         };
         let item = tree.and_then(|tree| tree.nodes.keys().position(|path| path == node.path));
-        let question = item
-            .filter(|_| node.removal.is_none() && holder.is_none())
-            .map(|i| Topic::Waiting.about(0, i));
-        let lock = parent(node.path)
-            .filter(|_| has_several_locks)
-            .map(|lock| Chip::muted(shorten(lock)));
+        let question = match item {
+            Some(i) if is_live && believer.is_none() => Some(Topic::Waiting.about(0, i)),
+            _ => None,
+        };
+
+        let lock = if has_several_locks {
+            parent(node.path).map(|lock| Chip::muted(shorten(lock)))
+        } else {
+            None
+        };
         let number = Chip::bold(format!(
             "#{}",
             sequence_number(node.path).unwrap_or_default()
@@ -174,25 +184,9 @@ pub(super) fn panel(
             event: node.record,
         });
     }
-    let conclusion = match holders.len() {
-        0 if nodes.iter().all(|node| node.removal.is_some()) => "The queue is empty.".into(),
-        0 => "The lowest number that is left gets the lock.".into(),
-        1 => format!(
-            "{} holds {} lock.",
-            ctx.name(holders[0]),
-            if has_several_locks { "a" } else { "the" }
-        ),
-        _ => format!(
-            "{} hold {}.",
-            join_names(ctx, &holders, "and"),
-            if has_several_locks {
-                "locks"
-            } else {
-                "the lock"
-            }
-        ),
-    };
-    let conclusion = conclusion + omission_note(removed_count > ROWS_MAX || prefix.is_truncated());
+
+    let conclusion = describe_holders(ctx, &holders, &nodes, has_several_locks)
+        + omission_note(removed_count > ROWS_MAX || prefix.is_truncated());
     Panel::chips(
         "Queue",
         "The lowest number holds the lock.",
@@ -200,6 +194,30 @@ pub(super) fn panel(
         rows,
         conclusion,
     )
+}
+
+fn describe_holders(
+    ctx: &Ctx,
+    holders: &[NodeId],
+    nodes: &[LockNode<'_>],
+    has_several_locks: bool,
+) -> String {
+    match holders {
+        [] if nodes.iter().all(|node| node.removal.is_some()) => "The queue is empty.".into(),
+        [] => "The lowest number that is left gets the lock.".into(),
+        [holder] => {
+            let article = if has_several_locks { "a" } else { "the" };
+            format!("{} holds {article} lock.", ctx.name(*holder))
+        }
+        _ => {
+            let locks = if has_several_locks {
+                "locks"
+            } else {
+                "the lock"
+            };
+            format!("{} hold {locks}.", join_names(ctx, holders, "and"))
+        }
+    }
 }
 
 fn describe_removal(node: &LockNode<'_>, removal: Removal, is_believed_held: bool) -> (Chip, Chip) {

@@ -7,6 +7,7 @@ use crate::protocol::server::sessions::TrackedSession;
 use crate::protocol::{Ctx, ZkLock, as_client};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::ProcessView;
+use lightcone_trace::NodeId;
 use lightcone_trace::frame::{CellStyle, MatrixCell, MatrixRow, Panel};
 
 /// Number of columns in a session's bar.
@@ -27,6 +28,7 @@ pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let Role::Leading(leader_state) = &leader.role else {
         unreachable!("current_leader returns only a leading server")
     };
+
     // All bars share the scale of the longest timeout.
     let session_us = ctx
         .setup
@@ -40,40 +42,31 @@ pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
         .per_client
         .iter()
         .all(|client| client.session_us == session_us);
-    let row = |(session, tracked): (&u32, &TrackedSession)| {
-        let client = leader_state.client_of(*session);
-        let client_view = client
-            .and_then(|c| as_client(&processes[usize::from(c)]))
-            .map(|c| (c.session, c.state));
-        let caption = match client_view {
-            None => "client is down",
-            Some((client_session, _)) if client_session != *session => "client left this session",
-            Some((_, ConnectionState::Connected)) => "connected",
-            Some(_) => "client is reconnecting",
+
+    let mut rows = Vec::new();
+    for (&session, tracked) in &leader_state.sessions {
+        let client = leader_state.client_of(session);
+        let head = match client {
+            Some(client) => format!("{session} {}", ctx.name(client)),
+            None => session.to_string(),
         };
-        let cells = Vec::from_iter(bar(tracked, leader.last_step_us, session_us));
-        let head = client.map_or_else(
-            || session.to_string(),
-            |client| format!("{session} {}", ctx.name(client)),
-        );
+        let status = connection_status(processes, client, session);
         let caption = if all_equal {
-            caption.into()
+            status.into()
         } else {
-            format!(
-                "{caption}, timeout {} ms",
-                millis_text(tracked.setup.session_us)
-            )
+            let timeout_ms = millis_text(tracked.setup.session_us);
+            format!("{status}, timeout {timeout_ms} ms")
         };
-        MatrixRow {
+        rows.push(MatrixRow {
             head,
             says: caption,
             tone: None,
-            cells,
+            cells: Vec::from_iter(bar(tracked, leader.last_step_us, session_us)),
             pins: Vec::new(),
             why: None,
-        }
-    };
-    let rows: Vec<MatrixRow> = leader_state.sessions.iter().map(row).collect();
+        });
+    }
+
     // Label only the middle and last columns; there is no room for more.
     let column = |part: u64| {
         let is_labelled = (part * 2).is_multiple_of(BAR_COLUMNS);
@@ -83,20 +76,39 @@ pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
             String::new()
         }
     };
+    let timeout = if all_equal {
+        format!("{} ms", millis_text(session_us))
+    } else {
+        "own".into()
+    };
     Panel::Matrix {
         title,
         says: format!(
             "Time remaining on each session's {} timeout, as seen by {}. Any message from the \
              client resets it.",
-            if all_equal {
-                format!("{} ms", millis_text(session_us))
-            } else {
-                "own".into()
-            },
+            timeout,
             ctx.name(me)
         ),
         columns: (1..=BAR_COLUMNS).map(column).collect(),
         rows,
+    }
+}
+
+/// The state of a session as its client sees it.
+fn connection_status(
+    processes: &[ProcessView<'_, ZkLock>],
+    client: Option<NodeId>,
+    session: u32,
+) -> &'static str {
+    let Some(client) = client.and_then(|id| as_client(&processes[usize::from(id)])) else {
+        return "client is down";
+    };
+    if client.session != session {
+        "client left this session"
+    } else if client.state == ConnectionState::Connected {
+        "connected"
+    } else {
+        "client is reconnecting"
     }
 }
 

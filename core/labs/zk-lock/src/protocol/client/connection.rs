@@ -33,11 +33,17 @@ fn send_connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
         says: body,
     };
     out.send_with_write(client.picker.server, message, Write::Serial(client.serial));
-    out.arm(
-        Timer::Retry,
-        ctx.setup.retry_us,
-        ctx.setup.retry_us + ctx.setup.retry_us / 2,
-    );
+    arm_retry_timer(ctx, out);
+}
+
+pub(super) fn arm_retry_timer(ctx: &Ctx, out: &mut Effects) {
+    let retry_us = ctx.setup.retry_us;
+    out.arm(Timer::Retry, retry_us, retry_us + retry_us / 2);
+}
+
+fn arm_ping_timer(client: &Client, out: &mut Effects) {
+    let interval_us = client.setup.ping_interval_us();
+    out.arm(Timer::Ping, interval_us, interval_us);
 }
 
 /// Resends the pending request or connection attempt. Tries the next server if connecting takes too
@@ -46,16 +52,14 @@ pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     match client.state {
         ConnectionState::Closed => {}
         ConnectionState::Disconnected => connect(ctx, client, out),
-        ConnectionState::Connecting
-            if out.now_us()
-                < client.connect_started_us
-                    + client.setup.connect_timeout_us(ctx.setup.servers) =>
-        {
-            send_connect(ctx, client, out);
-        }
         ConnectionState::Connecting => {
-            client.picker.try_next_server(ctx.setup.servers);
-            connect(ctx, client, out);
+            let timeout_us = client.setup.connect_timeout_us(ctx.setup.servers);
+            if out.now_us() < client.connect_started_us + timeout_us {
+                send_connect(ctx, client, out);
+            } else {
+                client.picker.try_next_server(ctx.setup.servers);
+                connect(ctx, client, out);
+            }
         }
         ConnectionState::Connected => send_request(ctx, client, out),
     }
@@ -72,6 +76,7 @@ pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, o
         }
         return;
     }
+
     client.state = ConnectionState::Connected;
     client.session = session;
     out.disarm(Timer::Retry);
@@ -81,12 +86,10 @@ pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, o
         "a server has taken it in",
         out,
     );
-    out.arm(
-        Timer::Ping,
-        client.setup.ping_interval_us(),
-        client.setup.ping_interval_us(),
-    );
+
+    arm_ping_timer(client, out);
     reset_silence_timer(client, out);
+    // Like a pong, the reply proves that a message has reached a server.
     let since_us = client.connect_started_us;
     on_pong(ctx, client, since_us, out);
 }
@@ -101,11 +104,7 @@ pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
             client.refusals = 0;
             client.picker.try_next_server(ctx.setup.servers);
         }
-        out.arm(
-            Timer::Retry,
-            ctx.setup.retry_us,
-            ctx.setup.retry_us + ctx.setup.retry_us / 2,
-        );
+        arm_retry_timer(ctx, out);
     }
 }
 
@@ -113,11 +112,8 @@ pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 pub(super) fn reset_silence_timer(client: &mut Client, out: &mut Effects) {
     client.heard_us = out.now_us();
     if client.state == ConnectionState::Connected {
-        out.arm(
-            Timer::Silence,
-            client.setup.read_timeout_us(),
-            client.setup.read_timeout_us(),
-        );
+        let timeout_us = client.setup.read_timeout_us();
+        out.arm(Timer::Silence, timeout_us, timeout_us);
     }
 }
 
@@ -127,18 +123,12 @@ pub(super) fn on_ping_timer(client: &mut Client, out: &mut Effects) {
             seen: client.pushes_handled,
             at_us: out.now_us(),
         };
-        out.send(
-            client.picker.server,
-            Message::ToServer {
-                conn: client.conn,
-                says: body,
-            },
-        );
-        out.arm(
-            Timer::Ping,
-            client.setup.ping_interval_us(),
-            client.setup.ping_interval_us(),
-        );
+        let message = Message::ToServer {
+            conn: client.conn,
+            says: body,
+        };
+        out.send(client.picker.server, message);
+        arm_ping_timer(client, out);
     }
 }
 
@@ -186,13 +176,11 @@ fn abandon_request(ctx: &Ctx, client: &mut Client, session_ended: bool, out: &mu
     let Some(pending) = client.pending.take() else {
         return;
     };
+    // Reads, syncs and closes are safe to repeat.
+    let is_repeatable = pending.op.is_read() || matches!(pending.op, Op::Sync | Op::Close);
     match pending.source {
         RequestSource::Lock(id) => recipe::on_connection_loss(ctx, client, id, &pending.op),
-        // Reads, syncs and closes are safe to repeat.
-        RequestSource::TreeOp(request)
-            if (pending.op.is_read() || matches!(pending.op, Op::Sync | Op::Close))
-                && !session_ended =>
-        {
+        RequestSource::TreeOp(request) if is_repeatable && !session_ended => {
             client.tree_ops.push_front((request, pending.op));
         }
         RequestSource::TreeOp(request) if session_ended => {
@@ -228,6 +216,7 @@ pub(super) fn on_session_end(
     if client.session == 0 {
         return;
     }
+
     let is_closing = client.is_closing();
     if is_closing {
         record_connection_status(
@@ -239,11 +228,13 @@ pub(super) fn on_session_end(
     } else {
         record_connection_status(client, ConnectionStatus::Lost, reason, out);
     }
+
     let close_was_sent = client
         .pending
         .as_ref()
         .is_some_and(|pending| pending.op == Op::Close);
     abandon_request(ctx, client, true, out);
+
     // Requests queued before the close belong to this session, and repeating the close needs no new
     // one.
     let mut before_close = is_closing && !close_was_sent;
@@ -254,12 +245,14 @@ pub(super) fn on_session_end(
         before_close &= op != Op::Close;
         reply_at_session_end(request, op, out);
     }
+
     client.watches.clear();
     recipe::on_session_end(ctx, client, is_closing, out);
     client.session = 0;
     out.disarm(Timer::Ping);
     out.disarm(Timer::Silence);
     out.disarm(Timer::Session);
+
     if is_closing && !client.needs_session() {
         client.state = ConnectionState::Closed;
         client.conn = client.next_serial();

@@ -104,6 +104,8 @@ fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     active_job.phase = JobPhase::Lock;
     active_job.access = None;
     active_job.result = None;
+
+    // Look for a lock that the user holds.
     let requested_path = lock_path(&active_job.job).cloned();
     let is_read = matches!(active_job.job, Job::Read { .. });
     let is_usable = |a: &recipe::LockAttempt| {
@@ -124,14 +126,16 @@ fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
         .iter()
         .filter(|(_, a)| is_usable(a) && !is_covered(a))
         .max_by_key(|(_, a)| a.granted_us);
+
     // Also reuse a lock that the user is still waiting for. A second request would queue behind it
     // and deadlock.
     let is_pending = |a: &recipe::LockAttempt| {
         let path = requested_path.as_deref().unwrap_or(DEFAULT_LOCK_PATH);
         a.is_user_requested() && !a.is_held() && a.end.is_none() && *a.path == *path
     };
-    let held = held.or_else(|| client.locks.iter().find(|(_, a)| is_pending(a)));
-    match held.map(|(id, attempt)| (*id, attempt.mode, attempt.is_held())) {
+    let user_lock = held.or_else(|| client.locks.iter().find(|(_, a)| is_pending(a)));
+
+    match user_lock.map(|(id, attempt)| (*id, attempt.mode, attempt.is_held())) {
         Some((id, mode, is_held)) if is_read || mode == LockMode::Exclusive => {
             active_job.lock = Some(id);
             active_job.owns_lock = false;
@@ -159,10 +163,9 @@ fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 
 /// Continues the job if it was waiting for this lock.
 pub(super) fn on_granted(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
-    if client
-        .active_job
-        .as_ref()
-        .is_some_and(|active_job| active_job.lock == Some(id) && active_job.phase == JobPhase::Lock)
+    if let Some(active_job) = &client.active_job
+        && active_job.lock == Some(id)
+        && active_job.phase == JobPhase::Lock
     {
         start_critical_section(ctx, client, out);
     }
@@ -190,20 +193,16 @@ fn start_work_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 
 /// Handles the work timer: writes after the work phase, or retries after a backoff.
 pub(super) fn on_work_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
-    if client
-        .active_job
-        .as_ref()
-        .is_some_and(|active_job| active_job.phase == JobPhase::Backoff)
-    {
-        return start_round(ctx, client, out);
-    }
-    let Some(active_job) = client
-        .active_job
-        .as_mut()
-        .filter(|active_job| active_job.phase == JobPhase::Work)
-    else {
+    let Some(active_job) = &mut client.active_job else {
         return;
     };
+    if active_job.phase == JobPhase::Backoff {
+        return start_round(ctx, client, out);
+    }
+    if active_job.phase != JobPhase::Work {
+        return;
+    }
+
     let file_op = match &active_job.job {
         Job::Increment { .. } => FileOp::SetCounter(active_job.counter + 1),
         Job::Append { text, .. } => FileOp::Append(Rc::clone(text)),
@@ -226,22 +225,22 @@ fn start_access(ctx: &Ctx, client: &mut Client, file_op: FileOp, out: &mut Effec
         return retry_or_fail(ctx, client, out);
     };
     attempt.accesses += 1;
-    let n = attempt.accesses;
+    let seq = attempt.accesses;
+
     // Both locks of a downgrade use one token, and the file would take a repeated number for a
     // duplicate.
-    for other in client.locks.values_mut() {
-        if other
-            .write_node
-            .as_ref()
-            .or(other.node.as_ref())
-            .is_some_and(|shared| ctx.setup.reentrant && shared.token == node.token)
-        {
-            other.accesses = n;
+    if ctx.setup.reentrant {
+        for other in client.locks.values_mut() {
+            let token_node = other.write_node.as_ref().or(other.node.as_ref());
+            if token_node.is_some_and(|token_node| token_node.token == node.token) {
+                other.accesses = seq;
+            }
         }
     }
+
     active_job.access = Some(FileRequest {
         token: node.token,
-        seq: n,
+        seq,
         op: file_op,
     });
     send_access(ctx, client, out);
@@ -250,10 +249,9 @@ fn start_access(ctx: &Ctx, client: &mut Client, file_op: FileOp, out: &mut Effec
 /// Records that the user released a lock. Its pending access is not resent, since another client
 /// may hold the lock.
 pub(super) fn on_user_unlock(client: &mut Client, lock: u32) {
-    if let Some(active_job) = client
-        .active_job
-        .as_mut()
-        .filter(|active_job| !active_job.owns_lock && active_job.lock == Some(lock))
+    if let Some(active_job) = &mut client.active_job
+        && !active_job.owns_lock
+        && active_job.lock == Some(lock)
     {
         active_job.released_by_user = true;
     }
@@ -283,19 +281,14 @@ fn send_access(ctx: &Ctx, client: &Client, out: &mut Effects) {
         return;
     };
     out.send(ctx.setup.file_node(), Message::Access(access));
-    out.arm(
-        Timer::File,
-        ctx.setup.retry_us,
-        ctx.setup.retry_us + ctx.setup.retry_us / 2,
-    );
+    let retry_us = ctx.setup.retry_us;
+    out.arm(Timer::File, retry_us, retry_us + retry_us / 2);
 }
 
 /// Resends an unanswered access.
 pub(super) fn on_file_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
-    if client
-        .active_job
-        .as_ref()
-        .is_some_and(|active_job| active_job.released_by_user)
+    if let Some(active_job) = &client.active_job
+        && active_job.released_by_user
     {
         // The client cannot tell whether the access took effect.
         return finish_job(client, JobResult::failure("unknown"), out);
@@ -315,13 +308,12 @@ pub(super) fn on_file_reply(
     let Some(active_job) = &mut client.active_job else {
         return;
     };
-    if active_job
-        .access
-        .as_ref()
-        .is_none_or(|access| (access.token, access.seq) != (token, n))
-    {
+    // Accesses are resent, so ignore a reply to any but the pending one.
+    let is_awaited = |access: &FileRequest| access.token == token && access.seq == n;
+    if !active_job.access.as_ref().is_some_and(is_awaited) {
         return;
     }
+
     active_job.access = None;
     active_job.result = Some(result.clone());
     out.disarm(Timer::File);
@@ -357,13 +349,13 @@ fn release_lock(ctx: &Ctx, client: &mut Client, phase: JobPhase, out: &mut Effec
         return;
     };
     active_job.phase = phase;
-    let attempt = active_job
-        .lock
-        .filter(|_| active_job.owns_lock)
-        .and_then(|id| client.locks.get_mut(&id));
-    match attempt {
-        Some(attempt) => attempt.end = Some(EndReason::Unlock(None)),
-        None => finish_round(ctx, client, out),
+    if active_job.owns_lock
+        && let Some(id) = active_job.lock
+        && let Some(attempt) = client.locks.get_mut(&id)
+    {
+        attempt.end = Some(EndReason::Unlock(None));
+    } else {
+        finish_round(ctx, client, out);
     }
 }
 
@@ -394,12 +386,15 @@ fn finish_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     } else {
         1
     };
-    if active_job.phase == JobPhase::UnlockForRetry && active_job.rejections > 1 {
+
+    // Retry a first rejection at once, and later ones after a random, exponential backoff.
+    let was_rejected = active_job.phase == JobPhase::UnlockForRetry;
+    if was_rejected && active_job.rejections > 1 {
         active_job.phase = JobPhase::Backoff;
-        let max_backoff_us = (ctx.setup.work_us + ctx.setup.retry_us)
-            << (active_job.rejections - 1).min(BACKOFF_DOUBLINGS_MAX);
+        let doublings = (active_job.rejections - 1).min(BACKOFF_DOUBLINGS_MAX);
+        let max_backoff_us = (ctx.setup.work_us + ctx.setup.retry_us) << doublings;
         out.arm(Timer::Work, 1, max_backoff_us);
-    } else if active_job.phase == JobPhase::UnlockForRetry || active_job.completed_rounds < times {
+    } else if was_rejected || active_job.completed_rounds < times {
         start_round(ctx, client, out);
     } else {
         finish_job(client, JobResult::success("ok"), out);
@@ -425,10 +420,8 @@ pub(super) fn on_lock_lost(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Ef
 
 /// After losing the lock, retries if the job acquired it, or fails if it was the user's.
 fn retry_or_fail(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
-    if client
-        .active_job
-        .as_ref()
-        .is_some_and(|active_job| active_job.owns_lock)
+    if let Some(active_job) = &client.active_job
+        && active_job.owns_lock
     {
         start_round(ctx, client, out);
     } else {

@@ -5,7 +5,7 @@ use crate::protocol::note::{ClientReplyNote, DOWNGRADE_REASON, LockNote, LockSta
 use crate::protocol::setup::LockMode;
 use crate::protocol::tree::{self, CreateFlags, Op, Path, READ_MARKER, WRITE_MARKER, Watch};
 use crate::protocol::{Ctx, Effects, Job, Note, OpError, OpResult, Timer, Zxid};
-use lightcone_trace::RecordId;
+use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
 /// The progress of a lock attempt. Step numbers refer to the recipe in the parent module.
@@ -280,13 +280,11 @@ pub(super) fn next_request(ctx: &Ctx, client: &mut Client, out: &mut Effects) ->
     for id in ids {
         let attempt = &client.locks[&id];
         // An attempt that ends before creating its node has nothing to delete.
-        if attempt.end.is_some()
-            && attempt.node.is_none()
-            && matches!(
-                attempt.phase,
-                AttemptPhase::Deferred | AttemptPhase::Create | AttemptPhase::CreateAncestor(_)
-            )
-        {
+        let is_before_creation = matches!(
+            attempt.phase,
+            AttemptPhase::Deferred | AttemptPhase::Create | AttemptPhase::CreateAncestor(_)
+        );
+        if attempt.end.is_some() && attempt.node.is_none() && is_before_creation {
             let was_downgrade = attempt.write_node.is_some();
             finish_attempt(ctx, client, id, out);
             if was_downgrade {
@@ -305,18 +303,26 @@ pub(super) fn next_request(ctx: &Ctx, client: &mut Client, out: &mut Effects) ->
     None
 }
 
+/// The operation that an attempt has to send now, if any.
 fn next_op(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) -> Option<Op> {
     let me = client.me;
     let broken = ctx.setup.broken;
+
+    // The guid lets the client find its node if the reply to the create is lost.
     if client.locks[&id].phase == AttemptPhase::Create && client.locks[&id].guid.is_empty() {
         let serial = client.next_serial();
         if let Some(attempt) = client.locks.get_mut(&id) {
             attempt.guid = format!("{}.{serial}", ctx.name(me)).into();
         }
     }
+
+    // An ending attempt deletes its node. The lock counts as released when the delete is first
+    // sent, because the next client may get the lock before this one gets a reply.
     let session = client.session;
     let attempt = client.locks.get_mut(&id)?;
-    if let (Some(_), Some(node)) = (attempt.end, &attempt.node) {
+    if attempt.end.is_some()
+        && let Some(node) = &attempt.node
+    {
         let op = Op::Delete {
             path: Rc::clone(&node.path),
             version: None,
@@ -333,39 +339,11 @@ fn next_op(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) -> Option
         }
         return Some(op);
     }
+
     let path = Rc::clone(&attempt.path);
     let watch_all = ctx.setup.watch_all;
     Some(match &attempt.phase {
-        AttemptPhase::Create => {
-            let prefix = if attempt.mode == LockMode::Shared {
-                READ_MARKER
-            } else {
-                WRITE_MARKER
-            };
-            let name = if broken.no_guid {
-                prefix.to_string()
-            } else {
-                format!("{}-{prefix}", attempt.guid)
-            };
-            let reused = if broken.downgrade_requeues {
-                None
-            } else {
-                attempt.write_node.as_ref()
-            };
-            let name = match reused {
-                Some(write) => format!("{name}{:010}", write.seq),
-                None => name,
-            };
-            let kind = CreateFlags {
-                ephemeral: !broken.persistent_nodes,
-                sequential: reused.is_none(),
-            };
-            Op::Create {
-                path: tree::child_path(&path, &name),
-                data: ctx.name(me).into(),
-                kind,
-            }
-        }
+        AttemptPhase::Create => create_node_op(ctx, me, attempt),
         AttemptPhase::CreateAncestor(depth) => {
             let end = path
                 .match_indices('/')
@@ -396,6 +374,41 @@ fn next_op(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) -> Option
     })
 }
 
+/// Step 1: the operation that creates the attempt's node.
+fn create_node_op(ctx: &Ctx, me: NodeId, attempt: &LockAttempt) -> Op {
+    let broken = ctx.setup.broken;
+    let marker = if attempt.mode == LockMode::Shared {
+        READ_MARKER
+    } else {
+        WRITE_MARKER
+    };
+    let prefix = if broken.no_guid {
+        marker.to_string()
+    } else {
+        format!("{}-{marker}", attempt.guid)
+    };
+
+    // A downgrade reuses the number of its write node, so that it keeps its place in the queue.
+    let reused = if broken.downgrade_requeues {
+        None
+    } else {
+        attempt.write_node.as_ref()
+    };
+    let name = match reused {
+        Some(write) => format!("{prefix}{:010}", write.seq),
+        None => prefix,
+    };
+    let kind = CreateFlags {
+        ephemeral: !broken.persistent_nodes,
+        sequential: reused.is_none(),
+    };
+    Op::Create {
+        path: tree::child_path(&attempt.path, &name),
+        data: ctx.name(me).into(),
+        kind,
+    }
+}
+
 /// Advances an attempt with the ensemble's reply.
 pub(super) fn on_reply(
     ctx: &Ctx,
@@ -413,8 +426,10 @@ pub(super) fn on_reply(
     if matches!(op, Op::Delete { .. }) {
         return finish_attempt(ctx, client, id, out);
     }
+
     let depth = attempt.path.matches('/').count();
     let next = match (attempt.phase.clone(), reply) {
+        // Step 1: create the node, after its ancestors if they are missing.
         (AttemptPhase::Create, OpResult::Created(path, zxid)) => {
             return set_node(attempt, session, path, *zxid, out);
         }
@@ -432,6 +447,8 @@ pub(super) fn on_reply(
         (AttemptPhase::Create | AttemptPhase::CreateAncestor(_), _) => {
             return fail_attempt(ctx, client, id, out);
         }
+
+        // After a lost connection, adopt the node if it was created, and otherwise start again.
         (AttemptPhase::Sync, _) => AttemptPhase::FindOwnNode,
         (AttemptPhase::FindOwnNode, OpResult::Children(names)) => {
             let is_own = |name: &&Path| {
@@ -452,6 +469,8 @@ pub(super) fn on_reply(
             return set_node(attempt, session, &path, *zxid, out);
         }
         (AttemptPhase::Stat(_), _) => AttemptPhase::Create,
+
+        // Steps 2 to 5: list the queue and wait for the predecessor.
         (AttemptPhase::List, OpResult::Children(names)) => {
             return check_queue_position(ctx, client, id, names, out);
         }
@@ -510,17 +529,19 @@ fn check_queue_position(
     if !names.iter().any(|name| **name == *own_name) {
         return restart_attempt(attempt, session, out);
     }
+
+    // A downgrade is granted at once, because the client's write node excludes all other holders.
     if let Some(write) = &attempt.write_node {
-        if names
-            .iter()
-            .any(|name| **name == *tree::node_name(&write.path))
-        {
+        let write_name = tree::node_name(&write.path);
+        if names.iter().any(|name| **name == *write_name) {
             return grant_lock(ctx, client, id, out);
         }
         // The write node was deleted by hand, so another client may hold the lock by now.
         attempt.end = attempt.end.or(Some(EndReason::Refused));
         return;
     }
+
+    // The predecessor is the last conflicting node ahead of this one. Readers do not conflict.
     let by_name = ctx.setup.broken.sort_by_name;
     let rank = |name: &str, seq: i64| {
         if by_name {
@@ -540,6 +561,7 @@ fn check_queue_position(
     let predecessor = blockers
         .max_by_key(|(name, position)| rank(name, position.seq))
         .map(|(name, _)| Rc::clone(name));
+
     match predecessor {
         None => grant_lock(ctx, client, id, out),
         Some(_) if !attempt.blocking => attempt.end = attempt.end.or(Some(EndReason::Refused)),
@@ -671,6 +693,11 @@ pub(super) fn on_connection_loss(ctx: &Ctx, client: &mut Client, id: u32, op: &O
 /// attempts finish.
 pub(super) fn on_session_end(ctx: &Ctx, client: &mut Client, closed: bool, out: &mut Effects) {
     let session = client.session;
+    let record_lost = |attempt: &LockAttempt, out: &mut Effects| {
+        let reason = "its session is over";
+        record_lock_status(attempt, session, LockStatus::Lost, reason, out);
+    };
+
     let ids: Vec<u32> = client.locks.keys().copied().collect();
     for id in ids {
         let Some(attempt) = client.locks.get_mut(&id) else {
@@ -678,37 +705,19 @@ pub(super) fn on_session_end(ctx: &Ctx, client: &mut Client, closed: bool, out: 
         };
         if attempt.end.is_some() {
             if attempt.node.is_some() && !attempt.released {
-                record_lock_status(
-                    attempt,
-                    session,
-                    LockStatus::Lost,
-                    "its session is over",
-                    out,
-                );
+                record_lost(attempt, out);
             }
             finish_attempt(ctx, client, id, out);
         } else if attempt.phase == AttemptPhase::Held {
             // `deaf_to_expiry` models a library that silently opens a new session without reporting
             // the lost lock.
             if closed || !ctx.setup.broken.deaf_to_expiry {
-                record_lock_status(
-                    attempt,
-                    session,
-                    LockStatus::Lost,
-                    "its session is over",
-                    out,
-                );
+                record_lost(attempt, out);
                 client.locks.remove(&id);
                 file_jobs::on_lock_lost(ctx, client, id, out);
             }
         } else {
-            record_lock_status(
-                attempt,
-                session,
-                LockStatus::Lost,
-                "its session is over",
-                out,
-            );
+            record_lost(attempt, out);
             attempt.node = None;
             attempt.guid = "".into();
             attempt.write_node = None;
@@ -785,6 +794,9 @@ fn record_lock_status(
     let is_grant = status == LockStatus::Granted;
     let held = attempt.granted_us.is_some();
     let is_end = matches!(status, LockStatus::Released | LockStatus::Lost);
+    let granted_us = if is_end { attempt.granted_us } else { None };
+    let woken_us = if is_grant { attempt.woken_us } else { None };
+    let is_downgrade = attempt.write_node.is_some() && !is_end;
     let state = LockNote {
         status,
         path: Rc::clone(&attempt.path),
@@ -795,12 +807,9 @@ fn record_lock_status(
         session,
         was_granted: held,
         waited_us: is_grant.then(|| now_us - attempt.requested_us),
-        held_us: attempt.granted_us.filter(|_| is_end).map(|us| now_us - us),
-        handover_us: attempt
-            .woken_us
-            .filter(|_| is_grant)
-            .map(|us| now_us.saturating_sub(us)),
-        reason: if attempt.write_node.is_some() && !is_end {
+        held_us: granted_us.map(|us| now_us - us),
+        handover_us: woken_us.map(|us| now_us.saturating_sub(us)),
+        reason: if is_downgrade {
             DOWNGRADE_REASON
         } else {
             reason

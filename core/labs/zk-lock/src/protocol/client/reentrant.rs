@@ -24,31 +24,38 @@ pub(super) fn resolve_deferred(ctx: &Ctx, client: &mut Client, out: &mut Effects
     if !ctx.setup.reentrant || client.is_closing() {
         return;
     }
-    let deferred = client
+
+    let deferred: Vec<u32> = client
         .locks
         .iter()
-        .filter(|(_, a)| a.phase == AttemptPhase::Deferred && a.end.is_none());
-    for id in deferred.map(|(id, _)| *id).collect::<Vec<_>>() {
+        .filter(|(_, a)| a.phase == AttemptPhase::Deferred && a.end.is_none())
+        .map(|(id, _)| *id)
+        .collect();
+    for id in deferred {
         let Some(mut attempt) = client.locks.remove(&id) else {
             continue;
         };
         let same_lock =
             |a: &LockAttempt| a.path == attempt.path && a.is_user_requested() && a.end.is_none();
+
+        // Locking again in the same mode needs no node, so the attempt ends here.
         let held = client
             .locks
             .values_mut()
             .find(|a| same_lock(a) && a.is_held() && a.mode == attempt.mode);
         if let (Some(held), Some((request, _))) = (held, &attempt.user_request) {
-            held.hold_count += u32::from(!ctx.setup.broken.no_hold_count);
+            if !ctx.setup.broken.no_hold_count {
+                held.hold_count += 1;
+            }
             reply_with_hold_count(held, *request, true, out);
             file_jobs::on_unlocked(ctx, client, id, out);
             continue;
         }
-        if !client
-            .locks
-            .range(..id)
-            .any(|(_, a)| same_lock(a) && !a.is_held())
-        {
+
+        let mut earlier = client.locks.range(..id);
+        let is_earlier_waiting = earlier.any(|(_, a)| same_lock(a) && !a.is_held());
+        if !is_earlier_waiting {
+            // If the client holds the write lock, this is the read lock of a downgrade.
             if let Some(write) = client
                 .locks
                 .values()

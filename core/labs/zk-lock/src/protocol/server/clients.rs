@@ -13,7 +13,7 @@ use crate::protocol::{
 };
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
 /// A client's connection.
@@ -61,45 +61,33 @@ pub(super) fn on_client_message(
         watches,
     } = body
     {
-        return on_connect(
-            cx,
-            server,
-            from,
-            ConnectRequest {
-                number,
-                session: *session,
-                client_zxid: *zxid,
-                watches,
-            },
-            out,
-        );
+        let request = ConnectRequest {
+            number,
+            session: *session,
+            client_zxid: *zxid,
+            watches,
+        };
+        return on_connect(cx, server, from, request, out);
     }
-    let Some(conn) = server
-        .connections
-        .get_mut(&from)
-        .filter(|conn| conn.number == number && conn.open)
-    else {
-        if server
-            .connections
-            .get(&from)
-            .is_none_or(|conn| conn.number <= number && conn.open)
-        {
+
+    let conn = match server.connections.get_mut(&from) {
+        // Ignore the message while a connection is being opened, or if a newer one exists.
+        Some(conn) if !conn.open || conn.number > number => return,
+        Some(conn) if conn.number == number => conn,
+        // This server does not know the connection, so it tells the client that it is closed.
+        _ => {
             out.annotate_input(Some(Note::TurnedAway(RejectReason::NoConnection)), None);
-            send_to_client(from, number, ToClient::Closed, out);
+            return send_to_client(from, number, ToClient::Closed, out);
         }
-        return;
     };
     conn.heard_us = cx.now_us;
+
     match body {
         ToServer::Ping { seen, at_us } => {
             conn.acknowledge_pushes(*seen);
             // Skip pushes younger than one tick, which are probably still in transit.
-            resend_pushes(
-                from,
-                conn,
-                cx.now_us.saturating_sub(cx.ctx.setup.tick_us),
-                out,
-            );
+            let until_us = cx.now_us.saturating_sub(cx.ctx.setup.tick_us);
+            resend_pushes(from, conn, until_us, out);
             send_to_client(from, number, ToClient::Pong { at_us: *at_us }, out);
         }
         ToServer::Request { cxid, seen, op } => {
@@ -108,6 +96,7 @@ pub(super) fn on_client_message(
                 conn.cxid = *cxid;
                 on_request(cx, server, from, op, out);
             } else if conn.pending.is_none() {
+                // The request is a repeat and has been answered, so its reply may have been lost.
                 resend_pushes(from, conn, cx.now_us, out);
             }
         }
@@ -142,10 +131,10 @@ fn on_connect(
         watches,
     } = request;
     let applied = server.applied.zxid;
-    if let Some(conn) = server
-        .connections
-        .get(&from)
-        .filter(|conn| conn.number >= number)
+
+    // A repeated or outdated request opens nothing. Repeat the reply in case it was lost.
+    if let Some(conn) = server.connections.get(&from)
+        && conn.number >= number
     {
         if conn.number == number && conn.open {
             let body = ToClient::Connected {
@@ -156,6 +145,8 @@ fn on_connect(
         }
         return;
     }
+
+    // Refuse a client that has seen more than this server, or its reads would go back in time.
     let behind = server.is_serving() && client_zxid > applied;
     if behind || !server.is_serving() {
         let reason = if behind {
@@ -172,6 +163,13 @@ fn on_connect(
         };
         return send_to_client(from, number, body, out);
     }
+
+    // The connection opens only after the leader has validated its session.
+    let watches = if cx.ctx.setup.broken.watches_forgotten {
+        BTreeSet::new()
+    } else {
+        watches.iter().cloned().collect()
+    };
     let conn = Connection {
         number,
         session,
@@ -182,11 +180,7 @@ fn on_connect(
         push_count: 0,
         unacked: VecDeque::new(),
         heard_us: cx.now_us,
-        watches: if cx.ctx.setup.broken.watches_forgotten {
-            BTreeSet::new()
-        } else {
-            watches.iter().cloned().collect()
-        },
+        watches,
         client_zxid,
     };
     server.connections.insert(from, conn);
@@ -211,6 +205,7 @@ fn forward_to_leader(
         cxid: conn.cxid,
     };
     let pending = conn.pending.clone();
+
     match &server.role {
         Role::Looking(_) => {}
         Role::Following(following) => {
@@ -289,34 +284,29 @@ fn open_connection(server: &mut Server, client: NodeId, session: SessionId, out:
         ToClient::Connected { session, zxid },
         out,
     );
-    let client_zxid = conn.client_zxid;
-    let missed = |watch: &Watch| {
-        server
-            .tree
-            .missed_event(watch, client_zxid)
-            .map(|happened| (watch.clone(), happened))
-    };
-    let missed: Vec<(Watch, WatchEvent)> = conn.watches.iter().filter_map(missed).collect();
-    let missed = conn.trigger_watches(&missed);
-    if let Some((watch, _)) = missed.first() {
+
+    let mut missed = Vec::new();
+    for watch in &conn.watches {
+        if let Some(happened) = server.tree.missed_event(watch, conn.client_zxid) {
+            missed.push((watch.clone(), happened));
+        }
+    }
+    let events = conn.trigger_watches(&missed);
+    if let Some((watch, _)) = events.first() {
         out.state(Note::Notified {
             path: Rc::clone(&watch.path),
-            count: missed.len() as u32,
+            count: events.len() as u32,
         });
     }
-    for (watch, happened) in missed {
-        send_push(
-            client,
-            conn,
-            zxid,
-            Push::Event {
-                watch,
-                happened,
-                since_us: None,
-            },
-            out,
-        );
+    for (watch, happened) in events {
+        let event = Push::Event {
+            watch,
+            happened,
+            since_us: None,
+        };
+        send_push(client, conn, zxid, event, out);
     }
+
     conn.watches = std::mem::take(&mut conn.watches)
         .into_iter()
         .map(Watch::normalised)
@@ -350,6 +340,7 @@ fn on_request(
         conn.pending = Some(op.clone());
         return forward_to_leader(cx, server, client, out);
     }
+
     let result = execute_read(server, op);
     let zxid = server.applied.zxid;
     let Some(conn) = server.connections.get_mut(&client) else {
@@ -412,33 +403,23 @@ fn send_push(
         push: notification.clone(),
         pushed_us: out.now_us(),
     });
-    send_to_client(
-        client,
-        conn.number,
-        ToClient::Push {
-            seq,
-            zxid,
-            what: notification,
-        },
-        out,
-    );
+    let body = ToClient::Push {
+        seq,
+        zxid,
+        what: notification,
+    };
+    send_to_client(client, conn.number, body, out);
 }
 
 fn resend_pushes(client: NodeId, conn: &Connection, until_us: u64, out: &mut Effects) {
-    for UnackedPush {
-        seq,
-        zxid,
-        push: notification,
-        ..
-    } in conn
-        .unacked
-        .iter()
-        .filter(|unacked| unacked.pushed_us <= until_us)
-    {
+    for unacked in &conn.unacked {
+        if unacked.pushed_us > until_us {
+            continue;
+        }
         let body = ToClient::Push {
-            seq: *seq,
-            zxid: *zxid,
-            what: notification.clone(),
+            seq: unacked.seq,
+            zxid: unacked.zxid,
+            what: unacked.push.clone(),
         };
         send_to_client(client, conn.number, body, out);
     }
@@ -448,11 +429,13 @@ impl Connection {
     /// Removes the watches that `changes` trigger and returns the events to send. A deletion
     /// triggers both the watch on a node and the watch on its children, but is one event.
     fn trigger_watches(&mut self, changes: &[(Watch, WatchEvent)]) -> Vec<(Watch, WatchEvent)> {
-        let mut events: Vec<_> = changes
-            .iter()
-            .filter(|(watch, _)| self.watches.remove(watch))
-            .cloned()
-            .collect();
+        let mut events = Vec::new();
+        for (watch, happened) in changes {
+            let was_watched = self.watches.remove(watch);
+            if was_watched {
+                events.push((watch.clone(), *happened));
+            }
+        }
         events.dedup_by_key(|(watch, happened)| (Rc::clone(&watch.path), *happened));
         events
     }
@@ -471,35 +454,39 @@ impl Connection {
 /// Fires the triggered watches, once each. Must run before any reply that reflects the change.
 pub(super) fn fire_watches(
     server: &mut Server,
-    happened: &[(Watch, WatchEvent)],
+    changes: &[(Watch, WatchEvent)],
     since_us: u64,
     out: &mut Effects,
 ) {
     let zxid = server.applied.zxid;
-    let open = server.connections.iter_mut().filter(|(_, conn)| conn.open);
-    let triggered: Vec<_> = open
-        .map(|(client, conn)| (conn.trigger_watches(happened), *client, conn))
-        .collect();
-    let count: usize = triggered.iter().map(|(events, ..)| events.len()).sum();
-    if let (1.., Some((watch, _))) = (count, happened.first()) {
+
+    // Collect the events first, because the record with their number precedes the pushes.
+    let mut triggered = Vec::new();
+    let mut count = 0;
+    for (&client, conn) in &mut server.connections {
+        if conn.open {
+            let events = conn.trigger_watches(changes);
+            count += events.len() as u32;
+            triggered.push((client, conn, events));
+        }
+    }
+    if count > 0
+        && let Some((watch, _)) = changes.first()
+    {
         out.state(Note::Notified {
             path: Rc::clone(&watch.path),
-            count: count as u32,
+            count,
         });
     }
-    for (events, client, conn) in triggered {
+
+    for (client, conn, events) in triggered {
         for (watch, happened) in events {
-            send_push(
-                client,
-                conn,
-                zxid,
-                Push::Event {
-                    watch,
-                    happened,
-                    since_us: Some(since_us),
-                },
-                out,
-            );
+            let event = Push::Event {
+                watch,
+                happened,
+                since_us: Some(since_us),
+            };
+            send_push(client, conn, zxid, event, out);
         }
     }
 }
@@ -507,6 +494,8 @@ pub(super) fn fire_watches(
 /// Replies to the client that requested an applied transaction, if it is connected to this server.
 pub(super) fn reply_to_applied(server: &mut Server, entry: &Entry, out: &mut Effects) {
     let zxid = entry.zxid;
+
+    // Find an ended session's connection by its session, because no client requests an expiry.
     if let TreeChange::Close {
         session, expired, ..
     } = &entry.txn.change
@@ -516,20 +505,17 @@ pub(super) fn reply_to_applied(server: &mut Server, entry: &Entry, out: &mut Eff
             .connections
             .iter()
             .find(|(_, conn)| conn.open && conn.session == *session);
-        if let Some(client) = connection.map(|(client, _)| *client) {
-            close_connection(
-                server,
-                client,
-                if *expired {
-                    ToClient::Expired
-                } else {
-                    ToClient::SessionClosed
-                },
-                out,
-            );
+        if let Some((&client, _)) = connection {
+            let body = if *expired {
+                ToClient::Expired
+            } else {
+                ToClient::SessionClosed
+            };
+            close_connection(server, client, body, out);
         }
         return;
     }
+
     let Some(origin) = entry.txn.origin else {
         return;
     };
@@ -543,6 +529,8 @@ pub(super) fn reply_to_applied(server: &mut Server, entry: &Entry, out: &mut Eff
     if let TreeChange::Open { session, .. } = &entry.txn.change {
         return open_connection(server, origin.client, *session, out);
     }
+
+    // Reply only to the request that the connection is still waiting for.
     if conn.pending.is_none() || conn.cxid != origin.cxid {
         return;
     }
@@ -552,16 +540,11 @@ pub(super) fn reply_to_applied(server: &mut Server, entry: &Entry, out: &mut Eff
         TreeChange::Failed(fault) => OpResult::Failed(*fault),
         _ => OpResult::Done,
     };
-    send_push(
-        origin.client,
-        conn,
-        zxid,
-        Push::Answer {
-            cxid: origin.cxid,
-            result,
-        },
-        out,
-    );
+    let answer = Push::Answer {
+        cxid: origin.cxid,
+        result,
+    };
+    send_push(origin.client, conn, zxid, answer, out);
 }
 
 /// Closes connections that take too long to open, and resends requests that the leader has not
@@ -570,7 +553,8 @@ pub(super) fn on_tick(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mu
     if !server.is_serving() {
         return;
     }
-    let timeout_us = cx.ctx.setup.sync_timeout_us().1;
+
+    let (_, timeout_us) = cx.ctx.setup.sync_timeout_us();
     let is_late = |conn: &Connection| !conn.open && conn.heard_us + timeout_us < cx.now_us;
     let late: Vec<NodeId> = server
         .connections
@@ -578,23 +562,29 @@ pub(super) fn on_tick(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mu
         .filter(|(_, c)| is_late(c))
         .map(|(client, _)| *client)
         .collect();
-    late.into_iter()
-        .for_each(|client| close_connection(server, client, ToClient::Closed, out));
+    for client in late {
+        close_connection(server, client, ToClient::Closed, out);
+    }
+
+    // A leader handles its clients' requests itself, so they cannot be lost.
     if server.state() == ServerState::Leading {
         return;
     }
-    let awaits_leader = |conn: &Connection| !conn.open || conn.pending.is_some();
-    let recently_forwarded: BTreeMap<NodeId, bool> = server
+    let waiting: Vec<NodeId> = server
         .connections
         .iter()
-        .filter(|(_, conn)| awaits_leader(conn))
-        .map(|(client, conn)| (*client, conn.recently_forwarded))
+        .filter(|(_, conn)| !conn.open || conn.pending.is_some())
+        .map(|(client, _)| *client)
         .collect();
-    for (client, recently_forwarded) in recently_forwarded {
-        if !recently_forwarded {
-            forward_to_leader(cx, server, client, out);
-        } else if let Some(conn) = server.connections.get_mut(&client) {
+    for client in waiting {
+        let Some(conn) = server.connections.get_mut(&client) else {
+            continue;
+        };
+        if conn.recently_forwarded {
+            // Give the leader until the next tick to answer.
             conn.recently_forwarded = false;
+        } else {
+            forward_to_leader(cx, server, client, out);
         }
     }
 }
@@ -608,7 +598,7 @@ pub(super) fn session_activity(server: &Server) -> impl Iterator<Item = (Session
         .map(|conn| (conn.session, conn.heard_us))
 }
 
-/// Like `heard`, but with elapsed times, for reporting to the leader.
+/// Like [`session_activity`], but with elapsed times, for reporting to the leader.
 pub(super) fn session_idle_times(
     cx: StepContext<'_, ZkLock>,
     server: &Server,

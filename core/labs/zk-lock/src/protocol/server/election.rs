@@ -29,10 +29,12 @@ pub(super) fn start_election(
     out.disarm(Timer::Tick);
     out.disarm(Timer::Patience);
     out.disarm(Timer::Expiry);
+
     server.role = Role::Looking(ElectionState::default());
     server.round += 1;
     server.vote = own_vote(cx, server);
     server.record_status(cx, reason, out);
+
     broadcast_vote(cx, server, out);
     arm_resend_timer(cx, out);
     count_votes(cx, server, out);
@@ -47,11 +49,8 @@ fn own_vote(cx: StepContext<'_, ZkLock>, server: &Server) -> Vote {
 }
 
 fn arm_resend_timer(cx: StepContext<'_, ZkLock>, out: &mut Effects) {
-    out.arm(
-        Timer::Election,
-        2 * cx.ctx.setup.tick_us,
-        3 * cx.ctx.setup.tick_us,
-    );
+    let tick_us = cx.ctx.setup.tick_us;
+    out.arm(Timer::Election, 2 * tick_us, 3 * tick_us);
 }
 
 fn vote_notification(server: &Server) -> Message {
@@ -69,11 +68,9 @@ fn broadcast_vote(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Ef
     if let Role::Looking(looking) = &mut server.role {
         looking.votes.insert(cx.me, vote);
     }
-    cx.ctx
-        .setup
-        .servers
-        .all_except(cx.me)
-        .for_each(|other| out.send(other, message.clone()));
+    for other in cx.ctx.setup.servers.all_except(cx.me) {
+        out.send(other, message.clone());
+    }
 }
 
 /// Handles a vote from another server, which may already have a leader.
@@ -100,12 +97,15 @@ pub(super) fn on_notification(
     if sender_state != ServerState::Looking {
         return try_join_leader(cx, server, from, round, vote, sender_state, out);
     }
+
     looking.reported_leaders.remove(&from);
     if round < own_round {
+        // Tell the sender about the later round.
         let message = vote_notification(server);
         out.send(from, message);
     } else {
         if round > own_round {
+            // Join the later round. Votes from the old one, even adopted ones, no longer count.
             looking.votes.clear();
             server.round = round;
             server.vote = vote.max(own);
@@ -118,6 +118,7 @@ pub(super) fn on_notification(
         }
         count_votes(cx, server, out);
     }
+
     let note = VoteNote {
         received: vote,
         before,
@@ -145,12 +146,14 @@ fn count_votes(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effec
     if supporters == cx.ctx.setup.servers.count() {
         return conclude_election(cx, server, out);
     }
-    if supporters >= majority && !looking.has_majority {
+
+    let has_majority = supporters >= majority;
+    if has_majority && !looking.has_majority {
         out.arm(Timer::Decide, tick_us / 2, tick_us / 2);
-    } else if supporters < majority && looking.has_majority {
+    } else if !has_majority && looking.has_majority {
         out.disarm(Timer::Decide);
     }
-    looking.has_majority = supporters >= majority;
+    looking.has_majority = has_majority;
 }
 
 /// Ends the election because no better vote has arrived.
@@ -190,10 +193,11 @@ fn try_join_leader(
     looking
         .reported_leaders
         .insert(from, (vote.leader, sender_state));
+
     let leader_confirmed = looking
         .reported_leaders
         .get(&vote.leader)
-        .is_some_and(|(_, sender_state)| *sender_state == ServerState::Leading);
+        .is_some_and(|(_, state)| *state == ServerState::Leading);
     let supporters = looking
         .reported_leaders
         .values()

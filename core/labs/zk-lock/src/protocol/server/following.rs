@@ -22,6 +22,13 @@ pub(crate) enum FollowerPhase {
     Broadcast,
 }
 
+impl FollowerPhase {
+    /// Whether the follower has the leader's history on disk.
+    fn is_synchronised(self) -> bool {
+        matches!(self, FollowerPhase::Synced | FollowerPhase::Broadcast)
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct FollowerState {
     pub(crate) leader: NodeId,
@@ -105,11 +112,11 @@ pub(super) fn on_leader_info(
     if epoch < accepted {
         return election::start_election(cx, server, "its leader's epoch is over", out);
     }
+
+    let fresh = epoch > accepted;
     following.epoch = Some(epoch);
-    following.phase = FollowerPhase::Accepted {
-        fresh: epoch > accepted,
-    };
-    if epoch > accepted {
+    following.phase = FollowerPhase::Accepted { fresh };
+    if fresh {
         server.accept_epoch(epoch, out);
     }
     send_phase_message(server, out);
@@ -131,16 +138,21 @@ pub(super) fn on_sync(
     let Role::Following(following) = &server.role else {
         return;
     };
+
     // An already synchronised follower accepts only a newer snapshot, sent when it falls behind the
     // leader's log. A snapshot cannot fire watches or answer pending requests, so the follower
     // disconnects its clients.
     if !matches!(following.phase, FollowerPhase::Accepted { .. }) {
-        if !matches!(&sync.mode, SyncMode::Snap(snapshot) if snapshot.zxid > server.log.last_zxid())
-        {
+        let SyncMode::Snap(snapshot) = &sync.mode else {
+            return;
+        };
+        if snapshot.zxid <= server.log.last_zxid() {
             return;
         }
         clients::close_all(server, out);
     }
+
+    // Bring the log to the point where the leader's entries continue it.
     match &sync.mode {
         SyncMode::Diff => {}
         SyncMode::Snap(snapshot) => server.install_snapshot(cx, snapshot, out),
@@ -150,11 +162,10 @@ pub(super) fn on_sync(
                 Some(floor) => server.truncate(cx, floor, out),
                 // The follower's snapshot has diverged, which requires a commit without a majority.
                 // Start from scratch.
-                None => server.install_snapshot(
-                    cx,
-                    &Snapshot::initial(cx.ctx.setup.first_sequence),
-                    out,
-                ),
+                None => {
+                    let initial = Snapshot::initial(cx.ctx.setup.first_sequence);
+                    server.install_snapshot(cx, &initial, out);
+                }
             }
             if floor != Some(*to) {
                 // The follower does not have transaction `to`, so it asks again from the new end of
@@ -164,6 +175,7 @@ pub(super) fn on_sync(
             }
         }
     }
+
     server.append(sync.entries.clone(), out);
     server.enter_epoch(sync.epoch, out);
     let Role::Following(following) = &mut server.role else {
@@ -222,12 +234,11 @@ pub(super) fn on_proposal(
     let Role::Following(following) = &mut server.role else {
         return;
     };
-    if !matches!(
-        following.phase,
-        FollowerPhase::Synced | FollowerPhase::Broadcast
-    ) {
+    if !following.phase.is_synchronised() {
         return;
     }
+
+    // Proposals can be reordered, so buffer each new one under its predecessor.
     let mut predecessor = prev;
     for entry in entries.iter() {
         if entry.zxid > last {
@@ -235,6 +246,8 @@ pub(super) fn on_proposal(
         }
         predecessor = entry.zxid;
     }
+
+    // Take the chain of proposals that continues the log without a gap.
     let mut in_order = Vec::new();
     let mut end = last;
     while let Some(entry) = following.early_proposals.remove(&end) {
@@ -244,6 +257,7 @@ pub(super) fn on_proposal(
     following
         .early_proposals
         .retain(|predecessor, _| *predecessor > end);
+
     server.append(in_order, out);
     send_zab(from, Zab::Ack { epoch, last: end }, out);
     advance_commit(cx, server, committed, out);
@@ -264,22 +278,16 @@ pub(super) fn on_commit(
     }
     reset_sync_timer(cx, out);
     advance_commit(cx, server, committed, out);
-    if is_ping {
-        let last = server.log.last_zxid();
-        let sessions = clients::session_idle_times(cx, server);
-        // A pong also acknowledges the log, so send it only after synchronisation.
-        if matches!(&server.role, Role::Following(f) if matches!(f.phase, FollowerPhase::Synced | FollowerPhase::Broadcast))
-        {
-            send_zab(
-                from,
-                Zab::Pong {
-                    epoch,
-                    last,
-                    sessions,
-                },
-                out,
-            );
-        }
+
+    // A pong also acknowledges the log, so send it only after synchronisation.
+    let is_synchronised = matches!(&server.role, Role::Following(f) if f.phase.is_synchronised());
+    if is_ping && is_synchronised {
+        let pong = Zab::Pong {
+            epoch,
+            last: server.log.last_zxid(),
+            sessions: clients::session_idle_times(cx, server),
+        };
+        send_zab(from, pong, out);
     }
 }
 

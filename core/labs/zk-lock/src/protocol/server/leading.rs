@@ -44,6 +44,16 @@ pub(crate) struct FollowerProgress {
     pub(crate) heard_us: u64,
 }
 
+impl FollowerProgress {
+    fn new(acked: Zxid, heard_us: u64) -> FollowerProgress {
+        FollowerProgress {
+            acked,
+            previous_pong: acked,
+            heard_us,
+        }
+    }
+}
+
 impl LeaderState {
     /// The client that owns a session.
     pub(crate) fn client_of(&self, session: SessionId) -> Option<NodeId> {
@@ -74,6 +84,7 @@ pub(super) fn become_leader(cx: StepContext<'_, ZkLock>, server: &mut Server, ou
         opening_connections: BTreeMap::new(),
     }));
     server.record_status(cx, "a majority votes for it", out);
+
     let (min_us, max_us) = cx.ctx.setup.sync_timeout_us();
     out.arm(Timer::Patience, 2 * min_us, 2 * max_us);
     out.arm(Timer::Tick, cx.ctx.setup.tick_us, cx.ctx.setup.tick_us);
@@ -112,12 +123,13 @@ fn choose_epoch(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effe
     if leader_state.reported_epochs.len() < cx.ctx.setup.servers.majority() as usize {
         return;
     }
-    let epoch = leader_state
+
+    let highest_reported = leader_state
         .reported_epochs
         .values()
         .max()
-        .expect("the reported epochs include the leader's own")
-        + 1;
+        .expect("the reported epochs include the leader's own");
+    let epoch = highest_reported + 1;
     leader_state.epoch = Some(epoch);
     leader_state.epoch_acks.insert(cx.me);
     let others: Vec<NodeId> = leader_state
@@ -126,10 +138,12 @@ fn choose_epoch(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effe
         .copied()
         .filter(|other| *other != cx.me)
         .collect();
+
+    // Persist the epoch before announcing it.
     server.accept_epoch(epoch, out);
-    others
-        .into_iter()
-        .for_each(|other| send_zab(other, Zab::LeaderInfo { epoch }, out));
+    for other in others {
+        send_zab(other, Zab::LeaderInfo { epoch }, out);
+    }
     synchronise_if_accepted(cx, server, out);
 }
 
@@ -154,6 +168,8 @@ pub(super) fn on_ack_epoch(
     let Some(leader_state) = server.leader_state_mut(epoch) else {
         return;
     };
+
+    // Discovery is over, so a late follower is synchronised at once.
     if leader_state.synchronising {
         return synchronise(cx, server, from, last, out);
     }
@@ -161,21 +177,17 @@ pub(super) fn on_ack_epoch(
         out.annotate_input(Some(Note::Outdone { by: from }), None);
         return election::start_election(cx, server, "a follower knows more", out);
     }
+
     // A follower that had already accepted this epoch may have done so for another leader.
     if fresh {
         leader_state.epoch_acks.insert(from);
     }
-    leader_state.followers.insert(
-        from,
-        FollowerProgress {
-            acked: last,
-            previous_pong: last,
-            heard_us: cx.now_us,
-        },
-    );
+    let progress = FollowerProgress::new(last, cx.now_us);
+    leader_state.followers.insert(from, progress);
     synchronise_if_accepted(cx, server, out);
 }
 
+/// Once a majority has accepted the epoch, ends discovery and synchronises the followers.
 fn synchronise_if_accepted(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
     let Role::Leading(leader_state) = &mut server.role else {
         return;
@@ -186,13 +198,14 @@ fn synchronise_if_accepted(cx: StepContext<'_, ZkLock>, server: &mut Server, out
     if leader_state.epoch_acks.len() < cx.ctx.setup.servers.majority() as usize {
         return;
     }
+
     leader_state.synchronising = true;
     leader_state.synced.insert(cx.me);
     let followers = std::mem::take(&mut leader_state.followers);
     server.enter_epoch(epoch, out);
-    followers
-        .into_iter()
-        .for_each(|(other, follower)| synchronise(cx, server, other, follower.acked, out));
+    for (other, follower) in followers {
+        synchronise(cx, server, other, follower.acked, out);
+    }
     establish_if_synced(cx, server, out);
 }
 
@@ -206,8 +219,11 @@ fn synchronise(
     out: &mut Effects,
 ) {
     let (mode, from) = match server.log.floor(follower_last) {
+        // The follower's log is a prefix of the leader's.
         Some(floor) if floor == follower_last => (SyncMode::Diff, floor),
+        // The follower ends with a transaction that the leader does not have.
         Some(floor) => (SyncMode::Trunc(floor), floor),
+        // The leader has compacted transactions that the follower needs.
         None => {
             let snapshot = server
                 .snapshot
@@ -218,30 +234,23 @@ fn synchronise(
         }
     };
     let entries = server.log.entries_after(from);
+
     let Role::Leading(leader_state) = &mut server.role else {
         return;
     };
     let epoch = leader_state
         .epoch
         .expect("a leader chooses its epoch before it synchronises or proposes");
-    leader_state.followers.insert(
-        follower,
-        FollowerProgress {
-            acked: Zxid::default(),
-            previous_pong: Zxid::default(),
-            heard_us: cx.now_us,
-        },
-    );
-    send_zab(
-        follower,
-        Zab::Sync(Rc::new(SyncData {
-            epoch,
-            follower_last,
-            mode,
-            entries,
-        })),
-        out,
-    );
+    // Nothing counts as acknowledged until the follower confirms the new history.
+    let progress = FollowerProgress::new(Zxid::default(), cx.now_us);
+    leader_state.followers.insert(follower, progress);
+    let sync = SyncData {
+        epoch,
+        follower_last,
+        mode,
+        entries,
+    };
+    send_zab(follower, Zab::Sync(Rc::new(sync)), out);
 }
 
 /// Handles the ACK of NEWLEADER.
@@ -281,6 +290,7 @@ fn establish_if_synced(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &m
     if leader_state.established || leader_state.synced.len() < majority {
         return;
     }
+
     leader_state.established = true;
     out.disarm(Timer::Patience);
     let synced: Vec<NodeId> = leader_state
@@ -292,22 +302,19 @@ fn establish_if_synced(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &m
     server.committed = last;
     server.record_status(cx, "a majority has all that it has", out);
     server.apply_committed(cx, out);
+
+    // New requests are validated against the tree that results from the initial history.
     let tree = server.tree.clone();
     let Role::Leading(leader_state) = &mut server.role else {
         return;
     };
     leader_state.proposed_tree = tree;
     sessions::adopt_sessions(cx, leader_state);
-    synced.into_iter().for_each(|other| {
-        send_zab(
-            other,
-            Zab::UpToDate {
-                epoch,
-                committed: last,
-            },
-            out,
-        )
-    });
+
+    let committed = last;
+    for other in synced {
+        send_zab(other, Zab::UpToDate { epoch, committed }, out);
+    }
 }
 
 /// Persists a new transaction, then proposes it to all followers (Zab §4.3).
@@ -327,6 +334,7 @@ pub(super) fn propose(
     let epoch = leader_state
         .epoch
         .expect("a leader chooses its epoch before it synchronises or proposes");
+
     leader_state.zxid_counter += 1;
     let zxid = Zxid {
         epoch,
@@ -343,19 +351,18 @@ pub(super) fn propose(
         txn: Rc::new(Txn { origin, change }),
     };
     server.append(vec![entry.clone()], out);
+
     let entries: Rc<[Entry]> = Rc::new([entry]);
     for follower in followers {
-        send_zab(
-            follower,
-            Zab::Proposal {
-                epoch,
-                prev,
-                entries: Rc::clone(&entries),
-                committed,
-            },
-            out,
-        );
+        let proposal = Zab::Proposal {
+            epoch,
+            prev,
+            entries: Rc::clone(&entries),
+            committed,
+        };
+        send_zab(follower, proposal, out);
     }
+    // The leader's own copy may already be a quorum.
     advance_commit(cx, server, out);
 }
 
@@ -365,11 +372,7 @@ fn record_ack(
     from: NodeId,
     last: Zxid,
 ) {
-    let initial = FollowerProgress {
-        acked: last,
-        previous_pong: last,
-        heard_us: cx.now_us,
-    };
+    let initial = FollowerProgress::new(last, cx.now_us);
     let follower = leader_state.followers.entry(from).or_insert(initial);
     follower.acked = follower.acked.max(last);
     follower.heard_us = cx.now_us;
@@ -402,6 +405,8 @@ fn advance_commit(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Ef
     if !leader_state.established {
         return;
     }
+
+    // In descending order, the n-th zxid is the latest one that n servers have on disk.
     let mut acked: Vec<Zxid> = leader_state
         .followers
         .values()
@@ -415,18 +420,17 @@ fn advance_commit(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Ef
     } else {
         majority
     };
-    let Some(committed) = acked
-        .get(quorum - 1)
-        .copied()
-        .filter(|zxid| *zxid > server.committed)
-    else {
+    let Some(&committed) = acked.get(quorum - 1) else {
         return;
     };
-    let followers: Vec<NodeId> = leader_state.followers.keys().copied().collect();
+    if committed <= server.committed {
+        return;
+    }
+
     server.committed = committed;
-    followers
-        .into_iter()
-        .for_each(|follower| send_zab(follower, Zab::Commit { epoch, committed }, out));
+    for &follower in leader_state.followers.keys() {
+        send_zab(follower, Zab::Commit { epoch, committed }, out);
+    }
     server.apply_committed(cx, out);
 }
 
@@ -444,9 +448,10 @@ pub(super) fn on_pong(
         return;
     };
     record_ack(cx, leader_state, from, last);
-    sessions
-        .iter()
-        .for_each(|(session, ago_us)| sessions::touch(leader_state, *session, cx.now_us - ago_us));
+    for &(session, idle_us) in sessions {
+        sessions::touch(leader_state, session, cx.now_us - idle_us);
+    }
+
     // Retransmit if the follower has made no progress since its previous pong.
     let follower = leader_state
         .followers
@@ -458,16 +463,13 @@ pub(super) fn on_pong(
     if is_stalled && last < server.log.last_zxid() {
         if server.log.floor(last) == Some(last) {
             let entries: Rc<[Entry]> = server.log.entries_after(last).into();
-            send_zab(
-                from,
-                Zab::Proposal {
-                    epoch,
-                    prev: last,
-                    entries,
-                    committed,
-                },
-                out,
-            );
+            let proposal = Zab::Proposal {
+                epoch,
+                prev: last,
+                entries,
+                committed,
+            };
+            send_zab(from, proposal, out);
         } else {
             synchronise(cx, server, from, last, out);
         }
@@ -477,7 +479,7 @@ pub(super) fn on_pong(
 
 /// Pings the followers and expires sessions. Steps down if no majority responds.
 pub(super) fn on_tick(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
-    let timeout_us = cx.ctx.setup.sync_timeout_us().0;
+    let (timeout_us, _) = cx.ctx.setup.sync_timeout_us();
     let committed = server.committed;
     let Role::Leading(leader_state) = &server.role else {
         return;
@@ -488,19 +490,20 @@ pub(super) fn on_tick(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mu
     if !leader_state.established {
         return;
     }
-    let alive = leader_state
+
+    let live_followers = leader_state
         .followers
         .values()
         .filter(|f| f.heard_us + timeout_us >= cx.now_us)
-        .count()
-        + 1;
-    if alive < cx.ctx.setup.servers.majority() as usize {
+        .count();
+    // The leader counts towards the majority too.
+    if live_followers + 1 < cx.ctx.setup.servers.majority() as usize {
         return election::start_election(cx, server, "no majority answers", out);
     }
-    let followers: Vec<NodeId> = leader_state.followers.keys().copied().collect();
-    followers
-        .into_iter()
-        .for_each(|follower| send_zab(follower, Zab::Ping { epoch, committed }, out));
+
+    for &follower in leader_state.followers.keys() {
+        send_zab(follower, Zab::Ping { epoch, committed }, out);
+    }
     clients::on_tick(cx, server, out);
     sessions::expire_timed_out(cx, server, out);
 }

@@ -85,22 +85,35 @@ pub(super) fn on_validate(
     origin: Origin,
     out: &mut Effects,
 ) {
-    if server
-        .leader_state_mut(epoch)
-        .is_some_and(|leader_state| leader_state.is_established())
-        && let Some(word) = validate(cx, server, from, origin, out)
-    {
-        out.annotate_input(Some(Note::Ruled(origin, word)), None);
-        send_zab(
-            from,
-            Zab::Answered {
-                epoch,
-                origin,
-                word,
-            },
-            out,
-        );
+    if !is_established_leader(server, epoch) {
+        return;
     }
+    if let Some(verdict) = validate(cx, server, from, origin, out) {
+        send_verdict(from, epoch, origin, verdict, out);
+    }
+}
+
+fn is_established_leader(server: &Server, epoch: u32) -> bool {
+    let Role::Leading(leader_state) = &server.role else {
+        return false;
+    };
+    leader_state.epoch == Some(epoch) && leader_state.is_established()
+}
+
+fn send_verdict(
+    follower: NodeId,
+    epoch: u32,
+    origin: Origin,
+    verdict: SessionVerdict,
+    out: &mut Effects,
+) {
+    out.annotate_input(Some(Note::Ruled(origin, verdict)), None);
+    let answer = Zab::Answered {
+        epoch,
+        origin,
+        word: verdict,
+    };
+    send_zab(follower, answer, out);
 }
 
 /// Returns the verdict on a session, or `None` for a new session, which a transaction opens.
@@ -120,31 +133,29 @@ pub(super) fn validate(
     let Role::Leading(leader_state) = &mut server.role else {
         return None;
     };
+    let owner = SessionOwner { server: from, conn };
+
+    // The client has no session yet. Open only one per connection, because requests are resent.
     if session == 0 {
         let last = leader_state.opening_connections.entry(client).or_default();
         if conn > *last {
             *last = conn;
             let session = leader_state.proposed_tree.sessions_opened + 1;
-            leader_state.sessions.insert(
+            let tracked = TrackedSession::new(cx, client, Some(owner));
+            leader_state.sessions.insert(session, tracked);
+            let change = TreeChange::Open {
                 session,
-                TrackedSession::new(cx, client, Some(SessionOwner { server: from, conn })),
-            );
-            leading::propose(
-                cx,
-                server,
-                Some(origin),
-                TreeChange::Open {
-                    session,
-                    client,
-                    conn,
-                },
-                out,
-            );
+                client,
+                conn,
+            };
+            leading::propose(cx, server, Some(origin), change, out);
         } else if conn < *last {
             return Some(SessionVerdict::Moved);
         }
         return None;
     }
+
+    // The client resumes its session, which belongs to its latest connection.
     let Some(tracked) = leader_state
         .sessions
         .get_mut(&session)
@@ -155,7 +166,7 @@ pub(super) fn validate(
     if tracked.owner.is_some_and(|owner| conn < owner.conn) {
         return Some(SessionVerdict::Moved);
     }
-    tracked.owner = Some(SessionOwner { server: from, conn });
+    tracked.owner = Some(owner);
     tracked.heard_us = cx.now_us;
     Some(SessionVerdict::Valid)
 }
@@ -170,21 +181,11 @@ pub(super) fn on_forward(
     op: &Op,
     out: &mut Effects,
 ) {
-    if server
-        .leader_state_mut(epoch)
-        .is_some_and(|leader_state| leader_state.is_established())
-        && let Some(word) = propose_write(cx, server, from, origin, op, out)
-    {
-        out.annotate_input(Some(Note::Ruled(origin, word)), None);
-        send_zab(
-            from,
-            Zab::Answered {
-                epoch,
-                origin,
-                word,
-            },
-            out,
-        );
+    if !is_established_leader(server, epoch) {
+        return;
+    }
+    if let Some(verdict) = propose_write(cx, server, from, origin, op, out) {
+        send_verdict(from, epoch, origin, verdict, out);
     }
 }
 
@@ -204,12 +205,11 @@ pub(super) fn propose_write(
     let Some(tracked) = leader_state.sessions.get_mut(&origin.session) else {
         return Some(SessionVerdict::Expired);
     };
-    if tracked.owner
-        != Some(SessionOwner {
-            server: from,
-            conn: origin.conn,
-        })
-    {
+    let sender = SessionOwner {
+        server: from,
+        conn: origin.conn,
+    };
+    if tracked.owner != Some(sender) {
         return Some(SessionVerdict::Moved);
     }
     if origin.cxid <= tracked.cxid {
@@ -218,13 +218,14 @@ pub(super) fn propose_write(
     if tracked.closing {
         return Some(SessionVerdict::Expired);
     }
+
     tracked.cxid = origin.cxid;
     tracked.heard_us = cx.now_us;
     tracked.closing = *op == Op::Close;
-    let change =
-        leader_state
-            .proposed_tree
-            .prepare(origin.session, op, cx.ctx.setup.broken.sequence_wraps);
+    let wraps = cx.ctx.setup.broken.sequence_wraps;
+    let change = leader_state
+        .proposed_tree
+        .prepare(origin.session, op, wraps);
     leading::propose(cx, server, Some(origin), change, out);
     None
 }
@@ -235,13 +236,15 @@ pub(super) fn expire_timed_out(
     server: &mut Server,
     out: &mut Effects,
 ) {
+    // Followers report their clients' activity in pongs. Add that of the leader's own clients.
     let local_sessions: Vec<(SessionId, u64)> = clients::session_activity(server).collect();
     let Role::Leading(leader_state) = &mut server.role else {
         return;
     };
-    local_sessions
-        .into_iter()
-        .for_each(|(session, heard_us)| touch(leader_state, session, heard_us));
+    for (session, heard_us) in local_sessions {
+        touch(leader_state, session, heard_us);
+    }
+
     let mut expired = Vec::new();
     for (session, tracked) in &mut leader_state.sessions {
         if !tracked.closing && tracked.expires_us() <= cx.now_us {
@@ -270,13 +273,8 @@ fn arm_expiry_timer(cx: StepContext<'_, ZkLock>, server: &Server, out: &mut Effe
     let silent = |tracked: &&TrackedSession| {
         !tracked.closing && tracked.heard_us + silent_us(tracked) < cx.now_us
     };
-    match leader_state
-        .sessions
-        .values()
-        .filter(silent)
-        .map(TrackedSession::expires_us)
-        .min()
-    {
+    let silent_sessions = leader_state.sessions.values().filter(silent);
+    match silent_sessions.map(TrackedSession::expires_us).min() {
         Some(due_us) => {
             let remaining_us = due_us.saturating_sub(cx.now_us).max(1);
             out.arm(Timer::Expiry, remaining_us, remaining_us);
