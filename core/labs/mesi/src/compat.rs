@@ -47,28 +47,35 @@ fn transitions_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
     let caches = &processes[..ctx.setup.caches];
     let latest = latest_transitions(caches);
     let states = ctx.setup.protocol().states();
-    let node = |&state| {
+
+    let mut nodes = Vec::new();
+    for &state in states {
         let mut node = state_node(ctx, caches, &latest, state);
         let holders = std::mem::take(&mut node.says);
         if !holders.is_empty() {
             node.label = format!("{}: {holders}", node.label);
         }
-        // Every protocol had the same grid.
-        node.at = Some(match state {
-            LineState::M | LineState::V => (0, 0),
-            LineState::O => (0, 1),
-            LineState::S => (0, 2),
-            LineState::F => (1, 3),
-            LineState::E => (2, 0),
-            LineState::I => (2, 2),
-        });
-        node
-    };
+        node.at = Some(grid_position(state));
+        nodes.push(node);
+    }
+
     Panel::Graph {
         title: "Transitions".into(),
         says: describe_transitions(ctx, &latest),
-        nodes: states.iter().map(node).collect(),
+        nodes,
         edges: edges(ctx, states, &latest),
+    }
+}
+
+/// A state's column and row. In the released form, every protocol has the same grid.
+const fn grid_position(state: LineState) -> (u8, u8) {
+    match state {
+        LineState::M | LineState::V => (0, 0),
+        LineState::O => (0, 1),
+        LineState::S => (0, 2),
+        LineState::F => (1, 3),
+        LineState::E => (2, 0),
+        LineState::I => (2, 2),
     }
 }
 

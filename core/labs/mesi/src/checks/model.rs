@@ -202,9 +202,11 @@ impl ObserverModel {
             !has_copy && (commit.supplier.is_none() || commit.transaction == Transaction::Rescue);
         let rescued = commit.transaction == Transaction::Rescue;
         let is_orphaned = latest.is_orphaned || rescued;
-        let flush_in_doubt = std::mem::take(&mut latest.in_doubt)
-            && (commit.flushed_by.is_some() || commit.supplier.is_none());
-        if flush_in_doubt || is_crashed_write_back || is_orphaned && no_copy_left {
+        let was_in_doubt = std::mem::take(&mut latest.in_doubt);
+        let flush_in_doubt =
+            was_in_doubt && (commit.flushed_by.is_some() || commit.supplier.is_none());
+        let is_orphan_lost = is_orphaned && no_copy_left;
+        if flush_in_doubt || is_crashed_write_back || is_orphan_lost {
             latest.content = commit.memory.clone();
             latest.writes.clear();
         }

@@ -60,7 +60,7 @@ pub(crate) fn explain_event(past: &PastSearch<'_, Mesi>) -> Option<Explanation> 
     ))
 }
 
-/// The item of `Lost` is a slot of the cache.
+/// Explains why a cache has lost a line or is waiting. For `Lost`, the item is a slot of the cache.
 pub(crate) fn explain_panel_item(
     past: &PastSearch<'_, Mesi>,
     processes: &[ProcessView<'_, Mesi>],
@@ -92,6 +92,8 @@ pub(crate) fn explain_panel_item(
                 .unwrap_or_else(in_current_step),
         );
     }
+
+    // The other question is why the cache waits.
     let bus = &processes[usize::from(ctx.setup.bus())];
     let queued = bus
         .durable

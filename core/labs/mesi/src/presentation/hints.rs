@@ -115,21 +115,25 @@ impl Hints {
             .and_then(|line| self.states.get(&(cache, Rc::clone(line))))
             .copied()
             .unwrap_or_default();
+
         // An invalid copy looks the same for every line.
-        let content = (state, line.filter(|_| state != LineState::I).cloned());
-        if self.drawn.insert(cache, content.clone()) == Some(content) {
+        let valid_line = if state == LineState::I { None } else { line };
+        let content = (state, valid_line.cloned());
+        let previous = self.drawn.insert(cache, content.clone());
+        if previous == Some(content) {
             return None;
         }
+
         let hue = state_hue(state);
-        let band = match line.filter(|_| self.lines.len() > 1 && state != LineState::I) {
-            Some(line) => BandHint::new(
+        let band = match valid_line {
+            Some(line) if self.lines.len() > 1 => BandHint::new(
                 hue,
                 &[
                     &format!("{}: {}", short_name(line), state.letter()),
                     state.letter(),
                 ],
             ),
-            None => BandHint::new(hue, &[state.letter()]),
+            _ => BandHint::new(hue, &[state.letter()]),
         };
         Some(Hint::Band(cache, Some(band)))
     }

@@ -261,6 +261,8 @@ fn cache_picture(ctx: &Ctx, cache: usize, process: &ProcessView<'_, Mesi>) -> Ca
             ..CachePanelData::default()
         };
     };
+
+    // A large cache shows only its first set and the sets in use.
     let ways = ctx.setup.ways;
     let used = cache_state
         .lines
@@ -284,17 +286,7 @@ fn cache_picture(ctx: &Ctx, cache: usize, process: &ProcessView<'_, Mesi>) -> Ca
         .pending
         .as_ref()
         .map(|p| format!("{} {}", p.transaction.name(), shorten(&p.line.name)));
-    let access = |access: &protocol::Access| {
-        format!(
-            "{} {}",
-            if access.value.is_some() {
-                "write"
-            } else {
-                "read"
-            },
-            shorten(&access.key)
-        )
-    };
+
     CachePanelData {
         name,
         up: true,
@@ -308,9 +300,18 @@ fn cache_picture(ctx: &Ctx, cache: usize, process: &ProcessView<'_, Mesi>) -> Ca
             .queue
             .iter()
             .take(QUEUE_MAX)
-            .map(|(_, a)| access(a))
+            .map(|(_, access)| access_text(access))
             .collect(),
     }
+}
+
+fn access_text(access: &protocol::Access) -> String {
+    let verb = if access.value.is_some() {
+        "write"
+    } else {
+        "read"
+    };
+    format!("{verb} {}", shorten(&access.key))
 }
 
 fn slot_picture(ctx: &Ctx, cache_state: &CacheState, slot: usize, set: usize) -> CacheWay {
@@ -363,31 +364,6 @@ fn value_text(ctx: &Ctx, content: &LineContent) -> String {
 }
 
 fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPanelData {
-    let active_transaction = |open: &OpenTransaction| {
-        let response_row = |(i, answer): (usize, &Option<SnoopResponse>)| {
-            (
-                ctx.names[i].clone(),
-                answer.as_ref().map(snoop_response_label),
-            )
-        };
-        let others = open
-            .snoop_responses
-            .iter()
-            .enumerate()
-            .filter(|(i, _)| *i != usize::from(open.request.requester));
-        ActiveTransaction {
-            txn: open.txn,
-            what: open.request.transaction.name().into(),
-            line: shorten(&open.request.line.name),
-            by: ctx.name(open.request.requester).into(),
-            phase: phase_label(open.phase).into(),
-            answers: if open.phase == BusPhase::Address {
-                Vec::new()
-            } else {
-                others.map(response_row).collect()
-            },
-        }
-    };
     let waiting = bus.queue.iter().map(|request| BusRequest {
         why: Some(Topic::Waiting.about(request.requester, 0)),
         by: ctx.name(request.requester).into(),
@@ -395,9 +371,35 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPanelData {
         line: shorten(&request.line.name),
     });
     BusPanelData {
-        now: bus.open.as_ref().map(active_transaction),
+        now: bus.open.as_ref().map(|open| active_transaction(ctx, open)),
         queue: waiting.collect(),
         log: Vec::new(),
+    }
+}
+
+fn active_transaction(ctx: &Ctx, open: &OpenTransaction) -> ActiveTransaction {
+    let response_row = |(i, answer): (usize, &Option<SnoopResponse>)| {
+        (
+            ctx.names[i].clone(),
+            answer.as_ref().map(snoop_response_label),
+        )
+    };
+    let others = open
+        .snoop_responses
+        .iter()
+        .enumerate()
+        .filter(|(i, _)| *i != usize::from(open.request.requester));
+    ActiveTransaction {
+        txn: open.txn,
+        what: open.request.transaction.name().into(),
+        line: shorten(&open.request.line.name),
+        by: ctx.name(open.request.requester).into(),
+        phase: phase_label(open.phase).into(),
+        answers: if open.phase == BusPhase::Address {
+            Vec::new()
+        } else {
+            others.map(response_row).collect()
+        },
     }
 }
 
@@ -406,82 +408,54 @@ fn finished_transactions(
     ctx: &Ctx,
     log: &VecDeque<Rc<TransactionLogEntry>>,
 ) -> Vec<FinishedTransaction> {
-    let describe = |entry: &Rc<TransactionLogEntry>| {
-        let data = match (entry.transaction, entry.supplier) {
-            (Transaction::WriteBack | Transaction::BusWr, _) => "to memory".into(),
-            (Transaction::BusUpd, _) => "to memory and sharers".into(),
-            (Transaction::Rescue, None) => "no copy left".into(),
-            (Transaction::BusUpgr, None) => "no data".into(),
-            (_, None) => "from memory".into(),
-            (_, Some(cache)) if entry.updated_memory => {
-                format!("from {}, also to memory", ctx.name(cache))
-            }
-            (_, Some(cache)) => format!("from {}", ctx.name(cache)),
-        };
-        FinishedTransaction {
-            txn: entry.txn,
-            what: entry.transaction.name().into(),
-            line: shorten(&entry.line.name),
-            by: ctx.name(entry.requester).into(),
-            data,
-            at_us: entry.at_us,
+    log.iter()
+        .rev()
+        .map(|entry| finished_transaction(ctx, entry))
+        .collect()
+}
+
+fn finished_transaction(ctx: &Ctx, entry: &TransactionLogEntry) -> FinishedTransaction {
+    let data = match (entry.transaction, entry.supplier) {
+        (Transaction::WriteBack | Transaction::BusWr, _) => "to memory".into(),
+        (Transaction::BusUpd, _) => "to memory and sharers".into(),
+        (Transaction::Rescue, None) => "no copy left".into(),
+        (Transaction::BusUpgr, None) => "no data".into(),
+        (_, None) => "from memory".into(),
+        (_, Some(cache)) if entry.updated_memory => {
+            format!("from {}, also to memory", ctx.name(cache))
         }
+        (_, Some(cache)) => format!("from {}", ctx.name(cache)),
     };
-    log.iter().rev().map(describe).collect()
+    FinishedTransaction {
+        txn: entry.txn,
+        what: entry.transaction.name().into(),
+        line: shorten(&entry.line.name),
+        by: ctx.name(entry.requester).into(),
+        data,
+        at_us: entry.at_us,
+    }
 }
 
 /// Lines as rows, caches as columns: the states side by side.
 pub(crate) fn states_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
     let caches = &processes[..ctx.setup.caches];
-    let lines_in_cache = |cache_state: &CacheState| {
-        let all = cache_state.lines.sets().enumerate();
-        let line =
-            |(set, way): (usize, &lightcone_coherence::CacheSlot<Rc<str>, LineContent>)| Line {
-                name: Rc::clone(&way.key),
-                set,
-            };
-        let ways = all.flat_map(|(set, ways)| ways.iter().map(move |way| (set, way)));
-        ways.filter(|(_, way)| !way.key.is_empty())
-            .map(line)
-            .collect::<Vec<_>>()
-    };
-    let lines: BTreeSet<Line> = caches
-        .iter()
-        .filter_map(cache_state_of)
-        .flat_map(lines_in_cache)
-        .collect();
-    let cell = |cache: usize, line: &Line| {
-        let Some(cache_state) = cache_state_of(&caches[cache]) else {
-            return Cell::marked("down", Highlight::Missing);
-        };
-        match cache_state
-            .transient_state(ctx.setup.protocol())
-            .filter(|(waiting, _)| *waiting == line)
-        {
-            Some((_, name)) => Cell::marked(name, Highlight::Held)
-                .with_question(Topic::Waiting.about(cache as NodeId, 0)),
-            None => match cache_state.state_of(line) {
-                LineState::I => {
-                    let slot = cache_state
-                        .lines
-                        .sets()
-                        .flatten()
-                        .position(|way| way.key == line.name);
-                    Cell::marked("I", Highlight::Behind)
-                        .with_question(slot.map(|slot| Topic::Lost.about(cache as NodeId, slot)))
-                }
-                state @ (LineState::M | LineState::O) => {
-                    Cell::marked(state.letter(), Highlight::Own)
-                }
-                state => Cell::plain(state.letter()),
-            },
+    let mut lines = BTreeSet::new();
+    for cache_state in caches.iter().filter_map(cache_state_of) {
+        for (set, ways) in cache_state.lines.sets().enumerate() {
+            for way in ways.iter().filter(|way| !way.key.is_empty()) {
+                let name = Rc::clone(&way.key);
+                lines.insert(Line { name, set });
+            }
         }
-    };
+    }
+
     let row = |line: &Line| SelectableRow {
         name: shorten(&line.name),
         key: line.name.to_string(),
         chosen: is_selected_line(ctx, &line.name),
-        cells: (0..caches.len()).map(|cache| cell(cache, line)).collect(),
+        cells: (0..caches.len())
+            .map(|cache| state_cell(ctx, cache as NodeId, &caches[cache], line))
+            .collect(),
     };
     Panel::Things {
         title: "States".into(),
@@ -493,20 +467,35 @@ pub(crate) fn states_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Pa
     }
 }
 
+/// The state of a line in one cache.
+fn state_cell(ctx: &Ctx, cache: NodeId, process: &ProcessView<'_, Mesi>, line: &Line) -> Cell {
+    let Some(cache_state) = cache_state_of(process) else {
+        return Cell::marked("down", Highlight::Missing);
+    };
+    if let Some((waiting, name)) = cache_state.transient_state(ctx.setup.protocol())
+        && waiting == line
+    {
+        return Cell::marked(name, Highlight::Held).with_question(Topic::Waiting.about(cache, 0));
+    }
+
+    match cache_state.state_of(line) {
+        LineState::I => {
+            let mut ways = cache_state.lines.sets().flatten();
+            let slot = ways.position(|way| way.key == line.name);
+            let why = slot.map(|slot| Topic::Lost.about(cache, slot));
+            Cell::marked("I", Highlight::Behind).with_question(why)
+        }
+        state @ (LineState::M | LineState::O) => Cell::marked(state.letter(), Highlight::Own),
+        state => Cell::plain(state.letter()),
+    }
+}
+
 pub(crate) fn counters_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
-    let row = |(i, processes): (usize, &ProcessView<'_, Mesi>)| {
-        let values = processes
-            .durable
-            .cache_stats
-            .counters
-            .named_values_for(ctx.setup.protocol());
-        (
-            ctx.names[i].clone(),
-            values
-                .iter()
-                .map(|(_, value)| Cell::plain(value.to_string()))
-                .collect(),
-        )
+    let row = |(i, process): (usize, &ProcessView<'_, Mesi>)| {
+        let counters = &process.durable.cache_stats.counters;
+        let values = counters.named_values_for(ctx.setup.protocol());
+        let cells = values.iter().map(|(_, n)| Cell::plain(n.to_string()));
+        (ctx.names[i].clone(), cells.collect())
     };
     Panel::Table {
         title: "Counters".into(),

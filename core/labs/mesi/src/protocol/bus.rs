@@ -78,8 +78,8 @@ pub(crate) struct OpenTransaction {
     pub(crate) txn: Txn,
     pub(crate) request: TransactionRequest,
     pub(crate) phase: BusPhase,
-    /// Each cache's snoop response: `None` while awaited, `Answer::NO_COPY` if the cache is not
-    /// snooped.
+    /// Each cache's snoop response: `None` while awaited, `SnoopResponse::NO_COPY` if the cache
+    /// is not snooped.
     pub(crate) snoop_responses: Vec<Option<SnoopResponse>>,
     /// The requester has crashed, or there is none.
     requester_crashed: bool,
@@ -144,19 +144,24 @@ impl OpenTransaction {
         let with_data: Vec<(NodeId, &SnoopResponse)> = with_data
             .filter(|(_, answer)| answer.content.is_some())
             .collect();
+
         let must_supply = |answer: &SnoopResponse| {
             answer.flush
                 || answer.previous_state.is_dirty()
                 || answer.previous_state == LineState::F
         };
+        if let Some(supplier) = with_data.iter().find(|(_, answer)| must_supply(answer)) {
+            return Some(*supplier);
+        }
+
         let may_supply = !setup.protocol().has_owner()
             || setup.coherence.supplier == Supplier::Cache
             || is_orphaned;
-        with_data
-            .iter()
-            .find(|(_, answer)| must_supply(answer))
-            .or(with_data.first().filter(|_| may_supply))
-            .copied()
+        if may_supply {
+            with_data.first().copied()
+        } else {
+            None
+        }
     }
 
     fn is_shared(&self) -> bool {
@@ -290,8 +295,8 @@ impl<'a> BusStep<'a> {
         }
     }
 
-    /// Returns false for a message sent before its cache's last restart. A higher boot count
-    /// implies a crash.
+    /// Marks the sender as running and returns true, unless the message predates its last restart.
+    /// A higher boot count implies a crash, which is handled first.
     fn accept_message(&mut self, from: NodeId, incarnation: u32) -> bool {
         let peer = &mut self.bus.peers[usize::from(from)];
         if incarnation < peer.incarnation {
@@ -313,19 +318,23 @@ impl<'a> BusStep<'a> {
     }
 
     fn on_request(&mut self, incarnation: u32, request: TransactionRequest) {
-        if !self.accept_message(request.requester, incarnation)
-            || request.serial <= self.bus.peers[usize::from(request.requester)].served_serial
-        {
+        let is_accepted = self.accept_message(request.requester, incarnation);
+        if !is_accepted {
             return;
         }
-        let open = self.bus.open.as_ref();
-        if open.is_some_and(|open| {
+
+        // Caches resend their requests, so ignore one that was served or is being served.
+        let peer = &self.bus.peers[usize::from(request.requester)];
+        let was_served = request.serial <= peer.served_serial;
+        let is_being_served = self.bus.open.as_ref().is_some_and(|open| {
             open.request.requester == request.requester
                 && !open.requester_crashed
                 && open.request.serial >= request.serial
-        }) {
+        });
+        if was_served || is_being_served {
             return;
         }
+
         self.enqueue(request);
         self.begin_next_transaction();
     }
@@ -351,22 +360,25 @@ impl<'a> BusStep<'a> {
         txn: Txn,
         answer: &SnoopResponse,
     ) {
-        if !self.accept_message(from, incarnation) {
+        let is_accepted = self.accept_message(from, incarnation);
+        if !is_accepted {
             return;
         }
-        let Some(open) = self
-            .bus
-            .open
-            .as_mut()
-            .filter(|open| open.txn == txn && open.phase == BusPhase::Snoop)
-        else {
+
+        // Snoops are resent, so ignore late and duplicate responses.
+        let Some(open) = &mut self.bus.open else {
             return;
         };
+        if open.txn != txn || open.phase != BusPhase::Snoop {
+            return;
+        }
         let response_slot = &mut open.snoop_responses[usize::from(from)];
         if response_slot.is_some() {
             return;
         }
         *response_slot = Some(answer.clone());
+
+        // The snoop may have made the cache cancel or replace its own queued request.
         let line = open.request.line.clone();
         if let Some(serial) = answer.cancelled_serial {
             self.bus
@@ -393,7 +405,8 @@ impl<'a> BusStep<'a> {
     }
 
     fn on_done(&mut self, from: NodeId, incarnation: u32, txn: Txn) {
-        if !self.accept_message(from, incarnation) {
+        let is_accepted = self.accept_message(from, incarnation);
+        if !is_accepted {
             return;
         }
         let open = self.bus.open.as_ref();
@@ -411,6 +424,7 @@ impl<'a> BusStep<'a> {
         let Some(open) = self.bus.open.as_mut() else {
             return self.begin_next_transaction();
         };
+
         if open.request.requester == node {
             open.requester_crashed = true;
             // A transaction that has been snooped must complete, since a flush may be in transit.
@@ -425,9 +439,10 @@ impl<'a> BusStep<'a> {
             }
         } else {
             let answer = &mut open.snoop_responses[usize::from(node)];
-            if let Some(answer) = answer.as_mut().filter(|answer| {
-                answer.previous_state.is_dirty() && open.phase != BusPhase::Granted
-            }) {
+            if let Some(answer) = answer.as_mut()
+                && answer.previous_state.is_dirty()
+                && open.phase != BusPhase::Granted
+            {
                 // The cache that would have become the owner has crashed, so memory takes the line.
                 answer.flush |= answer.content.is_some();
             }
@@ -490,26 +505,24 @@ impl<'a> BusStep<'a> {
         if self.bus.open.is_some() {
             return;
         }
-        // Rescues take priority.
-        let (request, requester_crashed) =
-            if let Some(line) = self.bus.orphaned_lines.first().cloned() {
-                let requester = self.ctx.setup.bus();
-                let transaction = Transaction::Rescue;
-                (
-                    TransactionRequest {
-                        requester,
-                        serial: 0,
-                        transaction,
-                        line,
-                        content: None,
-                    },
-                    true,
-                )
-            } else if self.bus.queue.is_empty() {
-                return;
-            } else {
-                (self.bus.queue.remove(self.arbitrate()), false)
-            };
+
+        // Rescues take priority. They have no requester, which counts as a crashed one.
+        let orphan = self.bus.orphaned_lines.first().cloned();
+        let requester_crashed = orphan.is_some();
+        let request = if let Some(line) = orphan {
+            TransactionRequest {
+                requester: self.ctx.setup.bus(),
+                serial: 0,
+                transaction: Transaction::Rescue,
+                line,
+                content: None,
+            }
+        } else if self.bus.queue.is_empty() {
+            return;
+        } else {
+            self.bus.queue.remove(self.arbitrate())
+        };
+
         self.bus.last_txn += 1;
         let txn = self.bus.last_txn;
         let transaction = request.transaction;
@@ -521,19 +534,17 @@ impl<'a> BusStep<'a> {
             line,
             requester,
         });
-        let responses = vec![Some(SnoopResponse::NO_COPY); self.ctx.setup.caches];
-        let phase = BusPhase::Address;
-        let since_us = self.out.now_us();
         self.bus.open = Some(OpenTransaction {
             txn,
             request,
-            phase,
-            snoop_responses: responses,
+            phase: BusPhase::Address,
+            snoop_responses: vec![Some(SnoopResponse::NO_COPY); self.ctx.setup.caches],
             requester_crashed,
             moves_dirty_copy: false,
             was_orphaned: false,
-            started_us: since_us,
+            started_us: self.out.now_us(),
         });
+
         if self.ctx.setup.bus_us == 0 {
             return self.start_snoop_phase();
         }
@@ -547,7 +558,7 @@ impl<'a> BusStep<'a> {
         let winner = match self.ctx.setup.arbitration {
             Arbitration::Fifo => return 0,
             Arbitration::Fixed => waiting.min_by_key(|(_, request)| request.requester),
-            // The one just served comes last.
+            // The cache that was just served comes last.
             Arbitration::RoundRobin => waiting.min_by_key(|(_, request)| {
                 (request.requester + caches - self.bus.last_served - 1) % caches
             }),
@@ -592,6 +603,7 @@ impl<'a> BusStep<'a> {
         if !unanswered.is_empty() {
             arm_retry(self.ctx, self.out);
         }
+
         let message = match content {
             Some(word) if transaction == Transaction::BusUpd => Message::Update { txn, line, word },
             _ => Message::Snoop {
@@ -611,12 +623,12 @@ impl<'a> BusStep<'a> {
         if open.snoop_responses.iter().any(Option::is_none) {
             return;
         }
+
         open.phase = BusPhase::Data;
         let is_orphaned = self.bus.orphaned_lines.contains(&open.request.line);
-        let delay_us = match (
-            open.request.transaction,
-            open.supplier(&self.ctx.setup, is_orphaned),
-        ) {
+        let supplier = open.supplier(&self.ctx.setup, is_orphaned);
+        let delay_us = match (open.request.transaction, supplier) {
+            // An upgrade transfers no data.
             (Transaction::BusUpgr, _) => 0,
             (Transaction::BusRd | Transaction::BusRdX, Some(_)) => self.ctx.setup.transfer_us,
             _ => self.ctx.setup.memory_us,

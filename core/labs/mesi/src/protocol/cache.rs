@@ -88,6 +88,8 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cac
         invalidated_lines: BTreeSet::new(),
         false_sharing_lines: BTreeMap::new(),
     };
+
+    // Only the first boot has the scenario's contents. A crash empties the cache.
     let initial_lines = if disk.incarnation == 0 {
         ctx.setup.contents.get(usize::from(me))
     } else {
@@ -104,12 +106,11 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cac
             .lines
             .put(slot, Rc::clone(&line.name), *state, content.clone());
         cache_state.last_line = Some(line.clone());
-        let change = blank_change(ChangeCause::InitialContents, LineContent::default());
         let change = LineChange {
             line: line.clone(),
             to: *state,
             after: content.clone(),
-            ..change
+            ..blank_change(ChangeCause::InitialContents, LineContent::default())
         };
         out.state(Note::Changed(Box::new(change)));
     }
@@ -132,6 +133,7 @@ pub(crate) fn step(
         note: None,
         out,
     };
+
     match input {
         Input::Request {
             id,
@@ -204,6 +206,8 @@ pub(crate) fn step(
             ctx.name(me)
         ),
     }
+
+    // The statistics are kept on disk, so that they survive a crash.
     let CacheStep {
         stats, note, out, ..
     } = step;
@@ -263,16 +267,16 @@ impl CacheStep<'_> {
                 self.state.active_access = Some((request, access));
                 return self.handle_miss();
             };
-            let table_entry = lookup_transition(
-                self.protocol(),
-                self.state.lines.at(slot).state,
-                access.event(),
-            )
-            .expect(TABLE_IS_COMPLETE);
+
+            // The line is cached, but a write may still need the bus.
+            let state = self.state.lines.at(slot).state;
+            let table_entry =
+                lookup_transition(self.protocol(), state, access.event()).expect(TABLE_IS_COMPLETE);
             if let CacheAction::Ask(transaction) = table_entry.does {
                 self.state.active_access = Some((request, Rc::clone(&access)));
                 return self.request_transaction(transaction, access.line.clone());
             }
+
             self.state.lines.touch(slot);
             let before = self.state.lines.at(slot).value.clone();
             let write_recorded = self.apply_access(slot, &access, table_entry.to, None);
@@ -306,6 +310,7 @@ impl CacheStep<'_> {
             // Without write allocation, no slot is needed.
             return self.request_transaction(transaction, access.line.clone());
         }
+
         let slot = self.state.lines.victim(access.line.set, &access.line.name);
         let way = self.state.lines.at(slot);
         if way.state.is_valid() {
@@ -316,16 +321,13 @@ impl CacheStep<'_> {
             let table_entry = lookup_transition(self.protocol(), way.state, CacheEvent::Evict)
                 .expect(TABLE_IS_COMPLETE);
             if let CacheAction::Ask(write_back) = table_entry.does {
+                // The grant of the write-back calls this function again, with the slot free.
                 return self.request_transaction(write_back, old);
             }
-            let content = way.value.clone();
-            self.change_state(
-                slot,
-                &old,
-                table_entry.to,
-                blank_change(ChangeCause::Event(CacheEvent::Evict), content),
-            );
+            let eviction = blank_change(ChangeCause::Event(CacheEvent::Evict), way.value.clone());
+            self.change_state(slot, &old, table_entry.to, eviction);
         }
+
         self.request_transaction(transaction, access.line.clone());
     }
 
@@ -355,17 +357,15 @@ impl CacheStep<'_> {
         else {
             return;
         };
+
         let content = match transaction {
             Transaction::WriteBack => {
-                let slot = self.state.lines.find(line.set, &line.name);
-                Some(
-                    self.state
-                        .lines
-                        .at(slot
-                            .expect("a dirty line stays cached until its write-back is granted"))
-                        .value
-                        .clone(),
-                )
+                let slot = self
+                    .state
+                    .lines
+                    .find(line.set, &line.name)
+                    .expect("a dirty line stays cached until its write-back is granted");
+                Some(self.state.lines.at(slot).value.clone())
             }
             // Send only the written word.
             Transaction::BusWr | Transaction::BusUpd => {
@@ -381,18 +381,16 @@ impl CacheStep<'_> {
             }
             _ => None,
         };
+
         arm_retry(self.ctx, self.out);
-        let incarnation = self.state.incarnation;
-        self.out.send(
-            self.ctx.setup.bus(),
-            Message::Request {
-                life: incarnation,
-                serial,
-                transaction,
-                line,
-                content,
-            },
-        );
+        let request = Message::Request {
+            life: self.state.incarnation,
+            serial,
+            transaction,
+            line,
+            content,
+        };
+        self.out.send(self.ctx.setup.bus(), request);
     }
 
     /// Changes a slot's state and records the change. Its value must already be up to date.
@@ -416,13 +414,8 @@ impl CacheStep<'_> {
 
     /// Remembers the last transition, for the state diagram.
     fn remember_transition(&mut self, change: &LineChange) {
-        if self
-            .ctx
-            .setup
-            .shown_line
-            .as_ref()
-            .is_none_or(|shown| *shown == change.line)
-        {
+        let shown_line = self.ctx.setup.shown_line.as_ref();
+        if shown_line.is_none_or(|shown| *shown == change.line) {
             self.stats.last_transition = Some(LineTransition {
                 line: change.line.clone(),
                 from: change.from,
@@ -467,16 +460,15 @@ impl CacheStep<'_> {
         );
         self.state.lines.set_value(slot, after.clone());
         self.state.lines.set_state(slot, to);
-        let bus_transaction = bus_transaction.map(|(transaction, _)| transaction);
-        let change = blank_change(ChangeCause::Event(access.event()), before);
+
         let change = LineChange {
             line: access.line.clone(),
             from,
             to,
             after,
             written_word,
-            transaction: bus_transaction,
-            ..change
+            transaction: bus_transaction.map(|(transaction, _)| transaction),
+            ..blank_change(ChangeCause::Event(access.event()), before)
         };
         if from == to {
             self.remember_transition(&change);
@@ -552,9 +544,11 @@ impl CacheStep<'_> {
             // A duplicate grant: the `Done` may have been lost.
             return self.out.send(bus, done);
         };
+
         self.state.last_granted_txn = txn;
         self.out.disarm(Timer::Retry);
         self.stats.counters.record_request(transaction);
+
         if transaction.writes_word() {
             return self.complete_word_write(transaction, data.shared, done);
         }
@@ -565,17 +559,13 @@ impl CacheStep<'_> {
                 .find(pending.line.set, &pending.line.name)
                 .expect("the line of a granted write-back is still cached");
             let content = self.state.lines.at(slot).value.clone();
-            let change = blank_change(ChangeCause::Event(CacheEvent::Evict), content);
-            self.change_state(
-                slot,
-                &pending.line,
-                LineState::I,
-                LineChange {
-                    transaction: Some(transaction),
-                    ..change
-                },
-            );
+            let eviction = LineChange {
+                transaction: Some(transaction),
+                ..blank_change(ChangeCause::Event(CacheEvent::Evict), content)
+            };
+            self.change_state(slot, &pending.line, LineState::I, eviction);
             self.out.send(bus, done);
+            // The slot is free now, so the access that needed it can continue.
             return self.handle_miss();
         }
         self.install_granted_line(transaction, data, done);
@@ -588,7 +578,7 @@ impl CacheStep<'_> {
         GrantData {
             content,
             shared,
-            supplier: from,
+            supplier,
         }: GrantData,
         done: Message,
     ) {
@@ -598,81 +588,77 @@ impl CacheStep<'_> {
             .take()
             .expect("a transaction other than a write-back belongs to the active access");
         let Line { name, set } = access.line.clone();
-        // An upgrade already has the line; other transactions use the slot that `miss` freed.
+
+        // An upgrade already has the line; other transactions use the slot `handle_miss` freed.
         let existing_slot = self.state.lines.find(set, &name);
         let slot = existing_slot.unwrap_or_else(|| self.state.lines.victim(set, &name));
         let state = existing_slot.map_or(LineState::I, |slot| self.state.lines.at(slot).state);
-        let coherence_miss = self.state.invalidated_lines.remove(&access.line);
-        let coherence_miss = if transaction == Transaction::BusUpgr {
+        let was_invalidated = self.state.invalidated_lines.remove(&access.line);
+        let mut coherence_miss = None;
+        if transaction == Transaction::BusUpgr {
             self.state.lines.touch(slot);
-            None
         } else {
             let content = content.unwrap_or_default();
-            let coherence_miss = coherence_miss.then(|| {
-                CoherenceMiss::new(&self.state.lines.at(slot).value, &content, &access.key)
-            });
+            if was_invalidated {
+                let old_content = &self.state.lines.at(slot).value;
+                coherence_miss = Some(CoherenceMiss::new(old_content, &content, &access.key));
+            }
             self.clear_sharing_info(slot, set);
-            if let Some(coherence_miss) = coherence_miss
-                .as_ref()
-                .filter(|coherence_miss| coherence_miss.is_false_sharing())
+            if let Some(miss) = &coherence_miss
+                && miss.is_false_sharing()
             {
-                let cause = Rc::new((self.me, Rc::clone(&access), coherence_miss.clone()));
+                let cause = Rc::new((self.me, Rc::clone(&access), miss.clone()));
                 self.state
                     .false_sharing_lines
                     .insert(access.line.clone(), cause);
             }
             self.state.lines.put(slot, name, state, content);
-            coherence_miss
-        };
-        let exclusive = self.ctx.setup.broken.exclusive_without_snoop && access.value.is_none();
+        }
+
+        // Choose the new state. A write that does not get M needs a second transaction.
+        let is_write = access.value.is_some();
+        let ignores_sharers = self.ctx.setup.broken.exclusive_without_snoop && !is_write;
         let to = match transaction {
-            Transaction::BusRd
-                if access.value.is_some() && self.protocol().is_write_update() && !shared =>
-            {
+            Transaction::BusRd if is_write && self.protocol().is_write_update() && !shared => {
                 LineState::M
             }
-            Transaction::BusRd => self.protocol().after_read(shared && !exclusive),
+            Transaction::BusRd => self.protocol().after_read(shared && !ignores_sharers),
             _ => LineState::M,
         };
-        if access.value.is_some() && to != LineState::M {
+        if is_write && to != LineState::M {
             let fetch = FetchResult {
                 shared,
-                supplier: from,
+                supplier,
                 coherence_miss,
             };
             return self.continue_write_miss(slot, request, access, to, fetch, done);
         }
         let write_recorded = self.apply_access(slot, &access, to, Some((transaction, state)));
         self.out.send(self.ctx.setup.bus(), done);
+
+        // Fetching a line that was still cached counts as a fetch, but not as a miss.
         let missed = transaction.needs_data() && existing_slot.is_none();
+        let data_source = self.fetch_source(shared, supplier);
+        let counters = &mut self.stats.counters;
         if transaction.needs_data() && !missed {
-            self.stats
-                .counters
-                .record_fetch(self.fetch_source(shared, from));
+            counters.record_fetch(data_source);
         }
-        self.stats.counters.record_access(
-            access.value.is_some(),
-            missed.then_some(self.fetch_source(shared, from)),
-        );
+        counters.record_access(is_write, missed.then_some(data_source));
         if let Some(coherence_miss) = &coherence_miss {
             self.stats.count_coherence_miss(coherence_miss);
         }
-        let source = transaction.needs_data().then_some(LineSource {
-            shared,
-            supplier: from,
-        });
-        self.reply_from_slot(
-            request,
-            &access,
-            slot,
-            AccessResult {
-                hit: !missed,
-                write_recorded,
-                before: None,
-                source,
-                coherence_miss,
-            },
-        );
+
+        let source = transaction
+            .needs_data()
+            .then_some(LineSource { shared, supplier });
+        let outcome = AccessResult {
+            hit: !missed,
+            write_recorded,
+            before: None,
+            source,
+            coherence_miss,
+        };
+        self.reply_from_slot(request, &access, slot, outcome);
         self.serve_accesses();
     }
 
@@ -687,24 +673,22 @@ impl CacheStep<'_> {
         done: Message,
     ) {
         let content = self.state.lines.at(slot).value.clone();
-        let change = blank_change(ChangeCause::Event(CacheEvent::PrWr), content);
         let change = LineChange {
             transaction: Some(Transaction::BusRd),
-            ..change
+            ..blank_change(ChangeCause::Event(CacheEvent::PrWr), content)
         };
         self.change_state(slot, &access.line, to, change);
         self.state.completed_fetch = Some(fetch);
         self.out.send(self.ctx.setup.bus(), done);
+
         let line = access.line.clone();
         self.state.active_access = Some((request, access));
-        self.request_transaction(
-            if self.protocol().is_write_update() {
-                Transaction::BusUpd
-            } else {
-                Transaction::BusWr
-            },
-            line,
-        );
+        let word_write = if self.protocol().is_write_update() {
+            Transaction::BusUpd
+        } else {
+            Transaction::BusWr
+        };
+        self.request_transaction(word_write, line);
     }
 
     /// Completes a BusWr or BusUpd: updates the local copy, if it is still valid, and serves the
@@ -719,18 +703,17 @@ impl CacheStep<'_> {
         let slot = self.state.lines.find(access.line.set, &access.line.name);
         let hit = slot.is_some() && fetch.is_none();
         let before = slot.map(|slot| self.state.lines.at(slot).value.clone());
-        let write_recorded = slot.is_some_and(|slot| {
+
+        let mut write_recorded = false;
+        if let Some(slot) = slot {
             self.state.lines.touch(slot);
-            let state = self.state.lines.at(slot).state;
+            let from = self.state.lines.at(slot).state;
             // Memory has the word too, so the line is as clean as after a read.
-            self.apply_access(
-                slot,
-                &access,
-                self.protocol().after_read(shared),
-                Some((transaction, state)),
-            )
-        });
+            let to = self.protocol().after_read(shared);
+            write_recorded = self.apply_access(slot, &access, to, Some((transaction, from)));
+        }
         self.out.send(self.ctx.setup.bus(), done);
+
         let miss = fetch.as_ref().map_or(DataSource::No, |fetch| {
             self.fetch_source(fetch.shared, fetch.supplier)
         });
@@ -745,6 +728,7 @@ impl CacheStep<'_> {
         if let Some(coherence_miss) = &coherence_miss {
             self.stats.count_coherence_miss(coherence_miss);
         }
+
         let outcome = AccessResult {
             hit,
             write_recorded,

@@ -165,6 +165,8 @@ pub(crate) fn parse_setup(
 ) -> Result<Setup, InvalidValue> {
     let int = |name| values.int(name);
     let is_on = |name| broken.contains(&name);
+
+    // Without a size, a cache is fully associative and has `lines` slots.
     let geometry = match int("size") {
         0 => None,
         size => {
@@ -173,10 +175,8 @@ pub(crate) fn parse_setup(
             } else {
                 "line"
             };
-            Some(
-                CacheGeometry::new(size, int("ways"), int("line"))
-                    .map_err(|message| (field, message))?,
-            )
+            let geometry = CacheGeometry::new(size, int("ways"), int("line"));
+            Some(geometry.map_err(|message| (field, message))?)
         }
     };
     let (sets, ways) = geometry.map_or((1, values.count("lines")), |g| (g.sets(), g.ways()));
@@ -189,12 +189,14 @@ pub(crate) fn parse_setup(
             ),
         ));
     }
+
     let protocol = values.text("protocol");
     let write = values.text("write");
     let supplier = values.text("supplier");
     let rules = config_from_names(&protocol, &write, &supplier);
     let rules =
         rules.map_err(|(field, message)| (["protocol", "write", "supplier"][field], message))?;
+
     let mut setup = Setup {
         caches: values.count("caches"),
         coherence: rules,
@@ -222,14 +224,14 @@ pub(crate) fn parse_setup(
             no_retry: is_on("no-retry"),
         },
     };
+
+    // The remaining settings name keys, and locating a key needs the geometry.
     let show = values.text("show");
     if !show.is_empty() {
-        setup.shown_line = Some(
-            setup
-                .locate_key(&show)
-                .map_err(|message| ("show", message))?
-                .0,
-        );
+        let (line, _) = setup
+            .locate_key(&show)
+            .map_err(|message| ("show", message))?;
+        setup.shown_line = Some(line);
     }
     setup.memory = parse_memory(&setup, &values.json("memory"))
         .map_err(|e| InvalidValue::from_input_error("memory", e))?;

@@ -325,10 +325,12 @@ impl AccessTableBuilder<'_> {
             self.evictions[cache].clear();
             return;
         }
-        let from = match served.source.map(|source| source.supplier) {
+        let from = match served.source {
             None => String::new(),
-            Some(None) => "memory".into(),
-            Some(Some(cache)) => self.ctx.name(cache).into(),
+            Some(source) => source
+                .supplier
+                .map_or("memory", |cache| self.ctx.name(cache))
+                .into(),
         };
         let verb = if served.is_write { "writes" } else { "reads" };
         let value = served

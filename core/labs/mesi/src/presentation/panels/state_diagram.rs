@@ -28,7 +28,8 @@ fn latest_transitions<'a>(
     };
     let since_us = transaction_start_us(prefix, cache, newest).unwrap_or(newest.at_us);
     let is_related = |other: &LineTransition| {
-        other.at_us == newest.at_us || other.at_us > since_us && is_snoop(other)
+        let snoops_same_transaction = other.at_us > since_us && is_snoop(other);
+        other.at_us == newest.at_us || snoops_same_transaction
     };
     all.into_iter()
         .filter(|(_, other)| other.line == newest.line && is_related(other))
@@ -36,7 +37,13 @@ fn latest_transitions<'a>(
 }
 
 fn is_snoop(transition: &LineTransition) -> bool {
-    matches!(transition.cause, ChangeCause::Event(event) if !matches!(event, CacheEvent::PrRd | CacheEvent::PrWr | CacheEvent::Evict))
+    let ChangeCause::Event(event) = transition.cause else {
+        return false;
+    };
+    !matches!(
+        event,
+        CacheEvent::PrRd | CacheEvent::PrWr | CacheEvent::Evict
+    )
 }
 
 /// When the bus began the transaction behind a cache's transition, if there is one.
@@ -145,29 +152,33 @@ pub(crate) fn describe_transitions(ctx: &Ctx, latest: &LatestTransitions<'_>) ->
                 a transition yet."
             .into();
     };
-    let describe = |(cache, m): &(NodeId, &LineTransition)| {
-        let name = ctx.name(*cache);
-        let from = m.from.letter();
-        let to = m.to.letter();
-        let state_change = if m.from == m.to {
-            format!("stays in {to}")
-        } else {
-            format!("{from} → {to}")
-        };
-        let action = if m.flushed {
-            Some("flush")
-        } else {
-            m.transaction.map(Transaction::name)
-        };
-        let action = action.map_or(String::new(), |action| format!(", {action}"));
-        format!("{name} {state_change} on {}{action}", m.cause.name())
-    };
-    let all: Vec<String> = latest.iter().map(describe).collect();
+    let all: Vec<String> = latest
+        .iter()
+        .map(|(cache, transition)| describe_transition(ctx.name(*cache), transition))
+        .collect();
     format!(
         "Latest transitions of line {}: {}.",
         shorten(&transition.line.name),
         all.join("; ")
     )
+}
+
+fn describe_transition(cache_name: &str, transition: &LineTransition) -> String {
+    let from = transition.from.letter();
+    let to = transition.to.letter();
+    let state_change = if transition.from == transition.to {
+        format!("stays in {to}")
+    } else {
+        format!("{from} → {to}")
+    };
+    let action = if transition.flushed {
+        Some("flush")
+    } else {
+        transition.transaction.map(Transaction::name)
+    };
+    let suffix = action.map_or(String::new(), |action| format!(", {action}"));
+    let cause = transition.cause.name();
+    format!("{cache_name} {state_change} on {cause}{suffix}")
 }
 
 /// The states that an event can lead to. After a read miss, the state depends on whether the line

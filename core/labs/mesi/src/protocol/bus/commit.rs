@@ -1,6 +1,6 @@
 //! Committing a transaction and sending its grant.
 
-use super::{BusPhase, BusStep, IS_OPEN, OpenTransaction, TransactionLogEntry, TransactionRequest};
+use super::{BusPhase, BusStep, IS_OPEN, TransactionLogEntry, TransactionRequest};
 use crate::protocol::cache::arm_retry;
 use crate::protocol::note::CommitNote;
 use crate::protocol::{DiskChange, LineContent, Message, Note, SnoopResponse, Write};
@@ -11,11 +11,8 @@ use std::rc::Rc;
 impl BusStep<'_> {
     /// Commits the open transaction: stores flushed or written data in memory and sends the grant.
     pub(super) fn commit(&mut self) {
-        let is_orphaned = |open: &OpenTransaction| {
-            open.was_orphaned || self.bus.orphaned_lines.contains(&open.request.line)
-        };
-        let is_orphaned = self.bus.open.as_ref().is_some_and(is_orphaned);
         let open = self.bus.open.as_mut().expect(IS_OPEN);
+        let is_orphaned = open.was_orphaned || self.bus.orphaned_lines.contains(&open.request.line);
         open.phase = BusPhase::Granted;
         open.was_orphaned = is_orphaned;
         let requester = open.request.requester;
@@ -27,6 +24,8 @@ impl BusStep<'_> {
             content: request_content,
             ..
         } = open.request.clone();
+
+        // Decide what memory receives: a write-back, a written word or the supplier's copy.
         let supplier = open
             .supplier(&self.ctx.setup, is_orphaned)
             .map(|(cache, response)| (cache, response.clone()));
@@ -42,7 +41,9 @@ impl BusStep<'_> {
                 .map(|word| memory_content().overwritten_by(word)),
             _ => flushed.and_then(|(_, response)| response.content.clone()),
         };
-        // These leave the requester with the only copy.
+
+        // A BusRdX or BusUpgr leaves the requester with the only copy. If memory is stale, the bus
+        // must be able to rescue that copy, in case the requester crashes.
         let moves_only_copy = matches!(transaction, Transaction::BusRdX | Transaction::BusUpgr);
         let memory_is_stale = is_orphaned
             || supplier
@@ -50,7 +51,9 @@ impl BusStep<'_> {
                 .is_some_and(|(_, response)| response.previous_state.is_dirty());
         open.moves_dirty_copy =
             moves_only_copy && memory_is_stale && supplier.is_some() && memory_update.is_none();
-        let from = supplier.as_ref().map(|(cache, _)| *cache);
+
+        let has_moved_data = transaction.needs_data() || flushed.is_some();
+        let data_supplier = supplier.as_ref().map(|(cache, _)| *cache);
         let lines_before = self.memory.len() as u64;
         let is_new_line = memory_update.is_some() && !self.memory.contains_key(&line.name);
         let commit = CommitNote {
@@ -59,11 +62,7 @@ impl BusStep<'_> {
             requester,
             memory: memory_update.clone().unwrap_or_else(memory_content),
             flushed_by: flushed.map(|(cache, _)| *cache),
-            supplier: if transaction.needs_data() || flushed.is_some() {
-                from
-            } else {
-                None
-            },
+            supplier: if has_moved_data { data_supplier } else { None },
             shared: open.is_shared(),
             line: line.clone(),
             memory_lines_before: lines_before,
@@ -76,23 +75,22 @@ impl BusStep<'_> {
             orphan_rescued: (is_orphaned && transaction != Transaction::WriteBack)
                 .then_some(supplier.is_some()),
         };
+
         // A crashed cache's serial numbers start over, so do not record this one.
         if !requester_crashed {
             self.mark_served(requester, serial);
         }
         self.update_owner(transaction, supplier.as_ref(), memory_update.is_some());
         self.stats.transactions[transaction as usize] += 1;
-        let from = commit.supplier;
-        let updated_memory = memory_update.is_some();
-        let at_us = self.out.now_us();
+
         let log_entry = TransactionLogEntry {
             txn: commit.txn,
             transaction,
             line: line.clone(),
             requester,
-            supplier: from,
-            updated_memory,
-            at_us,
+            supplier: commit.supplier,
+            updated_memory: memory_update.is_some(),
+            at_us: self.out.now_us(),
         };
         let bus = Box::new((self.bus.clone(), self.stats));
         let memory_update = memory_update.map(|content| (Rc::clone(&line.name), content));
@@ -104,7 +102,9 @@ impl BusStep<'_> {
         let memory = commit.memory.clone();
         self.out
             .state_with_write(Note::Committed(Box::new(commit)), write);
+
         if requester_crashed {
+            // No `Done` will arrive, so the timer closes the transaction.
             return self.arm_phase_timer(1);
         }
         self.send_grant_with(memory);
@@ -119,13 +119,17 @@ impl BusStep<'_> {
     ) {
         let line = self.bus.open.as_ref().expect(IS_OPEN).request.line.clone();
         self.bus.orphaned_lines.remove(&line);
-        match supplier.filter(|(_, response)| response.previous_state.is_dirty() && !updated_memory)
+
+        // A cache becomes the owner if it supplies a dirty line to a reader and memory stays stale.
+        if transaction == Transaction::BusRd
+            && !updated_memory
+            && let Some((owner, response)) = supplier
+            && response.previous_state.is_dirty()
         {
-            Some((owner, _)) if transaction == Transaction::BusRd => {
-                self.bus.owners.insert(line, *owner)
-            }
-            _ => self.bus.owners.remove(&line),
-        };
+            self.bus.owners.insert(line, *owner);
+        } else {
+            self.bus.owners.remove(&line);
+        }
     }
 
     /// Sends the grant again.
@@ -156,23 +160,19 @@ impl BusStep<'_> {
             Some((cache, response)) => (Some(cache), response.content.clone()),
             None => (None, Some(memory)),
         };
-        let txn = open.txn;
-        let incarnation = self.bus.peers[usize::from(requester)].incarnation;
-        let shared = open.is_shared();
+
+        let grant = Message::Grant {
+            txn: open.txn,
+            life: self.bus.peers[usize::from(requester)].incarnation,
+            serial,
+            transaction,
+            line,
+            content,
+            shared: open.is_shared(),
+            from,
+        };
         arm_retry(self.ctx, self.out);
-        self.out.send(
-            requester,
-            Message::Grant {
-                txn,
-                life: incarnation,
-                serial,
-                transaction,
-                line,
-                content,
-                shared,
-                from,
-            },
-        );
+        self.out.send(requester, grant);
     }
 }
 

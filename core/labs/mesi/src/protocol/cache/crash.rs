@@ -11,20 +11,15 @@ impl CacheState {
     /// Notes for the lines lost in a crash. Changes in `unrecorded` never reached the trace, so
     /// they are undone first.
     pub(crate) fn lost_state(&self, unrecorded: &[&Note]) -> Vec<Note> {
-        let sets = self.lines.sets().enumerate();
-        let all = sets.flat_map(|(set, ways)| ways.iter().map(move |way| (set, way)));
-        let mut lines: BTreeMap<Line, (LineState, LineContent)> = all
-            .filter(|(_, way)| way.state.is_valid())
-            .map(|(set, way)| {
-                (
-                    Line {
-                        name: Rc::clone(&way.key),
-                        set,
-                    },
-                    (way.state, way.value.clone()),
-                )
-            })
-            .collect();
+        let mut lines: BTreeMap<Line, (LineState, LineContent)> = BTreeMap::new();
+        for (set, ways) in self.lines.sets().enumerate() {
+            for way in ways.iter().filter(|way| way.state.is_valid()) {
+                let name = Rc::clone(&way.key);
+                lines.insert(Line { name, set }, (way.state, way.value.clone()));
+            }
+        }
+
+        // Undo the unrecorded changes, newest first.
         let mut response_was_sent = true;
         for note in unrecorded.iter().rev() {
             match note {
@@ -43,22 +38,27 @@ impl CacheState {
                 _ => {}
             }
         }
-        let valid = lines.into_iter().filter(|(_, (state, _))| state.is_valid());
-        let mut notes: Vec<Note> = valid
-            .map(|(line, (from, content))| {
-                let change = blank_change(ChangeCause::Crash, content);
-                let is_write_back =
-                    |p: &&PendingRequest| p.transaction == Transaction::WriteBack && p.line == line;
-                let in_doubt = self.pending.as_ref().filter(is_write_back).is_some();
-                Note::Changed(Box::new(LineChange {
-                    line,
-                    from,
-                    to: LineState::I,
-                    in_doubt,
-                    ..change
-                }))
-            })
-            .collect();
+
+        let mut notes = Vec::new();
+        for (line, (from, content)) in lines {
+            if !from.is_valid() {
+                continue;
+            }
+            // A pending write-back may still reach memory.
+            let is_write_back =
+                |p: &PendingRequest| p.transaction == Transaction::WriteBack && p.line == line;
+            let in_doubt = self.pending.as_ref().is_some_and(is_write_back);
+            let change = LineChange {
+                line,
+                from,
+                to: LineState::I,
+                in_doubt,
+                ..blank_change(ChangeCause::Crash, content)
+            };
+            notes.push(Note::Changed(Box::new(change)));
+        }
+
+        // A dirty line in the response to the latest transaction may or may not reach the bus.
         if let Some(SentResponse {
             txn,
             line,

@@ -14,23 +14,16 @@ impl CacheStep<'_> {
         line: &Line,
         word: Option<&LineContent>,
     ) {
-        let bus = self.ctx.setup.bus();
-        let incarnation = self.state.incarnation;
-        match &self.state.last_response {
-            Some(last) if last.txn == txn => {
-                let answer = last.response.clone();
-                return self.out.send(
-                    bus,
-                    Message::Answer {
-                        txn,
-                        life: incarnation,
-                        answer,
-                    },
-                );
-            }
-            _ if txn <= self.state.highest_txn => return,
-            _ => {}
+        if let Some(last) = &self.state.last_response
+            && last.txn == txn
+        {
+            return self.send_response(txn, last.response.clone());
         }
+        // A delayed snoop of an earlier transaction must not change the line.
+        if txn <= self.state.highest_txn {
+            return;
+        }
+
         self.state.highest_txn = txn;
         let answer = match self.state.lines.find(line.set, &line.name) {
             Some(slot) => self.snoop_line(slot, txn, transaction, line, word),
@@ -42,17 +35,18 @@ impl CacheStep<'_> {
             response: answer.clone(),
         });
         let write_back_cancelled = answer.cancelled_serial.is_some();
-        self.out.send(
-            bus,
-            Message::Answer {
-                txn,
-                life: incarnation,
-                answer,
-            },
-        );
+        self.send_response(txn, answer);
+
+        // The access that was waiting for the write-back can continue without it.
         if write_back_cancelled {
             self.handle_miss();
         }
+    }
+
+    fn send_response(&mut self, txn: Txn, answer: SnoopResponse) {
+        let life = self.state.incarnation;
+        let message = Message::Answer { txn, life, answer };
+        self.out.send(self.ctx.setup.bus(), message);
     }
 
     /// Applies the transition table to a cached line and returns the snoop response.
@@ -81,12 +75,15 @@ impl CacheStep<'_> {
                 ..SnoopResponse::NO_COPY
             };
         };
+
         // Broken on purpose: keep the line instead of invalidating it.
         let to = if broken.no_invalidate && table_entry.to == LineState::I {
             self.protocol().shared_state()
         } else {
             table_entry.to
         };
+
+        // Decide whether the response carries the line.
         let withholds = broken.no_flush && from.is_dirty();
         let flush = table_entry.does == CacheAction::Flush && !withholds;
         let must_supply = table_entry.does == CacheAction::Supply && !withholds;
@@ -97,6 +94,7 @@ impl CacheStep<'_> {
         let includes_content = !withholds
             && (supplies_line(self.ctx.setup.coherence, from, event)
                 || self.offers_backup_copy(from));
+
         let (cancelled_serial, replacement_serial) = self.resolve_pending_race(from, to, line);
         self.stats.counters.record_snoop(from, to, flush);
         let change = LineChange {
@@ -125,6 +123,7 @@ impl CacheStep<'_> {
                 ..change
             });
         }
+
         SnoopResponse {
             previous_state: from,
             content: includes_content.then_some(content),

@@ -114,6 +114,7 @@ fn add_entry(
             states.join(", ")
         ));
     };
+
     let (line, key) = setup
         .locate_key(key)
         .or_else(|message| doc.error(message))?;
@@ -125,6 +126,7 @@ fn add_entry(
             Ok(())
         };
     }
+
     let word = value.map(|value| (key, value));
     match cache.iter_mut().find(|spec| spec.line == line) {
         Some(spec) if spec.state != state => {
@@ -137,12 +139,8 @@ fn add_entry(
         }
         Some(spec) => spec.words.extend(word),
         None => {
-            if cache
-                .iter()
-                .filter(|spec| spec.line.set == line.set)
-                .count()
-                == setup.ways
-            {
+            let same_set = cache.iter().filter(|spec| spec.line.set == line.set);
+            if same_set.count() == setup.ways {
                 let lines = if setup.ways == 1 {
                     "1 line".into()
                 } else {
