@@ -125,7 +125,8 @@ impl Episodes {
         self.tell(episode, id, fact, log);
     }
 
-    /// Retries may continue for ever, so their facts are told again only after a fault or a repair.
+    /// Adds a fact to an episode, unless it is a repeat. Retries may continue for ever, so their
+    /// facts are added again only after a fault or a repair.
     fn tell(&mut self, episode: EpisodeId, id: RecordId, fact: Fact, log: &mut EpisodeLog) {
         let facts = &mut self.progress.get_mut(episode).expect(HAS_PROGRESS).facts;
         let limit = match fact {
@@ -147,7 +148,7 @@ impl Episodes {
         }
     }
 
-    /// Follows the copies and the bus.
+    /// Tracks which caches have valid copies, and which access has the bus.
     fn apply_note(
         &mut self,
         id: RecordId,
@@ -231,7 +232,7 @@ impl Episodes {
                 if !is_retry {
                     self.tell(episode, id, Fact::Issued, log);
                 }
-                // A request that is already queued at the bus gains nothing from a retry.
+                // Do not report the retry of a request that is already queued at the bus.
                 is_retry
                     && *serial
                         > self
@@ -240,9 +241,13 @@ impl Episodes {
                             .expect(HAS_PROGRESS)
                             .arrived_serial
             }
-            Some(Message::Grant { .. }) => self.bus_sent_grant.replace(true) == Some(true),
-            Some(Message::Snoop { .. } | Message::Update { .. }) => {
-                self.bus_sent_grant.replace(false) == Some(false)
+            // The bus is retrying if it sends the same kind of message twice in a transaction.
+            Some(
+                sent @ (Message::Grant { .. } | Message::Snoop { .. } | Message::Update { .. }),
+            ) => {
+                let is_grant = matches!(sent, Message::Grant { .. });
+                let was_grant = self.bus_sent_grant.replace(is_grant);
+                was_grant == Some(is_grant)
             }
             Some(Message::Answer { answer, .. }) => {
                 let is_read = matches!(
@@ -262,6 +267,7 @@ impl Episodes {
             }
             _ => false,
         };
+
         let mut receivers =
             (0..record.count.into()).map(|i: u32| trace.message(record.message + i).to);
         if let Some(paused) = receivers.find(|&to| log.faults().status(to) == Status::Paused) {
@@ -271,8 +277,8 @@ impl Episodes {
         }
     }
 
-    /// Only a miss has its kind of sharing in its note. An upgrade is judged by what the caches that
-    /// lose the line have used of it.
+    /// Reports whether a write hit caused true or false sharing, judging by the words that the
+    /// invalidated caches had used. Only a miss has its kind of sharing in its note.
     fn classify_sharing(
         &mut self,
         episode: EpisodeId,
@@ -330,7 +336,7 @@ impl Episodes {
             }
             (RecordKind::Drop, _, Some(_)) => {
                 let message = history.trace.message(record.message);
-                // The bus comes after all caches.
+                // The lower id is the cache's, because the bus comes after all caches.
                 self.tell(episode, id, Fact::Lost(message.from.min(message.to)), log);
             }
             (_, Some(Note::Changed(change)), _) => {
@@ -362,7 +368,7 @@ impl Episodes {
                 cache.hit_count += usize::from(served.hit);
                 cache.miss_count += usize::from(!served.hit);
                 if progress.facts.iter().all(|(_, fact)| *fact != Fact::Issued) {
-                    // An access that is served at once needs no introduction.
+                    // The access is served without the bus, so report only its result.
                     progress.facts.retain(|(_, fact)| *fact != Fact::Started);
                     log.feature(id);
                 }

@@ -143,6 +143,7 @@ impl Observer<'_, '_> {
             }
             _ => return,
         };
+
         let message = self.cx.history.message(self.at(receipt));
         let Some(Message::AppendEntries {
             entries,
@@ -259,6 +260,8 @@ impl Observer<'_, '_> {
         });
         let cause = repair.max(self.state.last_election);
         let cause = cause.max(self.server(leader).request);
+
+        // Reuse the latest catch-up if it is recent and nothing has happened since it began.
         if let Some(open) = self.state.catch_up
             && Some(open) > cause
             && self.first_of(open) > self.state.last_fault
@@ -267,6 +270,7 @@ impl Observer<'_, '_> {
         {
             return open;
         }
+
         let input = self.state.input;
         let first = if self.begins_episode(input) {
             self.id
@@ -284,7 +288,8 @@ impl Observer<'_, '_> {
         if matches!(fact, Fact::CatchUp { dropped: 1.., .. }) {
             self.log.episode_mut(episode).kind = &OVERWRITE;
         }
-        // Batches in a row are told as one.
+
+        // Merge consecutive batches for the same server into one fact.
         let trace = self.cx.history.trace;
         if let Fact::CatchUp { new, dropped: 0 } = &mut fact
             && let Some(facts) = self.state.facts.get_mut(episode)

@@ -122,7 +122,7 @@ impl Election {
     fn is_split(&self) -> bool {
         let has_rival =
             |campaign: &Campaign| campaign.missing.contains(&Some(MissingVote::AlreadyVoted));
-        // With the votes that were lost or withheld, somebody might have won.
+        // The vote is not split if a candidate could have won with the lost or withheld votes.
         let has_other_cause = |campaign: &Campaign| {
             let absent = campaign.missing_voters(|reason| {
                 matches!(
@@ -172,6 +172,8 @@ impl Observer<'_, '_> {
             votes: 1 << server,
             ..Campaign::default()
         };
+
+        // A campaign that follows its own PreVote continues that episode.
         let is_in_minority = !self.state.reaches_majority(self.log, server);
         let episode = match self.campaign(server) {
             Some((episode, _, campaign)) if campaign.is_prevote && !is_prevote && !is_transfer => {
@@ -195,8 +197,12 @@ impl Observer<'_, '_> {
             }
         }
         self.server(server).election = Some(episode);
-        (input + RecordId::from(is_transfer)..self.id)
-            .for_each(|id| self.assign(id, Some(episode)));
+
+        // Move this step's records to the election, except the receipt of a `TimeoutNow`.
+        let first = if is_transfer { input + 1 } else { input };
+        for id in first..self.id {
+            self.assign(id, Some(episode));
+        }
         self.take_effects(episode);
         self.tell(episode, Fact::Campaign { term, is_prevote });
         if is_in_minority {
@@ -205,7 +211,7 @@ impl Observer<'_, '_> {
         self.classify(episode);
     }
 
-    /// The election that another server has just started for the same term.
+    /// Joins the election that another server has just started for the same term, if there is one.
     fn join_rival(&mut self, term: Term) -> Option<EpisodeId> {
         let server = self.record.node;
         let now_us = self.record.at_us;
@@ -233,7 +239,8 @@ impl Observer<'_, '_> {
                             && election.campaigns.iter().all(is_rival)
                     })
             })?;
-        // Timers that the user fires together are told before the election.
+
+        // If the user fires several timers at once, start the election here, after those actions.
         if self.begins_episode(self.state.input) && self.at(self.first_of(episode)).at_us == now_us
         {
             let action = self.log.current_action();
@@ -257,6 +264,7 @@ impl Observer<'_, '_> {
         } else {
             self.cause_of_election()
         };
+
         let episode = self.begin_at_input(self.election_kind());
         self.log.episode_mut(episode).joined_to = cause;
         let has_lost_heartbeat = std::mem::take(&mut self.server(node).has_lost_heartbeat);
@@ -265,6 +273,7 @@ impl Observer<'_, '_> {
         } else if !is_provoked && has_leader && has_lost_heartbeat {
             self.tell(episode, Fact::TimeoutAfterLoss);
         }
+
         let election = Election {
             term,
             is_in_minority,
@@ -277,7 +286,8 @@ impl Observer<'_, '_> {
         episode
     }
 
-    /// An election without a winner, or an action that ended a leadership or this server's isolation.
+    /// The episode that explains a new election: an earlier one without a winner, or an action that
+    /// ended a leadership or this server's isolation.
     fn cause_of_election(&self) -> Option<EpisodeId> {
         let state = &*self.state;
         let latest = self.log.current_action().max(state.last_election)?;
@@ -301,13 +311,19 @@ impl Observer<'_, '_> {
         let Some(election) = election.filter(|election| !election.is_won) else {
             return;
         };
+
         let is_failure = |kind| [&FAILED, &SPLIT_VOTE].contains(&kind);
-        let kind = match self.log.episode(episode).kind {
-            _ if election.is_in_minority => &IN_MINORITY,
-            _ if !election.has_failed() => self.election_kind(),
-            known if is_failure(known) => return,
-            _ if election.is_split() => &SPLIT_VOTE,
-            _ => &FAILED,
+        let kind = if election.is_in_minority {
+            &IN_MINORITY
+        } else if !election.has_failed() {
+            self.election_kind()
+        } else if is_failure(self.log.episode(episode).kind) {
+            // The failure has been reported already.
+            return;
+        } else if election.is_split() {
+            &SPLIT_VOTE
+        } else {
+            &FAILED
         };
         let is_heard = election
             .campaigns
@@ -316,10 +332,11 @@ impl Observer<'_, '_> {
         let entry = self.log.episode_mut(episode);
         entry.kind = kind;
         entry.round = (is_heard && !election.is_in_minority).then_some(Hue::Grey);
+
         if is_failure(kind)
             && let Some(mut failure) = election.failure()
         {
-            // A rival that started before the latest fault has an episode of its own.
+            // Add the rivals that started before the latest fault, which have separate episodes.
             if let Fact::SplitVote { term, candidates } = &mut failure {
                 for (id, server) in self.state.servers.iter().enumerate() {
                     if server.role == Role::Candidate && server.term == *term {
@@ -391,7 +408,8 @@ impl Observer<'_, '_> {
             VoteReason::NotVoter => Some(MissingVote::NotVoter),
         };
         campaign.heard |= 1 << voter;
-        // Other refusals are reviewed at their reply. These may get none.
+
+        // Classify now, because these refusals may get no reply. Others are classified at theirs.
         if matches!(vote.reason, VoteReason::HasLeader(_) | VoteReason::NotVoter) {
             self.classify(episode);
         }
@@ -418,6 +436,7 @@ impl Observer<'_, '_> {
         if loss.is_some() || is_outdated {
             return self.classify(episode);
         }
+
         if is_current {
             campaign.votes |= 1 << voter;
             let tally = counts.then(|| campaign.tally());
@@ -451,7 +470,7 @@ impl Observer<'_, '_> {
         }
     }
 
-    /// Ends a campaign. If another election is the cause, it is told there.
+    /// Ends a campaign. If another election caused the withdrawal, its episode reports it.
     fn withdraw(&mut self, term: Term) {
         let Some((own, ..)) = self.campaign(self.record.node) else {
             return;
@@ -460,7 +479,7 @@ impl Observer<'_, '_> {
         let cause = self.log.owner(self.state.input);
         let rival = cause.filter(|&cause| self.state.elections.get(cause).is_some());
         let mut episode = rival.unwrap_or(own);
-        // The step of an election before the latest fault is finished.
+        // An election before the latest fault is a finished step, so begin a new episode.
         if self.first_of(episode) < self.state.last_fault {
             episode = self.log.begin(&WITHDRAWAL, self.id);
             self.join_latest_cause(episode);
@@ -472,17 +491,15 @@ impl Observer<'_, '_> {
 
     fn on_win(&mut self, term: Term) {
         let node = self.record.node;
-        // The only voter asks nobody.
-        if self
+        // A sole voter wins without sending a request, so its campaign has to be added here.
+        let has_campaign = self
             .campaign(node)
-            .is_none_or(|(_, own_term, campaign)| own_term != term || campaign.is_prevote)
-        {
-            self.on_campaign(
-                term,
-                false,
-                self.at(self.state.input).kind == RecordKind::Receive,
-            );
+            .is_some_and(|(_, own_term, campaign)| own_term == term && !campaign.is_prevote);
+        if !has_campaign {
+            let is_transfer = self.at(self.state.input).kind == RecordKind::Receive;
+            self.on_campaign(term, false, is_transfer);
         }
+
         let Some((mut episode, _, campaign)) = self.campaign(node) else {
             return;
         };
@@ -492,20 +509,22 @@ impl Observer<'_, '_> {
         if let Some(election) = self.state.elections.get_mut(episode) {
             election.is_in_minority = false;
             // A second winner, which only a broken protocol allows, gets its own bar.
-            if std::mem::replace(&mut election.is_won, true) {
+            if election.is_won {
                 episode = self.log.begin(kind, self.id);
             }
+            election.is_won = true;
         }
+
         self.tell(episode, Fact::Win(term, tally));
         let won = self.log.episode_mut(episode);
         won.kind = kind;
         won.round = Some(Hue::Amber);
         self.take_effects(episode);
         self.log.decide(episode, self.id);
-        self.state
-            .servers
-            .iter_mut()
-            .for_each(|server| server.missed_from &= !(1 << node));
+
+        for server in &mut self.state.servers {
+            server.missed_from &= !(1 << node);
+        }
         let server = self.server(node);
         server.election = Some(episode);
         server.missed_from = 0;
@@ -525,6 +544,7 @@ impl Observer<'_, '_> {
             RecordKind::Timeout => (StepDown::NoMajority, self.begin_at_input(&STEP_DOWN)),
             _ => (StepDown::Removed, self.log.begin(&STEP_DOWN, self.id)),
         };
+
         self.tell(episode, Fact::StepDown(reason));
         self.feature_uncommitted_appends();
         self.join_latest_cause(episode);

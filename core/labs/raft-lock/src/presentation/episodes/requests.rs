@@ -101,7 +101,7 @@ impl Observer<'_, '_> {
             .expect("a client refers only to operations")
     }
 
-    /// It is trivial until it has a fact.
+    /// Begins an operation's episode, which counts as trivial until it has a fact.
     fn begin_operation(&mut self, kind: &'static EpisodeKind, client: NodeId) -> EpisodeId {
         let episode = self.begin_at_input(kind);
         self.log.episode_mut(episode).is_trivial = true;
@@ -112,7 +112,8 @@ impl Observer<'_, '_> {
         episode
     }
 
-    /// Tells what a client finds out. If it has just resumed, that is the effect of the action.
+    /// Reports what a client finds out. If the client has just resumed, the fact goes to the
+    /// episode of that action instead.
     fn tell_news(&mut self, episode: EpisodeId, fact: Fact) {
         let resumption = self.log.current_action().filter(|&action| {
             let action = self.at(self.first_of(action));
@@ -150,12 +151,15 @@ impl Observer<'_, '_> {
             return;
         };
         if self.client(node).has_started_job {
-            let previous = std::mem::replace(&mut episode, self.begin_operation(&REQUEST, node));
+            // Each further command of a job has its own episode, joined to the previous one.
+            let previous = episode;
+            episode = self.begin_operation(&REQUEST, node);
             self.log.join(episode, previous);
             self.tell(episode, Fact::Request);
         } else if self.first_of(episode) != self.state.input {
             self.tell(episode, Fact::SentLate);
         }
+
         let operation = self.operation(episode);
         operation.ask = Some(ask.clone());
         operation.retry = None;
@@ -198,6 +202,8 @@ impl Observer<'_, '_> {
         if self.server(server).role != Role::Leader || serial == 0 {
             return;
         }
+
+        // Report only the first arrival at each leader, not the retries that follow it.
         self.assign(self.id, Some(episode));
         let earlier = self.operation(episode).leader.replace(server);
         if earlier == Some(server) {
@@ -261,7 +267,7 @@ impl Observer<'_, '_> {
             {
                 self.on_lost_try(open)
             }
-            // This adds nothing if another delay is told already.
+            // Report the missing leader only if the episode has no other delay yet.
             (ClientReply::NotLeader(None), Some(open)) if self.state.facts(open).len() == 1 => {
                 self.tell_once(open, Fact::NoLeader);
                 // Draw the request that this answers, too.
@@ -308,20 +314,24 @@ impl Observer<'_, '_> {
         self.assign(id, awaited);
         let Some(episode) = awaited else { return };
         if self.record.kind == RecordKind::Drop {
-            let is_known = std::mem::replace(&mut self.client(node).has_missed_answer, true);
+            let is_known = self.client(node).has_missed_answer;
+            self.client(node).has_missed_answer = true;
             if !is_known && drop_reason(self.record) != DropReason::Act {
                 self.tell(episode, Fact::Loss);
                 self.log.feature(id);
             }
             return;
         }
+
         // A client ignores a grant that comes too late.
         if matches!(answer, ClientReply::Outcome(Outcome::Granted(_))) && note.is_none() {
             return;
         }
+
         let fault = self.at(self.state.last_fault);
         let has_resumed = (fault.node, fault.at_us) == (node, self.record.at_us);
-        let is_late = std::mem::take(&mut self.client(node).has_missed_answer) || has_resumed;
+        let had_missed_answer = std::mem::take(&mut self.client(node).has_missed_answer);
+        let is_late = had_missed_answer || has_resumed;
         if is_late && !matches!(answer, ClientReply::Table(_)) {
             self.tell_news(episode, Fact::LateAnswer);
         }
@@ -333,7 +343,8 @@ impl Observer<'_, '_> {
     /// their own.
     fn session_end(&mut self, client: NodeId, kind: &'static EpisodeKind) -> EpisodeId {
         let known = self.client(client).expiry;
-        // An expiry that a deposed leader proposed may have come to nothing.
+        // Skip a trivial episode from before the latest fault: a deposed leader may have proposed
+        // an expiry that was never committed.
         let known = known.filter(|&known| {
             !self.log.episode(known).is_trivial || self.first_of(known) > self.state.last_fault
         });
@@ -393,7 +404,7 @@ impl Observer<'_, '_> {
         }
     }
 
-    /// The episode that tells a command, which is begun if there is none.
+    /// The episode of a command. Begins one for an expiry, registration or withdrawal without one.
     pub(super) fn episode_of_command(&mut self, command: &Command) -> Option<EpisodeId> {
         match *command {
             Command::Noop | Command::Configure(_) => None,
@@ -447,6 +458,8 @@ impl Observer<'_, '_> {
 
     fn commit_operation(&mut self, episode: EpisodeId, applied: &AppliedEntry) {
         self.close_round(episode);
+
+        // Choose the episode's colour and kind from the result.
         let outcome = applied.reply.map(|reply| reply.outcome);
         if matches!(
             outcome,
@@ -464,6 +477,7 @@ impl Observer<'_, '_> {
         {
             self.log.episode_mut(episode).kind = &ABORT;
         }
+
         let id = self.id;
         let mut blockers = Vec::new();
         let is_repeated = self.operation(episode).commit.replace(id).is_some();
@@ -484,6 +498,8 @@ impl Observer<'_, '_> {
             }
         }
         self.tell(episode, Fact::Commit { blockers });
+
+        // Each affected client now awaits this episode's result, unless its session has expired.
         for effect in applied.effects.iter() {
             let client = effect.client;
             let is_granted = effect.kind == LockEffectKind::Granted;

@@ -30,6 +30,8 @@ impl Episodes {
         let cx = event.cx;
         let name = operation(event.cx, event.id);
         let episode = event.log.begin(&REQUEST, event.id);
+
+        // Operations on the tree and jobs wait in separate queues.
         let client = self.client(event.record.node);
         let is_tree_op = !uses_file(name) && !matches!(name, "lock" | "unlock" | "cancel");
         let is_busy = if is_tree_op {
@@ -48,6 +50,7 @@ impl Episodes {
             client.episode = Some(episode);
             client.is_between_turns = false;
         }
+
         let is_holder = client.claim(LockStatus::Granted).is_some();
         let needs_server = match name {
             "unlock" => is_holder && !cx.ctx.setup.reentrant,
@@ -56,6 +59,7 @@ impl Episodes {
             _ => is_tree_op || !is_holder,
         };
         let is_stuck = needs_server && !client.is_connected && !client.is_closed;
+
         let fact = if client.paused_request_count > 0 {
             client.paused_request_count -= 1;
             event.join_fault(episode, event.record.node);
@@ -74,17 +78,18 @@ impl Episodes {
     pub(super) fn on_reply(&mut self, event: &mut Event<'_, '_>) {
         let node = event.record.node;
         let request = event.record.cause;
-        let answer = |pending: &mut VecDeque<RecordId>| {
+        let remove_request = |pending: &mut VecDeque<RecordId>| {
             pending.remove(pending.binary_search(&request).ok()?)
         };
-        let is_job = answer(&mut self.client(node).jobs).is_some();
-        answer(&mut self.client(node).tree_ops);
+        let removed_job = remove_request(&mut self.client(node).jobs);
+        remove_request(&mut self.client(node).tree_ops);
+
         let reply = match event.cx.history.note(event.record) {
             Some(Note::Replied(reply)) => Some(reply),
             _ => None,
         };
-        if is_job && reply.is_some_and(|reply| reply.ok) {
-            // Its grant, access or release has been told.
+        if removed_job.is_some() && reply.is_some_and(|reply| reply.ok) {
+            // Add no fact, because the job's grant, access or release has been reported already.
             self.extend(event, Activity::Locking(node));
             return;
         }
@@ -162,6 +167,7 @@ impl Episodes {
         let grant = self.classify_grant(node, lock);
         let current = self.client(node).episode;
         let is_alone = grant == Grant::AheadOf(0);
+
         // A turn begins with its notification, which several readers may share.
         let is_own_grant = |(id, fact): &(RecordId, Fact)| {
             matches!(fact, Fact::Granted(_)) && event.cx.history.trace.record(*id).node == node
@@ -171,6 +177,7 @@ impl Episodes {
                 && !self.facts(episode).iter().any(is_own_grant)
         });
         let episode = notification.unwrap_or_else(|| event.log.begin(&TURN, event.id));
+
         let previous = self.last_turn.replace((episode, node));
         let is_repeated = is_alone
             && previous.is_some_and(|(last, client)| (last + 1, client) == (episode, node));
@@ -202,17 +209,20 @@ impl Episodes {
             && !claims
                 .iter()
                 .any(|claim| claim.token == token && self.queues.find(&claim.node).is_some());
+
         self.counter = access.counter;
         self.increment_count += u64::from(is_increment);
         if access.accepted && matches!(op, FileOp::Append(_) | FileOp::Replace(_)) {
             self.line_count = Some(access.line_count);
         }
+
+        // An unusual or repeated access begins an episode. Others continue the client's turn.
         let client = &self.clients[usize::from(node)];
         let mut jobs = client.jobs.iter().map(|&job| operation(event.cx, job));
         let is_repeated =
             self.has_fact(client.episode, |fact| matches!(fact, Fact::Accessed { .. }));
         let kind = match (access.accepted, op.is_read()) {
-            // The read of an increment goes without saying.
+            // Do not report the read that is part of an increment.
             (true, true) if !is_late && jobs.find(|name| uses_file(name)) != Some("read") => return,
             (true, false) if is_late || loses_increment => Some(&STALE_WRITE),
             (true, _) => (is_increment && is_repeated).then_some(&WRITE),
@@ -222,13 +232,14 @@ impl Episodes {
         if let Some(kind) = kind {
             self.client(node).episode = Some(event.log.begin(kind, event.id));
         }
+
         let episode = self.tell(event, Activity::Locking(node), Fact::Accessed { is_late });
         self.feature_input(event, episode);
         if loses_increment {
             self.add_fact(event, episode, Fact::IncrementLost);
         }
         if !access.accepted {
-            // The bar would otherwise take the green of the write.
+            // Colour the bar red, or it would take the green of the write.
             event.log.episode_mut(episode).round = Some(Hue::Red);
         }
     }
@@ -240,14 +251,17 @@ impl Episodes {
         client.is_connected = connection.status == ConnectionStatus::Connected;
         client.is_closed = connection.status == ConnectionStatus::Closed;
         client.is_between_turns = false;
+
         let episode = match connection.status {
             ConnectionStatus::Connected if client.session != 0 => {
                 self.tell(event, Activity::Reconnection, Fact::Reconnected)
             }
             ConnectionStatus::Connected => {
                 client.session = connection.session;
-                // A first session that nothing waits for is only the run's setting.
-                if !std::mem::replace(&mut client.has_had_session, true) && !client.has_work() {
+                let is_first_session = !client.has_had_session;
+                client.has_had_session = true;
+                // Do not report a first session that no request waits for. It is only setup.
+                if is_first_session && !client.has_work() {
                     return;
                 }
                 let episode = self.tell(event, Activity::TreeOp(node), Fact::SessionOpened);
@@ -255,11 +269,15 @@ impl Episodes {
                 episode
             }
             ConnectionStatus::Suspended => {
-                // Connections that break together are told together.
+                // Connections that break together share an episode. Begin a new one if a client has
+                // reconnected or another episode has begun since.
                 let is_over = self.has_fact(self.reconnection, |fact| *fact == Fact::Reconnected);
-                self.reconnection.take_if(|episode| {
-                    is_over || *episode as usize + 1 < event.log.episodes().len()
-                });
+                let is_outdated = self
+                    .reconnection
+                    .is_some_and(|episode| episode as usize + 1 < event.log.episodes().len());
+                if is_over || is_outdated {
+                    self.reconnection = None;
+                }
                 let episode = self.tell(event, Activity::Reconnection, Fact::Suspended);
                 event.join_fault(episode, node);
                 event.join_fault(episode, connection.server);

@@ -217,13 +217,13 @@ impl Episodes {
                 self.tell_once(event, episode, Fact::Stalled(to));
             }
             (RecordKind::Drop, _) => {
-                // Between two turns, only a lost delete holds up the others.
+                // Ignore random losses between two turns, where only a lost delete delays others.
                 let reason = drop_reason(record);
-                if reason != DropReason::Loss
-                    || !client.is_between_turns
-                    || is_delete
-                    || client.is_tree_op
-                {
+                let is_harmless = reason == DropReason::Loss
+                    && client.is_between_turns
+                    && !is_delete
+                    && !client.is_tree_op;
+                if !is_harmless {
                     let fact = if is_request && client.led_cxid == Some(client.cxid) {
                         Fact::RetryLost
                     } else {
@@ -286,7 +286,8 @@ impl Episodes {
                 && *cxid != client.cxid
             {
                 // A client sends its operations on the tree before those of the recipe.
-                (client.cxid, client.is_tree_op) = (*cxid, !client.tree_ops.is_empty());
+                client.is_tree_op = !client.tree_ops.is_empty();
+                client.cxid = *cxid;
             }
         }
     }
@@ -306,6 +307,8 @@ impl Episodes {
         if !is_waiter && !client.has_used_tree {
             return;
         }
+
+        // The notifications that one transaction fires share an episode.
         let queued = claim.and_then(|claim| self.queues.find(&claim.node));
         let ahead = queued.and_then(|queued| Some(self.queues.predecessor(queued)?.client));
         let episode = match self.handover {
@@ -313,6 +316,7 @@ impl Episodes {
             _ => event.log.begin(&NOTIFICATION, event.id),
         };
         self.handover = since_us.map(|at_us| (at_us, episode));
+
         let fact = if is_waiter {
             Fact::Woken(ahead)
         } else {

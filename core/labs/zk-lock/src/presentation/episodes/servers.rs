@@ -40,7 +40,8 @@ impl Episodes {
             .leader
     }
 
-    /// A server that joins later has an episode of its own. Late votes alone begin no election.
+    /// Ends the election's episode once it is decided, so that a server that joins later gets its
+    /// own. Also ends one that has only late votes, because they begin no election.
     pub(super) fn end_decided_election(&mut self) {
         let is_decided = self.has_fact(self.election, |fact| {
             matches!(fact, Fact::Leading | Fact::Following)
@@ -53,10 +54,9 @@ impl Episodes {
 
     pub(super) fn on_status(&mut self, event: &mut Event<'_, '_>, status: &StatusNote) {
         let server = event.record.node;
-        let before = std::mem::replace(
-            &mut self.serving[usize::from(server)],
-            status.serving.then_some(*status),
-        );
+        let before = self.serving[usize::from(server)];
+        self.serving[usize::from(server)] = status.serving.then_some(*status);
+
         if status.serving && status.state == ServerState::Leading {
             if self.has_fact(self.election, |fact| *fact == Fact::Leading) {
                 self.election = None;
@@ -99,7 +99,8 @@ impl Episodes {
             && is_turn(event.log.episode(episode).kind)
             && obstacle(node.client).is_none()
             && ahead.is_none_or(|(_, obstacle)| obstacle.is_none());
-        // A node that arrives during a turn for which it competed is told in that turn.
+
+        // If the node arrives during a turn for which it competed, report it in that turn.
         let turn = self.last_turn.filter(|&(turn, holder)| {
             let claim = self.client(holder).claim(LockStatus::Granted);
             turn > episode && claim.is_some_and(|claim| claim.path == node.lock)
@@ -137,6 +138,8 @@ impl Episodes {
             self.add_fact(event, episode, Fact::CaughtUp);
             self.feature_input(event, episode);
         }
+
+        // The rest happens only at the first server that applies the transaction.
         let Some(nodes) = self.queues.apply(entry) else {
             return;
         };
@@ -159,7 +162,7 @@ impl Episodes {
             }
             (TreeChange::Delete { .. }, Some(_), Some(origin)) => {
                 let episode = self.extend(event, self.requesting_activity(origin.client));
-                // The delete that ends a turn goes without saying, unless something came between.
+                // Report the delete that ends a turn only if something happened after the release.
                 let is_prompt = matches!(self.facts(episode).last(), Some((_, Fact::Left)))
                     && event.log.current_action() < Some(episode);
                 if is_prompt && is_turn(event.log.episode(episode).kind) {
@@ -167,7 +170,7 @@ impl Episodes {
                 }
                 episode
             }
-            // The recipe creates the lock's own node.
+            // Do not report the lock's own node, which the recipe creates.
             (TreeChange::Create { .. }, _, Some(origin))
                 if !self.client(origin.client).is_tree_op
                     && self.client(origin.client).has_work() =>
@@ -181,6 +184,7 @@ impl Episodes {
             ) => self.tell(event, Activity::TreeOp(origin.client), Fact::Committed),
             _ => return,
         };
+
         if let Some(node) = nodes.first() {
             if entry.zxid.epoch < self.epoch {
                 self.add_fact(event, episode, Fact::Inherited(entry.zxid.epoch));
@@ -191,6 +195,7 @@ impl Episodes {
                 .map(|next| next.client);
             self.add_fact(event, episode, Fact::NodesDeleted(nodes.into(), next));
         }
+
         if let TreeChange::Close { session, .. } = change
             && event.cx.ctx.setup.broken.persistent_nodes
             && self
@@ -203,7 +208,8 @@ impl Episodes {
         }
     }
 
-    /// The diagram marks an expiry at the note that follows its transaction.
+    /// Adds the note that follows an expiry's transaction to its episode, because the diagram marks
+    /// the expiry at that note.
     pub(super) fn on_session_note(&self, event: &mut Event<'_, '_>) {
         let previous = event.id - 1;
         let episode = event.log.owner(previous);

@@ -199,8 +199,10 @@ impl Writer<'_, '_> {
                     .describe_aborts(id, call.client, &lock)
                     .unwrap_or_default();
                 if let Some(mut result) = self.describe_result(id, call.client, &lock, blockers) {
-                    // An abort names the step.
-                    result.heading.take_if(|_| !clauses.is_empty());
+                    // If there is an abort, its heading names the step.
+                    if !clauses.is_empty() {
+                        result.heading = None;
+                    }
                     clauses.push(result);
                 }
                 if effects_of(applied, LockEffectKind::Granted)
