@@ -33,10 +33,10 @@ pub(super) fn all_checks(_: &Ctx) -> Vec<RuleCheck<Queue>> {
 
 /// The messages that a record sends, with their ids; several for a multicast.
 fn sent_messages<'a>(
-    watch: &CheckContext<'a, Queue>,
+    cx: &CheckContext<'a, Queue>,
     record: &Record,
 ) -> impl Iterator<Item = (u32, &'a Message)> + use<'a> {
-    let all = watch.history.messages;
+    let all = cx.history.messages;
     let sent = if record.kind == RecordKind::Send {
         u32::from(record.count)
     } else {
@@ -46,12 +46,12 @@ fn sent_messages<'a>(
 }
 
 /// A message's quoted body, as in the steps. This searches the trace, so it is only for violations.
-fn message_name(watch: &CheckContext<'_, Queue>, id: Id) -> String {
-    let trace = watch.history.trace;
+fn message_name(cx: &CheckContext<'_, Queue>, id: Id) -> String {
+    let trace = cx.history.trace;
     trace
         .records()
         .filter(|record| record.node == id.producer)
-        .flat_map(|record| sent_messages(watch, record))
+        .flat_map(|record| sent_messages(cx, record))
         .find_map(|(_, message)| match message {
             Message::Ask {
                 n,
@@ -59,7 +59,7 @@ fn message_name(watch: &CheckContext<'_, Queue>, id: Id) -> String {
             } if *n == id.n => Some(quote_body(body)),
             _ => None,
         })
-        .unwrap_or_else(|| id_text(watch.ctx, id))
+        .unwrap_or_else(|| id_text(cx.ctx, id))
 }
 
 /// Jepsen's total-queue: a message confirmed to its producer is processed or remains available.
@@ -71,23 +71,23 @@ struct NothingLost {
 impl Check<Queue> for NothingLost {
     fn observe(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        self.locations.observe(watch, id, record);
+        self.locations.observe(cx, id, record);
         match record.kind {
             // Only these records can lose a message.
             RecordKind::Crash | RecordKind::Drop | RecordKind::State => {}
             RecordKind::Persist if self.locations.removed_from_disk => {}
             _ => return None,
         }
-        let down = self.locations.brokers_down(watch.ctx);
+        let down = self.locations.brokers_down(cx.ctx);
         self.locations
             .unprocessed
             .iter()
             .find_map(|(message, reply_record)| {
-                let explain = self.explain_loss(watch, *message, &down)?;
+                let explain = self.explain_loss(cx, *message, &down)?;
                 Some(RuleViolation {
                     explain,
                     events: vec![*reply_record, id],
@@ -97,7 +97,7 @@ impl Check<Queue> for NothingLost {
 
     fn settled(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         _: &[lightcone_protocol::ProcessView<'_, Queue>],
     ) -> Option<RuleViolation> {
         let (message, reply_record) = self
@@ -108,7 +108,7 @@ impl Check<Queue> for NothingLost {
         let explain = format!(
             "{} is lost: it was confirmed to its producer but never processed, and it is not on \
              any disk.",
-            message_name(watch, *message)
+            message_name(cx, *message)
         );
         Some(RuleViolation {
             explain,
@@ -121,17 +121,17 @@ impl NothingLost {
     /// Explains why a confirmed, unprocessed message is lost; `None` if it is not.
     fn explain_loss(
         &self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: Id,
         down: &[NodeId],
     ) -> Option<String> {
         let disks = self.locations.disks_holding(id);
-        let ctx = watch.ctx;
+        let ctx = cx.ctx;
         if disks.is_empty() {
             if self.locations.is_with_consumer(id) {
                 return None;
             }
-            let name = message_name(watch, id);
+            let name = message_name(cx, id);
             return Some(format!(
                 "{name} is lost: it was confirmed to its producer but never processed, and it is \
                  now neither on a disk nor in transit."
@@ -147,7 +147,7 @@ impl NothingLost {
             return None;
         }
 
-        let name = message_name(watch, id);
+        let name = message_name(cx, id);
         Some(format!(
             "{name} was confirmed to its producer and has not been processed, but it is \
              unavailable. It should be on {} disks so that it stays available with {} down, but \
@@ -172,21 +172,21 @@ struct NothingUnexpected {
 impl Check<Queue> for NothingUnexpected {
     fn observe(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        self.locations.observe(watch, id, record);
+        self.locations.observe(cx, id, record);
         let Some(Note::Processed {
             id: message,
             queue,
             body,
             ..
-        }) = watch.history.note(record)
+        }) = cx.history.note(record)
         else {
             return None;
         };
-        let consumer = watch.ctx.name(record.node);
+        let consumer = cx.ctx.name(record.node);
         let explain = match self.locations.produced.get(message) {
             Some(produced) if produced.body == *body => return None,
             Some(produced) => {
@@ -239,11 +239,11 @@ struct AckOwnDelivery {
 impl Check<Queue> for AckOwnDelivery {
     fn observe(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        for (_, message) in sent_messages(watch, record) {
+        for (_, message) in sent_messages(cx, record) {
             if let Message::Answer {
                 answer: BrokerReply::Delivered { item, delivery, .. },
                 ..
@@ -261,13 +261,13 @@ impl Check<Queue> for AckOwnDelivery {
                     .insert((record.node, item.id), delivery.receipt);
             }
         }
-        let Some(Note::Moved(moved)) = watch.history.note(record) else {
+        let Some(Note::Moved(moved)) = cx.history.note(record) else {
             return None;
         };
         if moved.to != DeliveryState::Acked || moved.reason != MoveReason::Acknowledged {
             return None;
         }
-        let ctx = watch.ctx;
+        let ctx = cx.ctx;
         let delivery = moved.delivery?;
         let broker = ctx.name(record.node);
         let receipt = receipt_text(ctx, delivery.receipt);
@@ -275,7 +275,7 @@ impl Check<Queue> for AckOwnDelivery {
         let Some(IssuedReceipt { count, .. }) = issued
             .filter(|issued| issued.message == moved.id && issued.consumer == delivery.consumer)
         else {
-            let name = message_name(watch, moved.id);
+            let name = message_name(cx, moved.id);
             let explain = format!(
                 "{broker} accepted an acknowledgement of {name} with receipt {receipt}, which was \
                  not issued for that message and consumer."
@@ -295,7 +295,7 @@ impl Check<Queue> for AckOwnDelivery {
             .issued_receipts
             .get(last)
             .filter(|later| later.count > *count)?;
-        let name = message_name(watch, moved.id);
+        let name = message_name(cx, moved.id);
         let explain = format!(
             "{broker} accepted an acknowledgement of {name} with the stale receipt {receipt} from \
              delivery {count}, although it had already made delivery {later_count} with receipt \
@@ -318,22 +318,22 @@ struct ReplicasDistinct {
 impl Check<Queue> for ReplicasDistinct {
     fn observe(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        self.locations.observe(watch, id, record);
-        let setup = &watch.ctx.setup;
+        self.locations.observe(cx, id, record);
+        let setup = &cx.ctx.setup;
         if record.kind != RecordKind::Reply || !setup.acks_all || setup.shared_storage {
             return None;
         }
-        let Some(Note::Replied(replied)) = watch.history.note(record) else {
+        let Some(Note::Replied(replied)) = cx.history.note(record) else {
             return None;
         };
         let ReplyNote::Produced { id: message, .. } = &**replied else {
             return None;
         };
-        let ctx = watch.ctx;
+        let ctx = cx.ctx;
         let disks = self
             .locations
             .ever_stored_on
@@ -350,7 +350,7 @@ impl Check<Queue> for ReplicasDistinct {
         };
         let explain = format!(
             "{} was confirmed to its producer, but it is {location_text}. The {} is {}.",
-            message_name(watch, *message),
+            message_name(cx, *message),
             if setup.min_replicas < setup.replicas {
                 "minimum number of replicas"
             } else {

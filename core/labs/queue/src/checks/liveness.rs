@@ -21,26 +21,26 @@ pub(super) struct NothingPending {
 impl Check<Queue> for NothingPending {
     fn observe(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        self.locations.observe(watch, id, record);
+        self.locations.observe(cx, id, record);
         None
     }
 
     fn settled(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         processes: &[ProcessView<'_, Queue>],
     ) -> Option<RuleViolation> {
         let clients = processes
             .iter()
             .enumerate()
-            .find_map(|(me, process)| describe_waiting_client(watch, me as NodeId, process));
+            .find_map(|(me, process)| describe_waiting_client(cx, me as NodeId, process));
         let explain = clients
-            .or_else(|| find_busy_broker(watch, processes))
-            .or_else(|| self.find_misplaced_message(watch, processes))?;
+            .or_else(|| find_busy_broker(cx, processes))
+            .or_else(|| self.find_misplaced_message(cx, processes))?;
         Some(RuleViolation {
             explain,
             events: Vec::new(),
@@ -50,11 +50,11 @@ impl Check<Queue> for NothingPending {
 
 /// A client that still waits for an answer.
 fn describe_waiting_client(
-    watch: &CheckContext<'_, Queue>,
+    cx: &CheckContext<'_, Queue>,
     me: NodeId,
     process: &ProcessView<'_, Queue>,
 ) -> Option<String> {
-    let ctx = watch.ctx;
+    let ctx = cx.ctx;
     let name = ctx.name(me);
     match process.state.map(|state| &state.0) {
         Some(Process::Producer(producer)) => {
@@ -62,7 +62,7 @@ fn describe_waiting_client(
             Some(format!(
                 "{name} is still waiting for {} to be confirmed.",
                 message_name(
-                    watch,
+                    cx,
                     Id {
                         producer: me,
                         n: active_job.request_number
@@ -80,10 +80,10 @@ fn describe_waiting_client(
 /// Reports a broker that is still joining, leaving, catching up or writing, or that has a message
 /// in flight.
 fn find_busy_broker(
-    watch: &CheckContext<'_, Queue>,
+    cx: &CheckContext<'_, Queue>,
     processes: &[ProcessView<'_, Queue>],
 ) -> Option<String> {
-    let ctx = watch.ctx;
+    let ctx = cx.ctx;
     for (me, broker) in processes
         .iter()
         .enumerate()
@@ -114,7 +114,7 @@ fn find_busy_broker(
                 return Some(format!(
                     "{} in {} is still in flight at {name}: it was delivered but not \
                      acknowledged, and it never becomes visible again.",
-                    message_name(watch, *id),
+                    message_name(cx, *id),
                     queue_state.name
                 ));
             }
@@ -127,15 +127,15 @@ impl NothingPending {
     /// A message that is not where it should be.
     fn find_misplaced_message(
         &self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         processes: &[ProcessView<'_, Queue>],
     ) -> Option<String> {
-        let ctx = watch.ctx;
+        let ctx = cx.ctx;
         if ctx.setup.shared_storage {
             return self
                 .locations
                 .stored_ids()
-                .find_map(|id| self.describe_undeliverable(watch, processes, id));
+                .find_map(|id| self.describe_undeliverable(cx, processes, id));
         }
         let tables: Vec<_> = processes
             .iter()
@@ -152,7 +152,7 @@ impl NothingPending {
             let ring_order = rings.current.brokers_from(rings.current.position(&queue));
             let replicas = &ring_order[..ctx.setup.replicas.min(ring_order.len())];
             let stage = self.latest_stage(ctx, id)?;
-            let name = || message_name(watch, id);
+            let name = || message_name(cx, id);
             let phase_name = stage.phase.name();
             for node in ctx.setup.brokers.all() {
                 let local_stage = self.locations.stage(id, node);
@@ -183,7 +183,7 @@ impl NothingPending {
                     _ => {}
                 }
             }
-            if let Some(explain) = self.describe_undeliverable(watch, processes, id) {
+            if let Some(explain) = self.describe_undeliverable(cx, processes, id) {
                 return Some(explain);
             }
         }
@@ -201,11 +201,11 @@ impl NothingPending {
     /// A live message that no broker has ready.
     fn describe_undeliverable(
         &self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         processes: &[ProcessView<'_, Queue>],
         id: Id,
     ) -> Option<String> {
-        let ctx = watch.ctx;
+        let ctx = cx.ctx;
         let phase = self.latest_stage(ctx, id)?.phase;
         if !is_retained(phase) || phase == MessagePhase::Dead {
             return None;
@@ -223,7 +223,7 @@ impl NothingPending {
         must_be_loaded.then(|| {
             format!(
                 "{} is on disk and unacknowledged, but no broker is ready to deliver it.",
-                message_name(watch, id)
+                message_name(cx, id)
             )
         })
     }

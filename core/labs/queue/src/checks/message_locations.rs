@@ -39,17 +39,12 @@ pub(super) struct MessageLocations {
 }
 
 impl MessageLocations {
-    pub(super) fn observe(
-        &mut self,
-        watch: &CheckContext<'_, Queue>,
-        id: RecordId,
-        record: &Record,
-    ) {
+    pub(super) fn observe(&mut self, cx: &CheckContext<'_, Queue>, id: RecordId, record: &Record) {
         self.removed_from_disk = false;
         match record.kind {
-            RecordKind::Send => self.apply_send(watch, id, record),
+            RecordKind::Send => self.apply_send(cx, id, record),
             RecordKind::Drop => drop(self.deliveries_in_transit.remove(&record.message)),
-            RecordKind::Receive => self.apply_receive(watch, record),
+            RecordKind::Receive => self.apply_receive(cx, record),
             RecordKind::Crash => {
                 self.down.insert(record.node);
                 self.being_processed
@@ -58,7 +53,7 @@ impl MessageLocations {
             RecordKind::Restart => drop(self.down.remove(&record.node)),
             _ => {}
         }
-        match watch.history.note(record) {
+        match cx.history.note(record) {
             Some(Note::Saved(saved)) => {
                 for item in saved.items.iter() {
                     let disk = self
@@ -98,8 +93,8 @@ impl MessageLocations {
         }
     }
 
-    fn apply_send(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) {
-        for (number, message) in sent_messages(watch, record) {
+    fn apply_send(&mut self, cx: &CheckContext<'_, Queue>, id: RecordId, record: &Record) {
+        for (number, message) in sent_messages(cx, record) {
             match message {
                 Message::Ask {
                     n,
@@ -128,10 +123,10 @@ impl MessageLocations {
         }
     }
 
-    fn apply_receive(&mut self, watch: &CheckContext<'_, Queue>, record: &Record) {
+    fn apply_receive(&mut self, cx: &CheckContext<'_, Queue>, record: &Record) {
         if let Some(id) = self.deliveries_in_transit.remove(&record.message)
             && matches!(
-                watch.history.note(record),
+                cx.history.note(record),
                 Some(Note::Came { late: false, .. })
             )
         {

@@ -29,7 +29,7 @@ struct InvisibilityPromise {
 impl Check<Queue> for StaysInvisible {
     fn observe(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
@@ -38,9 +38,9 @@ impl Check<Queue> for StaysInvisible {
             RecordKind::Crash => self.promises.retain(|(owner, _), _| *owner != record.node),
             _ => {}
         }
-        match watch.history.note(record)? {
-            Note::Asked(note) => self.check_request(watch, id, record.node, note),
-            Note::Moved(transition) => self.check_transition(watch, id, record, transition),
+        match cx.history.note(record)? {
+            Note::Asked(note) => self.check_request(cx, id, record.node, note),
+            Note::Moved(transition) => self.check_transition(cx, id, record, transition),
             Note::Serves { queue, .. } => {
                 self.promises
                     .retain(|(owner, _), promise| *owner != record.node || promise.queue != *queue);
@@ -54,7 +54,7 @@ impl Check<Queue> for StaysInvisible {
 impl StaysInvisible {
     fn check_request(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         owner: NodeId,
         note: &RequestNote,
@@ -71,10 +71,10 @@ impl StaysInvisible {
         (promise.receipt != receipt).then(|| {
             let explain = format!(
                 "{} accepted the stale receipt {} for {}, which is in flight with receipt {}.",
-                watch.ctx.name(owner),
-                receipt_text(watch.ctx, receipt),
-                message_name(watch, message),
-                receipt_text(watch.ctx, promise.receipt)
+                cx.ctx.name(owner),
+                receipt_text(cx.ctx, receipt),
+                message_name(cx, message),
+                receipt_text(cx.ctx, promise.receipt)
             );
             RuleViolation {
                 explain,
@@ -85,7 +85,7 @@ impl StaysInvisible {
 
     fn check_transition(
         &mut self,
-        watch: &CheckContext<'_, Queue>,
+        cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
         transition: &TransitionNote,
@@ -93,7 +93,7 @@ impl StaysInvisible {
         let key = (record.node, transition.id);
         let ended = match transition.reason {
             MoveReason::Delivered => {
-                let until_us = self.received_us.get(&record.node)? + watch.ctx.setup.visibility_us;
+                let until_us = self.received_us.get(&record.node)? + cx.ctx.setup.visibility_us;
                 let queue = Rc::clone(&transition.queue);
                 let receipt = transition.delivery?.receipt;
                 self.promises.insert(
@@ -116,8 +116,8 @@ impl StaysInvisible {
         (record.at_us < ended.until_us).then(|| {
             let explain = format!(
                 "{} made {} visible at {} ms, but had promised to hide it until {} ms.",
-                watch.ctx.name(record.node),
-                message_name(watch, transition.id),
+                cx.ctx.name(record.node),
+                message_name(cx, transition.id),
                 millis_text(record.at_us),
                 millis_text(ended.until_us)
             );
