@@ -5,6 +5,13 @@ use lightcone_base::json::Payload;
 use lightcone_protocol::{Answers, ScriptProfile};
 use std::sync::Arc;
 
+/// Other ways to write a request in a script, as (pattern, request). The first match wins.
+///
+/// In a pattern, `a|b` is either word and `a?` is optional. `$a` captures a word, `#a` a number,
+/// `@a` a process, and `$a=$b` both sides of an assignment. In a request, `~` is the client's usual
+/// node. For example, `write x=1 at node2` becomes `put node2 x 1`.
+///
+/// [`ScriptProfile::phrases`] defines the notation.
 const PHRASES: &[(&str, &str)] = &[
     (
         "put|write|set|store|update|w $key=$value at|on|to|via|in? @node",

@@ -6,6 +6,13 @@ use lightcone_base::json::JsonValue;
 use lightcone_protocol::ScriptProfile;
 use lightcone_spec::{Delay, LinkChange, LinkSettings};
 
+/// Other ways to write a request in a script, as (pattern, request). The first match wins.
+///
+/// In a pattern, `a|b` is either word and `a?` is optional. `$a` captures a word, `#a` a number,
+/// `@a` a process, and `$a=$b` both sides of an assignment. For example, `transfer 5 to P2` becomes
+/// `pay P2 5`.
+///
+/// [`ScriptProfile::phrases`] defines the notation.
 const PHRASES: &[(&str, &str)] = &[
     (
         "start|call|begin|hold|initiate? a|an|the? election",
