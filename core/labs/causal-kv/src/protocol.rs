@@ -42,7 +42,7 @@ pub(crate) enum Process {
     Client(Client),
 }
 
-/// Number of log entries between two marks.
+/// Number of log entries between two clock checkpoints.
 const CHECKPOINT_INTERVAL: usize = if cfg!(test) { 4 } else { 256 };
 
 /// Durable state: a node's log, or a client's request counter.
@@ -216,10 +216,8 @@ impl Protocol for CausalKv {
         let (client_request, vector) = match operation {
             "put" | "replicate" => {
                 let value = args.json("value");
-                (
-                    ClientRequest::Put { key: key(), value },
-                    parse_vector(ctx, &args.json("vector"))?,
-                )
+                let put = ClientRequest::Put { key: key(), value };
+                (put, parse_vector(ctx, &args.json("vector"))?)
             }
             "delete" => (ClientRequest::Delete { key: key() }, None),
             "get" => (ClientRequest::Get { key: key() }, None),
@@ -233,10 +231,10 @@ impl Protocol for CausalKv {
             "status" => (ClientRequest::Status, None),
             other => unreachable!("{other} is not one of the lab's operations"),
         };
+
         if operation == "replicate"
-            && vector
-                .as_ref()
-                .is_some_and(|vector| vector[usize::from(me)] == 0)
+            && let Some(vector) = &vector
+            && vector[usize::from(me)] == 0
         {
             let problem = format!(
                 "the clock counts the write itself, so {} needs at least 1",
@@ -272,7 +270,9 @@ impl Protocol for CausalKv {
                         .push(disk.replica.clock.as_slice().into());
                 }
             }
-            DiskChange::Refused { client, refusal } => drop(disk.refused.insert(client, refusal)),
+            DiskChange::Refused { client, refusal } => {
+                disk.refused.insert(client, refusal);
+            }
             DiskChange::RequestSent(n) => disk.last_request_number = n,
         }
     }

@@ -56,9 +56,19 @@ impl Message {
     }
 }
 
+/// The origin, the sequence number there, and the number of a point-to-point message.
 type MessageKey = (NodeId, u32, Option<u32>);
-/// Each message with its rank in the order of arrival, and whether it had to wait.
-type Buffer = BTreeMap<MessageKey, (u64, Arc<Message>, bool)>;
+type Buffer = BTreeMap<MessageKey, BufferedMessage>;
+
+/// A message that has been received but not yet delivered.
+#[derive(Clone, Debug)]
+pub(crate) struct BufferedMessage {
+    /// Its position in the order of arrival.
+    rank: u64,
+    message: Arc<Message>,
+    /// It could not be delivered on arrival.
+    was_held: bool,
+}
 
 /// A process's persistent state.
 #[derive(Clone, Debug)]
@@ -82,8 +92,8 @@ impl Disk {
     /// The undelivered messages in order of arrival.
     pub(crate) fn buffered(&self) -> impl Iterator<Item = &Arc<Message>> {
         let mut entries = Vec::from_iter(self.buffer.values());
-        entries.sort_unstable_by_key(|(rank, ..)| rank);
-        entries.into_iter().map(|(_, message, _)| message)
+        entries.sort_unstable_by_key(|entry| entry.rank);
+        entries.into_iter().map(|entry| &entry.message)
     }
 }
 
@@ -123,22 +133,20 @@ struct Delivery {
 /// The components of V that are too low to deliver a message (§5.1, step 2). Empty if it is
 /// deliverable.
 pub(crate) fn missing_dependencies(vector: &[u32], message: &Message) -> Vec<MissingDependency> {
-    let needed = |(k, &count): (usize, &u32)| {
-        let own_increment =
-            u32::from(message.direct_number.is_none() && k == usize::from(message.origin));
-        MissingDependency {
-            component: k as NodeId,
-            actual: vector[k],
-            required: count - own_increment,
+    let mut missing = Vec::new();
+    for (k, &count) in message.timestamp.iter().enumerate() {
+        // A multicast counts itself, but does not depend on itself.
+        let counts_itself = message.direct_number.is_none() && k == usize::from(message.origin);
+        let required = count - u32::from(counts_itself);
+        if vector[k] < required {
+            missing.push(MissingDependency {
+                component: k as NodeId,
+                actual: vector[k],
+                required,
+            });
         }
-    };
-    message
-        .timestamp
-        .iter()
-        .enumerate()
-        .map(needed)
-        .filter(|m| m.actual < m.required)
-        .collect()
+    }
+    missing
 }
 
 fn is_ready(setup: &Setup, vector: &[u32], message: &Message) -> bool {
@@ -147,14 +155,21 @@ fn is_ready(setup: &Setup, vector: &[u32], message: &Message) -> bool {
 
 /// The deliverable message that a circular scan from the rank `start` would find first.
 fn next_ready(setup: &Setup, vector: &[u32], buffer: &Buffer, start: u64) -> Option<MessageKey> {
+    // A message cannot be ready if it is more than one ahead of its origin's component of V, so the
+    // rest of the buffer need not be examined.
     let lead = if setup.no_buffer { u32::MAX } else { 1 };
     let candidates = (0..).zip(vector).flat_map(|(origin, count)| {
         buffer.range((origin, 0, None)..=(origin, count.saturating_add(lead), None))
     });
-    let (key, (rank, ..)) = candidates
-        .filter(|(_, (_, message, _))| is_ready(setup, vector, message))
-        .min_by_key(|(_, (rank, ..))| (*rank < start, rank))?;
-    (*rank >= start || !setup.single_pass).then_some(*key)
+
+    // Messages before `start` come last, because the scan reaches them only in its next pass.
+    let (key, entry) = candidates
+        .filter(|(_, entry)| is_ready(setup, vector, &entry.message))
+        .min_by_key(|(_, entry)| (entry.rank < start, entry.rank))?;
+    if setup.single_pass && entry.rank < start {
+        return None;
+    }
+    Some(*key)
 }
 
 /// Scans the buffer in order of arrival until no more messages are deliverable. Returns the
@@ -162,15 +177,23 @@ fn next_ready(setup: &Setup, vector: &[u32], buffer: &Buffer, start: u64) -> Opt
 fn ready_deliveries(setup: &Setup, vector: &mut Vector, mut waiting: Buffer) -> Vec<Delivery> {
     let mut deliveries = Vec::new();
     let mut start = 0;
-    while let Some(key) = next_ready(setup, vector, &waiting, start)
-        && let Some((rank, message, waited)) = waiting.remove(&key)
-    {
+    while let Some(key) = next_ready(setup, vector, &waiting, start) {
+        let Some(BufferedMessage {
+            rank,
+            message,
+            was_held,
+        }) = waiting.remove(&key)
+        else {
+            break;
+        };
         start = rank;
+
         let before = Arc::clone(vector);
         let mut merged = before.to_vec();
         clock::merge(&mut merged, &message.timestamp);
         *vector = merged.into();
-        let timing = if waited {
+
+        let timing = if was_held {
             DeliveryTiming::AfterWait
         } else {
             DeliveryTiming::Immediate
@@ -202,40 +225,34 @@ impl CausalMulticast {
             timestamp: Arc::clone(&after),
             direct_number: None,
         });
+
         if ctx.processes() == 1 {
             // In a group of one there is no send, so the delivery increments V.
-            return Self::deliver(
-                Delivery {
-                    message,
-                    timing: DeliveryTiming::Immediate,
-                    before,
-                    after,
-                },
-                out,
-            );
+            let delivery = Delivery {
+                message,
+                timing: DeliveryTiming::Immediate,
+                before,
+                after,
+            };
+            return Self::deliver(delivery, out);
         }
+
         let note = Note {
             before,
             after: Arc::clone(&after),
             event: EventKind::Sent,
         };
-        peers::send_to_others(
-            ctx,
-            me,
-            Arc::clone(&message),
-            note,
-            Some(Write::Sent(Arc::clone(&message))),
-            out,
-        );
-        Self::deliver(
-            Delivery {
-                message,
-                timing: DeliveryTiming::Immediate,
-                before: Arc::clone(&after),
-                after,
-            },
-            out,
-        );
+        let write = Write::Sent(Arc::clone(&message));
+        peers::send_to_others(ctx, me, Arc::clone(&message), note, Some(write), out);
+
+        // The send has already incremented V, so the local delivery leaves it unchanged.
+        let delivery = Delivery {
+            message,
+            timing: DeliveryTiming::Immediate,
+            before: Arc::clone(&after),
+            after,
+        };
+        Self::deliver(delivery, out);
     }
 
     /// Sends a point-to-point message. It carries V but does not increment it.
@@ -273,6 +290,8 @@ impl CausalMulticast {
             after: Arc::clone(&after),
             event: EventKind::Received(Arc::clone(message), arrival),
         };
+
+        // Discard a second copy of a message that has been delivered or is still in the buffer.
         let is_duplicate = match message.direct_number {
             Some(number) => disk.received_direct.contains(&(message.origin, number)),
             None => message.seq() <= disk.vector[usize::from(message.origin)],
@@ -283,14 +302,23 @@ impl CausalMulticast {
                 .then(|| Write::Ticked(Arc::clone(&after), None));
             return out.annotate_input(Some(note(ArrivalResult::Duplicate)), write);
         }
+
+        // Work out the deliveries first, because the receive's note says whether the message has to
+        // wait. The buffer is copied only if something is ready.
         let mut deliveries = Vec::new();
         if is_ready(setup, &vector, message)
             || next_ready(setup, &vector, &disk.buffer, 0).is_some()
         {
             let mut buffer = disk.buffer.clone();
-            buffer.insert(message.key(), (disk.held_count, Arc::clone(message), false));
+            let entry = BufferedMessage {
+                rank: disk.held_count,
+                message: Arc::clone(message),
+                was_held: false,
+            };
+            buffer.insert(message.key(), entry);
             deliveries = ready_deliveries(setup, &mut vector, buffer);
         }
+
         let must_wait = !deliveries
             .iter()
             .any(|delivery| delivery.message.key() == message.key());
@@ -305,6 +333,7 @@ impl CausalMulticast {
             Write::TakenIn(Arc::clone(message), must_wait)
         };
         out.annotate_input(Some(note(arrival)), Some(write));
+
         for delivery in deliveries {
             Self::deliver(delivery, out);
         }
@@ -389,10 +418,16 @@ impl Protocol for CausalMulticast {
             }
             Write::SentPrivate(number) => disk.direct_sent_count = number,
             Write::TakenIn(message, must_wait) => {
-                disk.received_direct
-                    .extend(message.direct_number.map(|number| (message.origin, number)));
-                disk.buffer
-                    .insert(message.key(), (disk.held_count, message, must_wait));
+                if let Some(number) = message.direct_number {
+                    disk.received_direct.insert((message.origin, number));
+                }
+                let key = message.key();
+                let entry = BufferedMessage {
+                    rank: disk.held_count,
+                    message,
+                    was_held: must_wait,
+                };
+                disk.buffer.insert(key, entry);
                 disk.held_count += u64::from(must_wait);
             }
             Write::Delivered(message, vector) => {
@@ -419,6 +454,9 @@ impl Protocol for CausalMulticast {
             before: Arc::clone(&disk.vector),
             after: Arc::clone(&disk.vector),
         };
+
+        // Broken on purpose: `deliver-before-disk` behaves as if the last delivery had not reached
+        // the disk, and repeats it.
         let last = disk
             .delivered
             .len()
@@ -429,12 +467,14 @@ impl Protocol for CausalMulticast {
         {
             Self::deliver(local_delivery(last, DeliveryTiming::Repeated), out);
         }
+
         if let Some(undelivered) = &disk.undelivered_own {
             Self::deliver(
                 local_delivery(undelivered, DeliveryTiming::AfterRestart),
                 out,
             );
         }
+
         let mut vector = Arc::clone(&disk.vector);
         for delivery in ready_deliveries(&ctx.setup, &mut vector, disk.buffer.clone()) {
             Self::deliver(delivery, out);

@@ -347,7 +347,9 @@ impl Protocol for Queue {
     }
 
     fn write(disk: &mut Disk, Write(changes): Write) {
-        changes.into_iter().for_each(|change| disk.apply(change));
+        for change in changes {
+            disk.apply(change);
+        }
     }
 
     fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> State {
@@ -396,7 +398,9 @@ impl Disk {
             DiskChange::Saved(items) => {
                 self.unfinished_writes
                     .retain(|torn| !items.iter().any(|item| item.id == torn.id));
-                items.iter().for_each(|item| self.save(item));
+                for item in items.iter() {
+                    self.save(item);
+                }
             }
             DiskChange::DeliveryMark(queue, id, delivery) => {
                 if let Some(item) = self.log.get_mut(&queue).and_then(|log| log.get_mut(&id))

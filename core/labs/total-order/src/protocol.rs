@@ -156,6 +156,13 @@ pub enum Request {
 /// Messages to deliver now, in order.
 type ReadyMessages = Vec<(QueueKey, Arc<Multicast>)>;
 
+/// The result of scanning the hold-back queue.
+struct QueueScan {
+    ready: ReadyMessages,
+    /// The first message that has to wait, if any.
+    blocked: Option<BlockedHead>,
+}
+
 /// The state that decides what can be delivered: the disk plus the current input, which is not
 /// written yet.
 #[derive(Debug)]
@@ -194,14 +201,17 @@ impl QueueView<'_> {
         if ctx.setup.no_acks || ctx.setup.deliver_on_receive {
             return Vec::new();
         }
+
+        // Links are FIFO and clocks only grow. Once a process has sent a timestamp at least as late
+        // as the message's, no earlier multicast can still arrive from it.
         let is_awaited = |&q: &NodeId| {
             q != me && q != message.origin && self.latest_timestamp(q) < message.timestamp
         };
         (0..ctx.processes() as NodeId).filter(is_awaited).collect()
     }
 
-    /// Returns the deliverable messages in order, and the first blocked message, if any.
-    fn deliverable(&self, ctx: &Ctx, me: NodeId) -> (ReadyMessages, Option<BlockedHead>) {
+    /// Scans the queue from its head until a message has to wait.
+    fn scan(&self, ctx: &Ctx, me: NodeId) -> QueueScan {
         let mut queue = self
             .durable
             .queue
@@ -212,8 +222,10 @@ impl QueueView<'_> {
             .new_entry
             .as_ref()
             .map(|(key, message)| (*key, message));
+
         let mut ready = Vec::new();
         loop {
+            // The new entry is not in the queue yet, so merge the two in the order of their keys.
             if let (Some((first, _)), Some((new, _))) = (queue.peek(), &new_entry)
                 && first == new
             {
@@ -230,17 +242,23 @@ impl QueueView<'_> {
                 new_entry.take()
             };
             let Some((key, message)) = next else {
-                return (ready, None);
-            };
-            let missing = self.awaited_processes(ctx, me, message);
-            if !missing.is_empty() {
-                return (
+                return QueueScan {
                     ready,
-                    Some(BlockedHead {
-                        message: Arc::clone(message),
-                        awaited: missing,
-                    }),
-                );
+                    blocked: None,
+                };
+            };
+
+            // A message that has to wait also blocks all messages behind it.
+            let awaited = self.awaited_processes(ctx, me, message);
+            if !awaited.is_empty() {
+                let head = BlockedHead {
+                    message: Arc::clone(message),
+                    awaited,
+                };
+                return QueueScan {
+                    ready,
+                    blocked: Some(head),
+                };
             }
             ready.push((key, Arc::clone(message)));
         }
@@ -260,19 +278,22 @@ impl TotalOrder {
         if setup.sequencer {
             return sequencer::queue_key(message.origin, message.seq);
         }
+
+        // Lamport's order is (timestamp, origin). The switches replace one or both parts with the
+        // order of arrival, which differs between processes.
         let timestamp = if setup.deliver_on_receive {
             0
         } else {
             message.timestamp
         };
-        let by_arrival = setup.no_tiebreak || setup.deliver_on_receive;
+        let tie_breaker = if setup.no_tiebreak || setup.deliver_on_receive {
+            durable.queued_count
+        } else {
+            u32::from(message.origin)
+        };
         QueueKey {
             timestamp,
-            tie_breaker: if by_arrival {
-                durable.queued_count
-            } else {
-                u32::from(message.origin)
-            },
+            tie_breaker,
         }
     }
 
@@ -295,12 +316,10 @@ impl TotalOrder {
             payload,
             change,
         });
+
         let key = Self::queue_key(&ctx.setup, durable, &message);
-        let write = Some(Write::Multicast(
-            key,
-            Arc::clone(&message),
-            ctx.setup.sequencer && me == SEQUENCER,
-        ));
+        let must_number = ctx.setup.sequencer && me == SEQUENCER;
+        let write = Some(Write::Multicast(key, Arc::clone(&message), must_number));
         let note = Note::Multicast {
             before,
             after,
@@ -310,15 +329,12 @@ impl TotalOrder {
             // A multicast without recipients still counts as an event.
             out.local(note, write);
         } else {
-            peers::send_to_others(
-                ctx,
-                me,
-                Message::Multicast(Arc::clone(&message)),
-                note,
-                write,
-                out,
-            );
+            let multicast = Message::Multicast(Arc::clone(&message));
+            peers::send_to_others(ctx, me, multicast, note, write, out);
         }
+
+        // The sender may be able to deliver at once, for example if it is alone or is the
+        // sequencer.
         let view = QueueView {
             durable,
             received_timestamp: None,
@@ -335,7 +351,7 @@ impl TotalOrder {
             }
             return sequencer::number_and_deliver(ctx, me, &view, counter, after, out);
         }
-        let (ready, _) = view.deliverable(ctx, me);
+        let ready = view.scan(ctx, me).ready;
         Self::deliver(ctx, &view, ready, after, out);
     }
 
@@ -351,6 +367,7 @@ impl TotalOrder {
             durable.unacknowledged.is_none(),
             "a step that acknowledges comes before the next input"
         );
+
         let before = durable.clock;
         let after = durable.clock.max(message.timestamp) + 1;
         let key = Self::queue_key(&ctx.setup, durable, message);
@@ -359,18 +376,19 @@ impl TotalOrder {
             received_timestamp: Some((message.origin, message.timestamp)),
             new_entry: Some((key, Arc::clone(message))),
         };
+
+        // The write records that an acknowledgement is due, so that `boot` can send it after a
+        // crash.
         let needs_ack = !ctx.setup.no_acks;
         let write = Write::Hold(after, key, Arc::clone(message), needs_ack);
-        let (ready, head) = view.deliverable(ctx, me);
-        let head = head.map(Arc::new);
-        out.annotate_input(
-            Some(Note::Receive {
-                before,
-                after,
-                head,
-            }),
-            Some(write),
-        );
+        let QueueScan { ready, blocked } = view.scan(ctx, me);
+        let note = Note::Receive {
+            before,
+            after,
+            head: blocked.map(Arc::new),
+        };
+        out.annotate_input(Some(note), Some(write));
+
         let clock = if needs_ack {
             Self::acknowledge(ctx, me, after, message, out)
         } else {
@@ -394,14 +412,8 @@ impl TotalOrder {
             seq: message.seq,
             timestamp: after,
         };
-        peers::send_to_others(
-            ctx,
-            me,
-            ack,
-            Note::Ack { before, after },
-            Some(Write::Acknowledge(after)),
-            out,
-        );
+        let note = Note::Ack { before, after };
+        peers::send_to_others(ctx, me, ack, note, Some(Write::Acknowledge(after)), out);
         after
     }
 
@@ -422,20 +434,23 @@ impl TotalOrder {
             received_timestamp: Some((from, timestamp)),
             new_entry: None,
         };
-        let (ready, head) = if ctx.setup.sequencer {
-            (Vec::new(), None)
+
+        // With a sequencer, timestamps do not affect the order, so they cannot release a message.
+        let QueueScan { ready, blocked } = if ctx.setup.sequencer {
+            QueueScan {
+                ready: Vec::new(),
+                blocked: None,
+            }
         } else {
-            view.deliverable(ctx, me)
+            view.scan(ctx, me)
         };
-        let head = head.map(Arc::new);
-        out.annotate_input(
-            Some(Note::Receive {
-                before,
-                after,
-                head,
-            }),
-            Some(Write::Hear(after, from, timestamp)),
-        );
+
+        let note = Note::Receive {
+            before,
+            after,
+            head: blocked.map(Arc::new),
+        };
+        out.annotate_input(Some(note), Some(Write::Hear(after, from, timestamp)));
         Self::deliver(ctx, &view, ready, after, out);
     }
 
@@ -450,18 +465,18 @@ impl TotalOrder {
         if ready.is_empty() {
             return;
         }
+
         let latest = view.latest_timestamps(ctx);
         let mut balance = view.durable.balance;
         for (i, (key, message)) in ready.into_iter().enumerate() {
             balance = account::apply_change(balance, message.change);
             let position = view.durable.delivered_count + i as u32 + 1;
-            let latest = Arc::clone(&latest);
             let note = Note::Deliver {
                 clock,
                 position,
                 balance,
                 message,
-                heard: latest,
+                heard: Arc::clone(&latest),
             };
             out.deliver(note, Some(Write::Deliver(key, balance)));
         }
@@ -570,11 +585,13 @@ impl Protocol for TotalOrder {
                     .queue
                     .remove(&key)
                     .expect("a delivered message was in the hold-back queue");
+
                 durable.delivered_count += 1;
                 durable.balance = balance;
                 if message.change.is_some() {
                     durable.balance_text = Some(InlineString::new(&account::format_cents(balance)));
                 }
+
                 durable.recent_deliveries.push_back(message.id());
                 if durable.recent_deliveries.len() > RECENT_MAX {
                     durable.recent_deliveries.pop_front();
@@ -583,6 +600,7 @@ impl Protocol for TotalOrder {
         }
     }
 
+    /// Completes what a crash interrupted: an acknowledgement or a numbering, and the deliveries.
     fn boot(ctx: &Ctx, me: NodeId, durable: &Durable, out: &mut Out<Self>) -> u32 {
         let view = QueueView::of(durable);
         if ctx.setup.sequencer {
@@ -594,12 +612,14 @@ impl Protocol for TotalOrder {
             sequencer::number_and_deliver(ctx, me, &view, &mut counter, durable.clock, out);
             return counter;
         }
+
         let clock = match &durable.unacknowledged {
             Some(message) => Self::acknowledge(ctx, me, durable.clock, message, out),
             None => durable.clock,
         };
-        let (ready, _) = view.deliverable(ctx, me);
+        let ready = view.scan(ctx, me).ready;
         Self::deliver(ctx, &view, ready, clock, out);
+        // Only a sequencer uses the counter.
         0
     }
 

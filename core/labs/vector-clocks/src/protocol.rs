@@ -74,7 +74,9 @@ impl VectorClocks {
         if !setup.no_merge {
             clock::merge(&mut next, message);
         }
-        next[usize::from(me)] += u32::from(!setup.no_tick_on_receive);
+        if !setup.no_tick_on_receive {
+            next[usize::from(me)] += 1;
+        }
         next.into()
     }
 }
@@ -82,6 +84,7 @@ impl VectorClocks {
 impl Protocol for VectorClocks {
     type Setup = Setup;
     type State = ();
+    /// The clock is on disk, so a restarted process continues to count where it stopped.
     type Durable = Vector;
     type Write = Vector;
     type Message = Message;
@@ -140,13 +143,11 @@ impl Protocol for VectorClocks {
         match input {
             Input::Message { message, .. } => {
                 let after = Self::merge_and_tick(&ctx.setup, me, &before, &message.vector);
-                out.annotate_input(
-                    Some(ClockChange {
-                        before,
-                        after: Arc::clone(&after),
-                    }),
-                    Some(after),
-                );
+                let change = ClockChange {
+                    before,
+                    after: Arc::clone(&after),
+                };
+                out.annotate_input(Some(change), Some(after));
             }
             Input::Request { request, .. } => {
                 let after = Self::tick(me, &before);

@@ -53,7 +53,8 @@ pub(crate) fn on_digest(from: NodeId, node: &Node, disk: &Disk, clock: &[u32], o
 
 /// If a repair included the peer's clock, sends back the writes that the peer lacks.
 pub(crate) fn on_repair(from: NodeId, disk: &Disk, clock: Option<&[u32]>, out: &mut Effects) {
-    let versions = clock.map_or_else(|| [].into(), |clock| missing_writes(disk, clock));
+    let Some(clock) = clock else { return };
+    let versions = missing_writes(disk, clock);
     if !versions.is_empty() {
         out.send(
             from,
@@ -68,6 +69,7 @@ pub(crate) fn on_repair(from: NodeId, disk: &Disk, clock: Option<&[u32]>, out: &
 /// The first logged writes that `clock` does not cover. The log is in causal order, so any prefix
 /// can be applied.
 fn missing_writes(disk: &Disk, clock: &[u32]) -> Arc<[Arc<Version>]> {
+    // Skip the part of the log up to the last checkpoint that `clock` covers.
     let covered = |checkpoint: &Arc<[u32]>| {
         checkpoint
             .iter()
@@ -75,6 +77,7 @@ fn missing_writes(disk: &Disk, clock: &[u32]) -> Arc<[Arc<Version>]> {
             .all(|(written, known)| written <= known)
     };
     let start = disk.clock_checkpoints.partition_point(covered) * CHECKPOINT_INTERVAL;
+
     let is_missing = |v: &&Arc<Version>| v.seq > clock[usize::from(v.origin)];
     disk.log[start..]
         .iter()

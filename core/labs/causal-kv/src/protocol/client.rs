@@ -83,21 +83,20 @@ pub(crate) fn step(
 
 /// Sends the next queued request if the client is idle.
 fn send_next_request(ctx: &Ctx, me: NodeId, client: &mut Client, out: &mut Effects) {
-    let Some((
-        request,
-        Request {
-            node,
-            operation,
-            vector,
-        },
-    )) = client.jobs.next(client.pending.as_ref())
-    else {
+    let Some((request_record, request)) = client.jobs.next(client.pending.as_ref()) else {
         return;
     };
+    let Request {
+        node,
+        operation,
+        vector,
+    } = request;
     let n = client.jobs.next_serial();
+
     // "any" rotates through the nodes.
     let is_any_node = node.is_none();
     let node = node.unwrap_or_else(|| ctx.setup.nodes.for_attempt(me, n - 1));
+
     let mut deps = vec![0; ctx.setup.nodes.count()];
     // `status` has no dependencies, so a lagging node can answer it.
     if !ctx.setup.no_client_context && !matches!(operation, ClientRequest::Status) {
@@ -106,20 +105,17 @@ fn send_next_request(ctx: &Ctx, me: NodeId, client: &mut Client, out: &mut Effec
     if let Some(vector) = &vector {
         clock::merge(&mut deps, vector);
     }
-    send_request(
-        ctx,
-        client,
-        PendingRequest {
-            request_record: request,
-            is_any_node,
-            node,
-            n,
-            operation,
-            deps: deps.into(),
-            partial_results: Vec::new(),
-        },
-        out,
-    );
+
+    let pending = PendingRequest {
+        request_record,
+        is_any_node,
+        node,
+        n,
+        operation,
+        deps: deps.into(),
+        partial_results: Vec::new(),
+    };
+    send_request(ctx, client, pending, out);
 }
 
 fn send_request(ctx: &Ctx, client: &mut Client, pending: PendingRequest, out: &mut Effects) {
@@ -164,22 +160,25 @@ fn on_answer(
     {
         return;
     }
+
     // From now on, the client depends on every version in the answer.
     match outcome {
         Outcome::Written(version) => clock::merge(&mut client.context, &version.vector()),
         Outcome::Found(Some(versions)) => {
-            versions
-                .iter()
-                .for_each(|version| clock::merge(&mut client.context, &version.vector()));
+            for version in versions.iter() {
+                clock::merge(&mut client.context, &version.vector());
+            }
         }
         Outcome::FoundAll(all) => {
-            let versions = all
-                .iter()
-                .flat_map(|(_, versions)| versions.iter().flat_map(|versions| versions.iter()));
-            versions.for_each(|version| clock::merge(&mut client.context, &version.vector()));
+            let found = all.iter().filter_map(|(_, versions)| versions.as_deref());
+            for version in found.flatten() {
+                clock::merge(&mut client.context, &version.vector());
+            }
         }
         Outcome::Found(None) | Outcome::Missing(_) | Outcome::Status { .. } => {}
     }
+
+    // With `one-by-one`, a `get_all` is sent as one `get` for each key.
     if let Some(PendingRequest {
         operation: ClientRequest::GetAll { keys },
         ..
@@ -214,6 +213,7 @@ fn request_next_key(
         }
         return send_request(ctx, client, pending, out);
     }
+
     let all = Outcome::FoundAll(std::mem::take(&mut pending.partial_results).into());
     client.pending = Some(pending);
     finish_request(ctx, me, client, Some(all), out);

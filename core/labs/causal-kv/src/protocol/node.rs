@@ -4,7 +4,7 @@
 use super::replica::KeyVersions;
 use super::{
     ArrivalResult, CausalKv, ClientRequest, Ctx, Disk, DiskChange, DiskWrite, Effects, Message,
-    Note, Outcome, Refusal, Replica, Reply, Request, Timer, Version, anti_entropy,
+    Note, Outcome, Refusal, Replica, Reply, Request, Timer, Version, VersionId, anti_entropy,
 };
 use lightcone_protocol::Input;
 use lightcone_trace::{NodeId, RecordId};
@@ -60,24 +60,22 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Nod
     let own = disk.log.iter().filter(|v| v.origin == me);
     let last_writes = own.map(|v| (v.client, Arc::clone(v))).collect();
     anti_entropy::arm_timer(ctx, out);
-    let buffer = Vec::new();
-    let waiting = Vec::new();
-    let latest = BTreeMap::new();
+
     let mut node = Node {
         replica,
-        buffer,
-        waiting,
+        buffer: Vec::new(),
+        waiting: Vec::new(),
         last_writes,
-        latest_request_numbers: latest,
+        latest_request_numbers: BTreeMap::new(),
         next_peer: 0,
         is_recheck_armed: false,
     };
-    disk.log
-        .iter()
-        .for_each(|version| node.note_request(version.client, version.request_number));
-    disk.refused
-        .iter()
-        .for_each(|(client, refusal)| node.note_request(*client, refusal.n));
+    for version in &disk.log {
+        node.note_request(version.client, version.request_number);
+    }
+    for (client, refusal) in &disk.refused {
+        node.note_request(*client, refusal.n);
+    }
     node
 }
 
@@ -86,6 +84,10 @@ impl Node {
     fn note_request(&mut self, client: NodeId, n: u32) {
         let latest = self.latest_request_numbers.entry(client).or_default();
         *latest = n.max(*latest);
+    }
+
+    fn has_buffered(&self, id: VersionId) -> bool {
+        self.buffer.iter().any(|held| held.version.id() == id)
     }
 }
 
@@ -155,10 +157,12 @@ fn inject_write(
     let mut deps = node.replica.clock.clone();
     if let Some(vector) = &request.vector {
         deps = vector.to_vec();
+        // The user's clock counts the write itself, but its dependencies do not.
         deps[usize::from(me)] -= 1;
     }
     let seq = deps[usize::from(me)] + 1;
-    // A number identifies a write, so one that is taken means that write again.
+
+    // The origin and number identify a write. If the number is taken, resend the existing write.
     let mut known = node
         .buffer
         .iter()
@@ -183,11 +187,13 @@ fn inject_write(
             version
         }
     };
+
     let receiver = request
         .node
         .unwrap_or((me + 1) % ctx.setup.nodes.count() as NodeId);
     out.send(receiver, Message::Replicate(Arc::clone(&version)));
     process_ready(ctx, me, node, out);
+
     let said = Reply {
         node: receiver,
         n: 0,
@@ -202,11 +208,7 @@ fn inject_write(
 fn reserve_next_number(me: NodeId, node: &mut Node) {
     let own = usize::from(me);
     let next = node.replica.clock[own] + 1;
-    if node
-        .buffer
-        .iter()
-        .all(|held| held.version.id() != (me, next))
-    {
+    if !node.has_buffered((me, next)) {
         return;
     }
     for waiter in &mut node.waiting {
@@ -227,12 +229,7 @@ fn receive_writes(
     let mut new = Vec::new();
     let mut duplicates = 0u32;
     for version in versions {
-        if node.replica.has_applied(version)
-            || node
-                .buffer
-                .iter()
-                .any(|held| held.version.id() == version.id())
-        {
+        if node.replica.has_applied(version) || node.has_buffered(version.id()) {
             duplicates += 1;
         } else {
             node.buffer.push(BufferedWrite {
@@ -242,30 +239,27 @@ fn receive_writes(
             new.push(Arc::clone(version));
         }
     }
+
     process_ready(ctx, me, node, out);
+
+    // Report what happened to each new write. Those that have left the buffer were applied.
     let mut result = ArrivalResult {
         duplicates,
         ..ArrivalResult::default()
     };
     for version in new {
-        match node
-            .buffer
-            .iter()
-            .any(|held| held.version.id() == version.id())
-        {
-            true => result
-                .held
-                .push((version.id(), missing_dependencies(&node.replica, &version))),
-            false => result.applied += 1,
+        if node.has_buffered(version.id()) {
+            let missing = missing_dependencies(&node.replica, &version);
+            result.held.push((version.id(), missing));
+        } else {
+            result.applied += 1;
         }
     }
-    out.annotate_input(
-        Some(Note::Arrived {
-            fate: result,
-            clock: node.replica.clock.as_slice().into(),
-        }),
-        None,
-    );
+    let note = Note::Arrived {
+        fate: result,
+        clock: node.replica.clock.as_slice().into(),
+    };
+    out.annotate_input(Some(note), None);
 }
 
 /// The missing dependencies of a peer's write, including its origin's previous write.
@@ -287,10 +281,12 @@ fn process_ready(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
             latest_request_numbers: latest,
             ..
         } = &mut *node;
+
         // Drop buffered writes that a repair has already delivered.
         buffer.retain(|held| !replica.has_applied(&held.version));
         // Drop requests whose client has since sent a later one to another node.
         waiting.retain(|w| latest.get(&w.client).is_none_or(|latest| *latest <= w.n));
+
         // §3.3: apply m when all that m depends on is applied.
         let ready = |held: &BufferedWrite| ctx.setup.no_buffer || replica.is_ready(&held.version);
         if let Some(i) = buffer.iter().position(ready) {
@@ -303,10 +299,13 @@ fn process_ready(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
             break;
         }
     }
-    node.buffer.iter_mut().for_each(|held| held.was_held = true);
-    node.waiting
-        .iter_mut()
-        .for_each(|waiter| waiter.was_held = true);
+
+    for held in &mut node.buffer {
+        held.was_held = true;
+    }
+    for waiter in &mut node.waiting {
+        waiter.was_held = true;
+    }
     update_timers(ctx, node, out);
 }
 
@@ -331,31 +330,7 @@ fn apply(node: &mut Node, version: &Arc<Version>, was_held: bool, out: &mut Effe
 fn serve(ctx: &Ctx, me: NodeId, node: &mut Node, waiter: WaitingRequest, out: &mut Effects) {
     let outcome = match &waiter.operation {
         ClientRequest::Put { .. } | ClientRequest::Delete { .. } => {
-            let (key, value) = waiter
-                .operation
-                .as_write()
-                .expect("only a put or a delete creates a version");
-            let deps: Arc<[u32]> = node.replica.clock.as_slice().into();
-            let seq = deps[usize::from(me)] + 1;
-            let client = waiter.client;
-            let n = waiter.n;
-            let key = Arc::clone(key);
-            let value = value.cloned();
-            let version = Arc::new(Version {
-                origin: me,
-                seq,
-                key,
-                value,
-                deps,
-                client,
-                request_number: n,
-            });
-            apply(node, &version, waiter.was_held, out);
-            node.last_writes.insert(client, Arc::clone(&version));
-            for peer in ctx.setup.nodes.all_except(me) {
-                out.send(peer, Message::Replicate(Arc::clone(&version)));
-            }
-            Outcome::Written(version)
+            Outcome::Written(accept_write(ctx, me, node, &waiter, out))
         }
         ClientRequest::Get { key } => {
             Outcome::Found(node.replica.store.get(key).map(KeyVersions::versions))
@@ -388,6 +363,7 @@ fn serve(ctx: &Ctx, me: NodeId, node: &mut Node, waiter: WaitingRequest, out: &m
             held: (node.buffer.len() + node.waiting.len()) as u32,
         },
     };
+
     // Updating the timers here keeps the replication and the answer in separate events.
     update_timers(ctx, node, out);
     out.send(
@@ -399,6 +375,39 @@ fn serve(ctx: &Ctx, me: NodeId, node: &mut Node, waiter: WaitingRequest, out: &m
     );
 }
 
+/// Creates a version for a client's put or delete, applies it and sends it to all peers.
+fn accept_write(
+    ctx: &Ctx,
+    me: NodeId,
+    node: &mut Node,
+    request: &WaitingRequest,
+    out: &mut Effects,
+) -> Arc<Version> {
+    let (key, value) = request
+        .operation
+        .as_write()
+        .expect("only a put or a delete creates a version");
+    // The write depends on everything that this node has applied.
+    let deps: Arc<[u32]> = node.replica.clock.as_slice().into();
+    let version = Arc::new(Version {
+        origin: me,
+        seq: deps[usize::from(me)] + 1,
+        key: Arc::clone(key),
+        value: value.cloned(),
+        deps,
+        client: request.client,
+        request_number: request.n,
+    });
+
+    apply(node, &version, request.was_held, out);
+    node.last_writes
+        .insert(request.client, Arc::clone(&version));
+    for peer in ctx.setup.nodes.all_except(me) {
+        out.send(peer, Message::Replicate(Arc::clone(&version)));
+    }
+    version
+}
+
 /// Arms or disarms the timers for buffered writes and waiting requests.
 fn update_timers(ctx: &Ctx, node: &mut Node, out: &mut Effects) {
     match node.waiting.iter().map(|w| w.deadline_us).min() {
@@ -408,6 +417,7 @@ fn update_timers(ctx: &Ctx, node: &mut Node, out: &mut Effects) {
         }
         None => out.disarm(Timer::Wait),
     }
+
     let has_pending = !node.buffer.is_empty() || !node.waiting.is_empty();
     if has_pending && !node.is_recheck_armed {
         out.arm(
@@ -435,6 +445,7 @@ fn on_request(
     let WaitingRequest { client, n, .. } = request;
     // A client has one request at a time, so a new one replaces any earlier one.
     node.waiting.retain(|w| w.client != client || w.n >= n);
+
     let request_note = |is_duplicate: bool, missing: Vec<u32>, clock: &[u32]| {
         Some(Note::Asked {
             copy: is_duplicate,
@@ -443,24 +454,14 @@ fn on_request(
         })
     };
     let none_missing = vec![0; ctx.setup.nodes.count()];
+
     if request.operation.as_write().is_some() {
-        let written = node
-            .last_writes
-            .get(&client)
-            .filter(|v| v.request_number == n)
-            .map(|v| Outcome::Written(Arc::clone(v)));
-        let refused = || {
-            disk.refused
-                .get(&client)
-                .filter(|r| r.n == n)
-                .map(|r| Outcome::Missing(Arc::clone(&r.missing)))
-        };
-        let outcome = written.or_else(refused);
-        let given_up = node
+        let outcome = earlier_outcome(node, disk, client, n);
+        let is_superseded = node
             .latest_request_numbers
             .get(&client)
             .is_some_and(|latest| *latest > n);
-        if outcome.is_some() || given_up {
+        if outcome.is_some() || is_superseded {
             out.annotate_input(request_note(true, none_missing, &node.replica.clock), None);
             update_timers(ctx, node, out);
             if let Some(outcome) = outcome {
@@ -469,11 +470,14 @@ fn on_request(
             return;
         }
     }
+
+    // This request, or a later one from the same client, is already waiting.
     if node.waiting.iter().any(|w| w.client == client) {
         out.annotate_input(request_note(true, none_missing, &node.replica.clock), None);
         update_timers(ctx, node, out);
         return;
     }
+
     node.note_request(client, n);
     let missing = node.replica.missing(&request.deps);
     out.annotate_input(request_note(false, missing, &node.replica.clock), None);
@@ -481,17 +485,29 @@ fn on_request(
     process_ready(ctx, me, node, out);
 }
 
+/// The answer that this node has already given to a client's `n`th request, if that was a write.
+fn earlier_outcome(node: &Node, disk: &Disk, client: NodeId, n: u32) -> Option<Outcome> {
+    if let Some(version) = node.last_writes.get(&client)
+        && version.request_number == n
+    {
+        return Some(Outcome::Written(Arc::clone(version)));
+    }
+    let refusal = disk.refused.get(&client).filter(|refusal| refusal.n == n)?;
+    Some(Outcome::Missing(Arc::clone(&refusal.missing)))
+}
+
 /// Refuses the requests that have timed out, reporting their missing dependencies.
 fn expire_requests(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
     // The user may fire the timer early. The request with the earliest deadline then expires.
-    let first_us = node
+    let cutoff_us = node
         .waiting
         .iter()
         .map(|w| w.deadline_us)
         .min()
         .unwrap_or(0)
         .max(out.now_us());
-    let expired = Vec::from_iter(node.waiting.extract_if(.., |w| w.deadline_us <= first_us));
+    let expired = Vec::from_iter(node.waiting.extract_if(.., |w| w.deadline_us <= cutoff_us));
+
     for waiter in expired {
         update_timers(ctx, node, out);
         let missing: Arc<[u32]> = node.replica.missing(&waiter.deps).into();

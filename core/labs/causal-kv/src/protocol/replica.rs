@@ -1,7 +1,6 @@
 //! A node's data: the versions of each key, and conflict resolution between concurrent ones.
 
 use borsh::BorshSerialize;
-use lightcone_base::clock;
 use lightcone_base::json::Payload;
 use lightcone_lab_common::labels::shorten;
 use lightcone_trace::NodeId;
@@ -140,10 +139,9 @@ impl Replica {
 
     /// Stores a version and advances the clock.
     pub(crate) fn apply(&mut self, version: &Arc<Version>) {
-        clock::merge(
-            &mut self.clock[usize::from(version.origin)..][..1],
-            &[version.seq],
-        );
+        let applied = &mut self.clock[usize::from(version.origin)];
+        *applied = (*applied).max(version.seq);
+
         let Some(slot) = self.store.get_mut(&version.key) else {
             let slot = KeyVersions {
                 winner: Arc::clone(version),
@@ -152,6 +150,7 @@ impl Replica {
             self.store.insert(Arc::clone(&version.key), slot);
             return;
         };
+
         slot.losers.retain(|old| !version.is_after(old));
         if self.origin_tiebreak {
             let wins = version.origin == self.me || version.origin >= slot.winner.origin;

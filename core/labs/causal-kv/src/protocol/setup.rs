@@ -41,6 +41,7 @@ impl Setup {
             no_anti_entropy: broken.contains(&"no-anti-entropy"),
             one_by_one: broken.contains(&"one-by-one"),
         };
+
         let nodes = setup.nodes.count();
         let peers = setup.nodes.count() as u64 - 1;
         let round_us = setup.anti_entropy_us * peers;
@@ -58,19 +59,20 @@ impl Setup {
 
 /// Parses a list of keys.
 pub(crate) fn parse_keys(payload: &Payload) -> Result<Arc<[Arc<str>]>, InvalidValue> {
-    let read = || -> Result<Vec<Arc<str>>, InputError> {
-        let doc = JsonValue::parse(payload.json())?;
-        let keys = doc
-            .list()?
-            .iter()
-            .map(|key| Ok(Arc::from(key.string()?)))
-            .collect::<Result<Vec<_>, _>>()?;
-        if keys.is_empty() || keys.len() > spec::KEYS_MAX {
-            return doc.error(format!("expected 1 to {} keys", spec::KEYS_MAX));
-        }
-        Ok(keys)
-    };
-    Ok(read().map_err(|e| ("keys", e.what))?.into())
+    Ok(read_keys(payload).map_err(|e| ("keys", e.what))?.into())
+}
+
+fn read_keys(payload: &Payload) -> Result<Vec<Arc<str>>, InputError> {
+    let doc = JsonValue::parse(payload.json())?;
+    let keys = doc
+        .list()?
+        .iter()
+        .map(|key| Ok(Arc::from(key.string()?)))
+        .collect::<Result<Vec<_>, _>>()?;
+    if keys.is_empty() || keys.len() > spec::KEYS_MAX {
+        return doc.error(format!("expected 1 to {} keys", spec::KEYS_MAX));
+    }
+    Ok(keys)
 }
 
 /// Parses a user-supplied clock: an object mapping node names to write counts, a list of all
@@ -84,6 +86,7 @@ pub(crate) fn parse_vector(
     if doc.is_null() {
         return Ok(None);
     }
+
     if let Ok(counts) = doc.list()
         && counts.len() == ctx.setup.nodes.count()
     {
@@ -93,6 +96,7 @@ pub(crate) fn parse_vector(
         };
         return counts.iter().map(read).collect::<Result<_, _>>().map(Some);
     }
+
     if !doc.is_object() {
         return Err(invalid(
             "expected an object that maps nodes to write counts, such as {\"node1\": 2}".into(),
@@ -108,6 +112,8 @@ pub(crate) fn parse_vector(
             *component = count as u32;
         }
     }
+
+    // The loop has taken every node's entry, so any key that is left is not a node.
     match object.keys().first() {
         None => Ok(Some(vector.into())),
         Some(key) => {

@@ -67,13 +67,16 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
         input_note: None,
         input_writes: vec![DiskChange::Incarnation(disk.incarnation + 1)],
     };
+
+    // Rebuild the queues from the settings and the disk.
     for name in ctx.setup.given_queues() {
         broker.queue_mut(cx, &name);
     }
     for (name, log) in &disk.log {
         let queue_state = broker.queue_mut(cx, name);
-        log.values()
-            .for_each(|item| queue_state.insert_or_merge(item));
+        for item in log.values() {
+            queue_state.insert_or_merge(item);
+        }
     }
     for (name, ids) in &disk.committed {
         broker.queue_mut(cx, name).committed.clone_from(ids);
@@ -86,6 +89,9 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
         torn_accepted,
         balance_percent: broker.rings.current.balance_percent(),
     })));
+
+    // Announce a restart at once. The new incarnation tells the peers to check again which copies
+    // this broker has.
     if broker.incarnation > 1 {
         membership::send_heartbeats(cx, &broker, out);
     }
@@ -148,20 +154,16 @@ fn on_message(
     out: &mut Effects,
 ) {
     broker.note_alive(cx, from, out);
+
     let is_from_store = cx.ctx.setup.store() == Some(from);
     match message {
         Message::Ask { n, ask: request } => {
-            broker.input_note = Some(owner::on_client_request(
-                cx,
-                broker,
-                RequestId {
-                    client: from,
-                    number: *n,
-                },
-                request,
-                0,
-                out,
-            ))
+            let request_id = RequestId {
+                client: from,
+                number: *n,
+            };
+            let note = owner::on_client_request(cx, broker, request_id, request, 0, out);
+            broker.input_note = Some(note);
         }
         Message::Route {
             client,
@@ -169,17 +171,12 @@ fn on_message(
             ask: request,
             hops,
         } => {
-            broker.input_note = Some(owner::on_client_request(
-                cx,
-                broker,
-                RequestId {
-                    client: *client,
-                    number: *n,
-                },
-                request,
-                *hops,
-                out,
-            ));
+            let request_id = RequestId {
+                client: *client,
+                number: *n,
+            };
+            let note = owner::on_client_request(cx, broker, request_id, request, *hops, out);
+            broker.input_note = Some(note);
         }
         Message::Heartbeat { .. } => membership::on_heartbeat(cx, broker, from, message, out),
         Message::Copy { queue, items } if is_from_store => {
@@ -218,6 +215,7 @@ impl Broker {
         self.record_status(cx, out);
         self.begin_write(cx, out);
         visibility::arm_timers(cx, self, out);
+
         let writes = std::mem::take(&mut self.input_writes);
         out.annotate_input(
             self.input_note.take(),

@@ -11,9 +11,9 @@ use lightcone_spec::Values;
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 
-/// As many names as fit around the drawn ring.
+/// Maximum number of queues with a given position: as many names as fit around the drawn ring.
 pub(crate) const QUEUES_MAX: usize = 24;
-/// Views and steps list all of a broker's positions.
+/// Maximum number of positions per broker. It is small because views and steps list them all.
 const POINTS_PER_BROKER_MAX: usize = 32;
 
 /// Positions run from 0 to `size - 1`.
@@ -22,7 +22,7 @@ pub(crate) struct Positions {
     pub(crate) size: u64,
     brokers: BTreeMap<u64, NodeId>,
     queues: BTreeMap<String, u64>,
-    /// About brokers that were left out while other positions were given.
+    /// One warning for each broker without a position, if any other position was given.
     pub(crate) warnings: Vec<String>,
 }
 
@@ -41,12 +41,14 @@ impl Positions {
         let names = given.keys();
         if size == 0 && names.is_empty() {
             return Ok(None);
-        } else if size == 0 {
+        }
+        if size == 0 {
             return Err(InvalidValue::new(
                 "positions",
                 "positions need a ring_size, such as 360",
             ));
         }
+
         let mut positions = Positions {
             size,
             ..Positions::default()
@@ -57,6 +59,8 @@ impl Positions {
                 .add(name, &doc, brokers)
                 .map_err(|problem| InvalidValue::new("positions", problem))?;
         }
+
+        // Place the remaining brokers last, so that they avoid all given positions.
         for broker in (0..brokers).filter(|broker| !names.contains(&broker_name(*broker))) {
             let name = broker_name(broker);
             let position = positions.add_hashed_broker(broker)?;
@@ -74,26 +78,28 @@ impl Positions {
             return self.add_broker(broker, doc);
         }
         let shown = quoted(&shorten(name));
-        // Taking a mistyped broker for a queue would give a wrong answer without a sign.
+        // Refuse a name such as `b9` or `B1`. Treating a mistyped broker as a queue would silently
+        // give a wrong answer.
         if name.strip_prefix(['b', 'B']).is_some_and(is_number) {
             let known: Vec<String> = (0..brokers).map(broker_name).collect();
             return Err(format!(
                 "there is no broker {shown}; brokers={brokers} gives {}",
                 known.join(", ")
             ));
-        } else if name.len() > NAME_BYTES_MAX {
+        }
+        if name.len() > NAME_BYTES_MAX {
             return Err(format!(
                 "the queue name {shown} is longer than {NAME_BYTES_MAX} bytes"
             ));
-        } else if self.queues.len() == QUEUES_MAX {
+        }
+        if self.queues.len() == QUEUES_MAX {
             return Err(format!(
                 "at most {QUEUES_MAX} queues can have a given position"
             ));
         }
-        self.queues.insert(
-            name.into(),
-            self.read_position(doc, &format!("the queue {shown}"))?,
-        );
+
+        let position = self.read_position(doc, &format!("the queue {shown}"))?;
+        self.queues.insert(name.into(), position);
         Ok(())
     }
 
@@ -141,7 +147,7 @@ impl Positions {
         Ok(free)
     }
 
-    /// In ascending order.
+    /// A broker's positions in ascending order.
     pub(crate) fn of_broker(&self, broker: NodeId) -> impl Iterator<Item = u64> {
         self.brokers
             .iter()
@@ -157,6 +163,8 @@ impl Positions {
     pub(crate) fn of_queue(&self, name: &str) -> u64 {
         match self.queues.get(name) {
             Some(position) => *position,
+            // A numeric name is its own position, modulo the size. Reducing after each digit avoids
+            // overflow.
             None if is_number(name) => name.bytes().fold(0, |rest, digit| {
                 (rest * 10 + u64::from(digit - b'0')) % self.size
             }),
@@ -181,6 +189,9 @@ impl Positions {
                 .iter()
                 .filter(|(_, owner)| **owner == broker || others.contains(owner))
         };
+
+        // A range starts at another broker's point and ends at the last of the consecutive points
+        // of `broker` that follow it.
         let range_after = |(index, (start, _))| {
             let following = points().cycle().skip(index + 1);
             let (end, _) = following

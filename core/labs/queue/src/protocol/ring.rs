@@ -127,6 +127,8 @@ impl Ring {
         let brokers: BTreeSet<NodeId> = self.points.iter().map(|(_, broker)| *broker).collect();
         let mut shares: Vec<(NodeId, u128)> =
             brokers.into_iter().map(|broker| (broker, 0)).collect();
+        // Each point owns the arc since the previous point. A single broker needs a special case,
+        // since a whole circle wraps around to 0.
         if let [(_, only)] = shares.as_mut_slice() {
             *only = 1 << 64;
         } else {
@@ -143,6 +145,8 @@ impl Ring {
                 *share += u128::from(point.wrapping_sub(*previous));
             }
         }
+
+        // Convert from fractions of 2⁶⁴ to parts per million.
         shares
             .into_iter()
             .map(|(broker, share)| (broker, ((share * 1_000_000) >> 64) as u64))
@@ -153,8 +157,10 @@ impl Ring {
     pub fn balance_percent(&self) -> u64 {
         let shares = self.shares_ppm();
         let largest = shares.iter().map(|(_, ppm)| *ppm).max().unwrap_or(0);
-        // Shares are rounded down, so three exact thirds would give 99.
-        (largest + u64::from(self.given.is_some())) * shares.len() as u64 / 10_000
+        // Shares are rounded down, so three exact thirds would give 99. With given positions, add
+        // one part per million to make up for that.
+        let largest_ppm = largest + u64::from(self.given.is_some());
+        largest_ppm * shares.len() as u64 / 10_000
     }
 
     /// The fraction of the circle that has a different owner in `other`, in parts per million.
@@ -167,6 +173,7 @@ impl Ring {
             .collect();
         positions.sort_unstable();
         positions.dedup();
+
         let previous = positions
             .iter()
             .cycle()

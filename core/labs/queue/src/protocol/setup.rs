@@ -124,12 +124,14 @@ pub(crate) fn parse_setup(
 ) -> Result<Setup, InvalidValue> {
     let is_on = |name| broken.contains(&name);
     let brokers = values.count("brokers");
+    // For `members` and `min_replicas`, 0 means "all".
     let members = match values.count("members") {
         0 => brokers,
         members => members,
     };
     let replicas = values.count("replicas").min(brokers);
     let shared = values.text("storage") == "shared";
+
     let setup = Setup {
         brokers: Servers(brokers),
         producers: values.count("producers"),
@@ -170,6 +172,8 @@ pub(crate) fn parse_setup(
             no_min_replicas: is_on("no-min-replicas"),
         },
     };
+
+    // Refuse settings that contradict each other.
     if members > brokers {
         return Err(InvalidValue::new(
             "members",
@@ -237,6 +241,7 @@ pub(crate) fn parse_request(
             via,
         })
     };
+
     Ok(match operation {
         "produce" => Request::Produce(queue(), args.json("message"), schedule(), via),
         "consume" => Request::Consume(queue(), via),
@@ -258,14 +263,14 @@ fn parse_delivery(
     args: Values<'_>,
 ) -> Result<(Option<Id>, Option<Receipt>), InvalidValue> {
     let text = args.text("message_id");
-    let id = (!text.is_empty())
-        .then(|| parse_message_id(ctx, &text))
-        .transpose()
-        .map_err(|message| ("message_id", message))?;
-    Ok((
-        id,
-        parse_receipt(ctx, &args.json("receipt")).map_err(|message| ("receipt", message))?,
-    ))
+    let id = if text.is_empty() {
+        None
+    } else {
+        Some(parse_message_id(ctx, &text).map_err(|message| ("message_id", message))?)
+    };
+    let receipt =
+        parse_receipt(ctx, &args.json("receipt")).map_err(|message| ("receipt", message))?;
+    Ok((id, receipt))
 }
 
 /// Parses a name such as `p1-3`: a process with the given role and a positive number.

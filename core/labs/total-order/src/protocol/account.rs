@@ -50,6 +50,8 @@ pub(crate) fn parse_change(
     {
         return parse_text(&text);
     }
+
+    // A change is an object with exactly one known key, whose value is a number.
     let Ok(mut object) = JsonValue::parse(payload.json()).and_then(|doc| doc.object()) else {
         return Ok(None);
     };
@@ -71,6 +73,7 @@ pub(crate) fn parse_change(
     if !is_number {
         return Ok(None);
     }
+
     match parse_integer(value.json()).filter(|n| (min..=max).contains(n)) {
         Some(n) if key == "add" => Ok(Some(BalanceChange::Add(n))),
         Some(n) => Ok(Some(BalanceChange::Percent(n))),
@@ -84,36 +87,39 @@ pub(crate) fn parse_change(
 /// Parses one amount and the words that say what to do with it. A text with any other word is an
 /// ordinary message.
 fn parse_text(text: &str) -> Result<Option<BalanceChange>, String> {
+    // Make signs words of their own: "Add $2.50" becomes "add 2.50", and "+1%" becomes "+ 1 %".
     let spaced = text
         .to_lowercase()
         .replace(['$', '€', '£', '(', ')'], " ")
         .replace('%', " % ")
         .replace('+', " + ")
         .replace('-', " - ");
+
     let mut adds = false;
     let mut subtractions = 0;
     let mut is_percent = false;
     let mut amounts = Vec::new();
     for word in spaced.split_whitespace() {
+        let is_amount = word
+            .chars()
+            .all(|c| c.is_ascii_digit() || c == '.' || c == ',');
         match word.strip_suffix('s').unwrap_or(word) {
             "deposit" | "add" | "credit" | "interest" | "+" => adds = true,
             "withdraw" | "subtract" | "deduct" | "debit" | "-" => subtractions += 1,
             "%" | "percent" => is_percent = true,
             "dollar" | "euro" | "pound" | "to" | "from" | "the" | "account" => {}
-            _ if word
-                .chars()
-                .all(|c| c.is_ascii_digit() || c == '.' || c == ',') =>
-            {
-                amounts.push(word)
-            }
+            _ if is_amount => amounts.push(word),
             _ => return Ok(None),
         }
     }
+
+    // One subtracting word overrides the adding ones, as in "add -5". Two are ambiguous.
     let (amount, sign) = match (&amounts[..], subtractions) {
         ([amount], 0) if adds => (amount, 1),
         ([amount], 1) => (amount, -1),
         _ => return Ok(None),
     };
+
     match parse_hundredths(amount).map(|n| sign * n) {
         Some(cents) if !is_percent => Ok(Some(BalanceChange::Add(cents))),
         Some(n) if n % 100 == 0 && (-100..=PERCENT_MAX).contains(&(n / 100)) => {

@@ -49,6 +49,7 @@ pub(crate) fn on_multicast(
     let key = queue_key(message.origin, message.seq);
     let write = Write::Hold(after, key, Arc::clone(message), me == SEQUENCER);
     out.annotate_input(Some(Note::Queued { before, after }), Some(write));
+
     let view = QueueView {
         durable,
         received_timestamp: None,
@@ -72,15 +73,18 @@ pub(crate) fn number_and_deliver(
         .as_ref()
         .map(|(_, message)| message)
         .or(view.durable.unacknowledged.as_ref());
-    let Some(message) = unnumbered.filter(|_| me == SEQUENCER) else {
-        return TotalOrder::deliver(ctx, view, ready_messages(ctx, view, None), clock, out);
+    let message = match unnumbered {
+        Some(message) if me == SEQUENCER => message,
+        _ => return deliver_ready(ctx, view, None, clock, out),
     };
+
     *counter += 1;
     let order = Order {
         number: *counter,
         origin: message.origin,
         seq: message.seq,
     };
+
     let after = clock + 1;
     let note = Note::Numbered {
         before: clock,
@@ -91,25 +95,14 @@ pub(crate) fn number_and_deliver(
     if ctx.processes() == 1 {
         out.local(note, write);
     } else {
-        peers::send_to_others(
-            ctx,
-            me,
-            Message::Order {
-                order,
-                timestamp: after,
-            },
-            note,
-            write,
-            out,
-        );
+        let announcement = Message::Order {
+            order,
+            timestamp: after,
+        };
+        peers::send_to_others(ctx, me, announcement, note, write, out);
     }
-    TotalOrder::deliver(
-        ctx,
-        view,
-        ready_messages(ctx, view, Some(order)),
-        after,
-        out,
-    );
+
+    deliver_ready(ctx, view, Some(order), after, out);
 }
 
 /// Records a message's number, then delivers any messages that are ready.
@@ -132,24 +125,28 @@ pub(crate) fn on_order(
         has_message,
     };
     out.annotate_input(Some(note), Some(Write::Order(after, order)));
-    let view = QueueView::of(durable);
-    TotalOrder::deliver(
-        ctx,
-        &view,
-        ready_messages(ctx, &view, Some(order)),
-        after,
-        out,
-    );
+
+    deliver_ready(ctx, &QueueView::of(durable), Some(order), after, out);
 }
 
-/// Step 3: the messages to deliver now. `new` is an order that is not on disk yet.
+/// Step 3. `new` is an order that is not on disk yet.
+fn deliver_ready(
+    ctx: &Ctx,
+    view: &QueueView<'_>,
+    new: Option<Order>,
+    clock: u32,
+    out: &mut Out<TotalOrder>,
+) {
+    TotalOrder::deliver(ctx, view, ready_messages(ctx, view, new), clock, out);
+}
+
+/// The messages to deliver now, in the order of their numbers.
 fn ready_messages(ctx: &Ctx, view: &QueueView<'_>, new: Option<Order>) -> ReadyMessages {
-    let QueueView {
-        durable, new_entry, ..
-    } = view;
+    let durable = view.durable;
     if ctx.setup.deliver_on_receive {
-        return view.deliverable(ctx, SEQUENCER).0;
+        return view.scan(ctx, SEQUENCER).ready;
     }
+
     let last = durable
         .orders
         .keys()
@@ -157,13 +154,14 @@ fn ready_messages(ctx: &Ctx, view: &QueueView<'_>, new: Option<Order>) -> ReadyM
         .copied()
         .max(new.map(|order| order.number))
         .unwrap_or(0);
-    let first = if ctx.setup.skip_gaps {
-        durable.orders.keys().next().copied()
-    } else {
-        None
+    let first = match durable.orders.keys().next() {
+        Some(&lowest) if ctx.setup.skip_gaps => lowest,
+        _ => durable.delivered_count + 1,
     };
+
+    // Stop at the first gap: a number whose order or message has not arrived.
     let mut ready = ReadyMessages::new();
-    for number in first.unwrap_or(durable.delivered_count + 1)..=last {
+    for number in first..=last {
         let order = new
             .filter(|order| order.number == number)
             .or_else(|| durable.orders.get(&number).copied());
@@ -171,16 +169,21 @@ fn ready_messages(ctx: &Ctx, view: &QueueView<'_>, new: Option<Order>) -> ReadyM
         let key = order
             .map(Order::queue_key)
             .filter(|key| ready.iter().all(|(taken, _)| taken != key));
-        let queued = key.and_then(|key| Some((key, Arc::clone(durable.queue.get(&key)?))));
-        match queued.or_else(|| {
-            new_entry
-                .clone()
-                .filter(|(new_entry, _)| Some(*new_entry) == key)
-        }) {
+        match key.and_then(|key| queued_entry(view, key)) {
             Some(next) => ready.push(next),
             None if ctx.setup.skip_gaps => {}
             None => break,
         }
     }
     ready
+}
+
+/// Looks a message up in the queue on disk, and then in the current input.
+fn queued_entry(view: &QueueView<'_>, key: QueueKey) -> Option<(QueueKey, Arc<Multicast>)> {
+    if let Some(message) = view.durable.queue.get(&key) {
+        return Some((key, Arc::clone(message)));
+    }
+    view.new_entry
+        .clone()
+        .filter(|(new_key, _)| *new_key == key)
 }

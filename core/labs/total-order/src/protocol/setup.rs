@@ -26,6 +26,7 @@ impl Setup {
         let skip_gaps = broken.contains(&"skip-gaps");
         let counter_in_memory = broken.contains(&"counter-in-memory");
         Ok(Setup {
+            // These two switches break the sequencer, so they also turn it on.
             sequencer: values.text("algorithm") == "sequencer" || skip_gaps || counter_in_memory,
             skip_gaps,
             counter_in_memory,

@@ -37,6 +37,7 @@ pub(super) fn commit_replicated(
             }
             visible.push(item.clone());
         }
+
         if !newly_committed.is_empty() {
             queue_state.committed.extend(&newly_committed);
             let ids: Rc<[Id]> = newly_committed.into();
@@ -48,15 +49,14 @@ pub(super) fn commit_replicated(
                 queue: Rc::clone(&queue_state.name),
                 ids,
             };
-            announcements.extend(
-                queue_state
-                    .target_replicas
-                    .iter()
-                    .filter(|to| **to != cx.me)
-                    .map(|to| (*to, commit.clone())),
-            );
+            for &to in &queue_state.target_replicas {
+                if to != cx.me {
+                    announcements.push((to, commit.clone()));
+                }
+            }
         }
     }
+
     for item in &visible {
         owner::update_delivery_state(cx, broker, item, MoveReason::Committed, out);
     }

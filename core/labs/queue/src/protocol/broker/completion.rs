@@ -27,6 +27,7 @@ pub(super) fn on_written(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &
         broker.merge_stored(cx, &item);
         completed.push((item, after_write));
     }
+
     let saved = SaveNote {
         items: Rc::clone(&items),
         live_before: before,
@@ -54,6 +55,7 @@ pub(super) fn on_stored_remote(
     let mut completed: Vec<(StoredMessage, AfterWrite)> = Vec::new();
     for (id, stage) in stored {
         let key = (Rc::clone(queue), *id);
+        // A confirmation of an earlier stage does not complete the pending write.
         if broker
             .remote_writes
             .get(&key)
@@ -68,11 +70,9 @@ pub(super) fn on_stored_remote(
             .remove(&key)
             .expect("the pending write was found above");
         broker.merge_stored(cx, &item);
-        completed.extend(
-            after_write
-                .into_iter()
-                .map(|after_write| (item.clone(), after_write)),
-        );
+        for action in after_write {
+            completed.push((item.clone(), action));
+        }
     }
     run_after_write(cx, broker, &completed, out);
 }
@@ -93,6 +93,7 @@ pub(super) fn on_fetched(
     if queue_state.owner_state.is_none() || queue_state.is_loaded {
         return;
     }
+
     queue_state.is_loaded = true;
     queue_state.just_loaded = true;
     let deferred = std::mem::take(&mut queue_state.deferred_requests);
@@ -100,6 +101,7 @@ pub(super) fn on_fetched(
         broker.merge_stored(cx, item);
         owner::update_delivery_state(cx, broker, item, MoveReason::Copied, out);
     }
+
     for (request_id, request) in deferred {
         let note = owner::on_client_request(cx, broker, request_id, &request, 0, out);
         out.local(note, None);
@@ -149,12 +151,14 @@ fn run_after_write(
             }
         }
     }
+
     // Send to the replicas first and answer the clients last.
     let names: BTreeSet<&Rc<str>> = completed.iter().map(|(item, _)| &item.queue).collect();
     for name in &names {
         replication::replicate_queue(cx, broker, name, true, out);
     }
     confirm_copies(cx, broker, completed, out);
+
     // This call only separates the sends to brokers from those to clients, so that they form two
     // events.
     out.disarm(Timer::Work);

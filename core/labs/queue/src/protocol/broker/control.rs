@@ -39,6 +39,7 @@ pub(super) fn on_control_call(
             )
         }
     };
+
     let queue_state = broker.queue_mut(cx, queue);
     if let Some(owner_state) = &mut queue_state.owner_state {
         owner_state.last_calls.insert(
@@ -65,6 +66,8 @@ fn execute_call(
 ) -> ControlResult {
     let queue_state = broker.queue_mut(cx, queue);
     let broken = cx.ctx.setup.broken;
+
+    // `dead_letters` and `redrive` name no delivery. Both return all dead letters.
     let Some((id, receipt)) = call.delivery else {
         let mut dead: Vec<StoredMessage> = queue_state
             .items
@@ -74,18 +77,22 @@ fn execute_call(
             .collect();
         if call.verb == ControlKind::Redrive {
             for item in &mut dead {
-                (item.phase, item.redriven_at) = (MessagePhase::Live, item.receive_count());
+                item.redriven_at = item.receive_count();
+                item.phase = MessagePhase::Live;
                 broker.save(cx, item.clone(), AfterWrite::Redrive, out);
             }
         }
         return Ok(dead.into());
     };
+
+    // `nack` and `extend` are valid only for the caller's own delivery, while it is in flight.
     let in_flight = queue_state
         .owner_state
         .as_mut()
         .and_then(|owner_state| owner_state.in_flight.get_mut(&id))
         .ok_or(RefusalReason::Over)?;
-    if !(broken.stale_nack_accepted && call.verb == ControlKind::Nack) {
+    let skips_checks = broken.stale_nack_accepted && call.verb == ControlKind::Nack;
+    if !skips_checks {
         if in_flight.delivery.receipt != receipt {
             return Err(RefusalReason::Over);
         }
@@ -93,6 +100,7 @@ fn execute_call(
             return Err(RefusalReason::NotYours);
         }
     }
+
     if call.verb == ControlKind::Nack {
         if let Some(dead) = queue_state.end_delivery(cx, id, call.hide_us, MoveReason::Nacked, out)
         {
@@ -116,14 +124,8 @@ pub(super) fn reply_to_open_calls(queue_state: &mut QueueState, out: &mut Effect
             .is_some_and(|stored| stored.stage() >= item.stage())
     };
     for (client, call) in &mut owner_state.last_calls {
-        if !call.answered
-            && call
-                .result
-                .as_deref()
-                .unwrap_or_default()
-                .iter()
-                .all(is_stored)
-        {
+        let items = call.result.as_deref().unwrap_or_default();
+        if !call.answered && items.iter().all(is_stored) {
             call.answered = true;
             out.send(
                 *client,

@@ -65,10 +65,13 @@ impl OwnerState {
             return None;
         }
         self.uncommitted.remove(&id);
+
         let is_tracked = self.ready.contains(id)
             || self.in_flight.contains_key(&id)
             || self.delayed.contains_key(&id);
-        match (item.phase, item.last.filter(|_| item.attempts() > 0)) {
+        // A redrive resets the attempts, so a delivery from before it does not count.
+        let last_delivery = if item.attempts() > 0 { item.last } else { None };
+        match (item.phase, last_delivery) {
             (MessagePhase::Live, _) if is_tracked || self.retiring.contains(&id) => None,
             (MessagePhase::Live, None) => {
                 Some(self.enqueue(cx, item, item.born_us + item.schedule.delay_us))

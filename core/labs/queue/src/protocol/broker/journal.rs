@@ -6,7 +6,7 @@ use super::request::RequestId;
 use crate::protocol::{DiskChange, Id, StoredMessage};
 use lightcone_trace::NodeId;
 
-/// What is to be done when a message is on disk.
+/// What to do once a message is on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AfterWrite {
     /// Make the new message available for delivery.
@@ -29,7 +29,7 @@ pub(crate) struct JournalEntry {
     pub(crate) after_write: AfterWrite,
 }
 
-/// What the disk is doing, and what it is to do next.
+/// The batch that the disk is writing, and the writes that wait for the next one.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Journal {
     writing: Vec<JournalEntry>,

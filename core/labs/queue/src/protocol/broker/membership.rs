@@ -37,6 +37,7 @@ impl Broker {
                 out.state(note);
             }
         }
+
         replication::replicate_all(cx, self, out);
         for name in &names {
             replication::drop_surplus_copies(cx, self, name, out);
@@ -55,7 +56,8 @@ impl Broker {
             return;
         };
         peer.last_heard_us = cx.now_us;
-        if std::mem::take(&mut peer.suspected) {
+        if peer.suspected {
+            peer.suspected = false;
             self.update_placement(cx, out);
         }
     }
@@ -89,6 +91,7 @@ pub(super) fn on_heartbeat_timer(
     if changed {
         broker.update_placement(cx, out);
     }
+
     replication::replicate_all(cx, broker, out);
     storage::retry_store_requests(cx, broker, out);
     // Arming the timer here keeps the retries and the heartbeats in separate events.
@@ -141,11 +144,13 @@ pub(super) fn on_heartbeat(
     if *incarnation < broker.peers[usize::from(from)].incarnation {
         return;
     }
+
     let merged = broker.membership.merged(table);
     let new_table = merged != broker.membership;
     if new_table {
         broker.adopt_membership(cx, merged);
     }
+
     let same_table = *table == broker.membership;
     let own_incarnation = broker.incarnation;
     let peer = &mut broker.peers[usize::from(from)];
@@ -155,6 +160,8 @@ pub(super) fn on_heartbeat(
     peer.is_serving = *serves;
     peer.reports_caught_up = *caught_up && same_table && *receiver_incarnation == own_incarnation;
     peer.has_same_table = same_table;
+
+    // What a peer confirmed before its restart has to be confirmed again.
     if restarted {
         for queue_state in broker.queues.values_mut() {
             if let Some(progress) = queue_state.replication.get_mut(&from) {
@@ -162,6 +169,7 @@ pub(super) fn on_heartbeat(
             }
         }
     }
+
     if new_table || restarted || was_serving != *serves {
         broker.update_placement(cx, out);
     }
@@ -175,13 +183,13 @@ pub(super) fn advance_membership(
     out: &mut Effects,
 ) {
     let status = broker.membership.status(cx.me);
-    let within_deadline =
-        cx.now_us < broker.boot_us + CATCH_UP_TIMEOUTS_MAX * cx.ctx.setup.suspect_us;
-    if !broker.is_serving && (broker.is_caught_up(cx) || !within_deadline) {
+    let is_overdue = cx.now_us >= broker.boot_us + CATCH_UP_TIMEOUTS_MAX * cx.ctx.setup.suspect_us;
+    if !broker.is_serving && (broker.is_caught_up(cx) || is_overdue) {
         broker.is_serving = true;
         broker.update_placement(cx, out);
         send_heartbeats(cx, broker, out);
     }
+
     let next = match status {
         MemberStatus::Joining if broker.is_serving && broker.is_caught_up(cx) => {
             MemberStatus::Member
@@ -194,6 +202,7 @@ pub(super) fn advance_membership(
         }
         _ => return,
     };
+
     set_member_status(cx, broker, next, out);
     if let Some(MembershipRequest {
         id: request,
@@ -232,20 +241,18 @@ impl Broker {
             *b != cx.me && peer.has_same_table && !peer.suspected
         };
         // Count only full members, since a join may still be cancelled.
-        if self
+        let members = self
             .membership
-            .brokers_where(|status| status == MemberStatus::Member)
-            .filter(is_remaining)
-            .count()
-            < cx.ctx.setup.replicas
-        {
+            .brokers_where(|status| status == MemberStatus::Member);
+        if members.filter(is_remaining).count() < cx.ctx.setup.replicas {
             return false;
         }
+
         let has_pending_work = |queue_state: &QueueState| {
             queue_state
                 .owner_state
                 .as_ref()
-                .is_some_and(|f| !f.unconfirmed.is_empty() || !f.retiring.is_empty())
+                .is_some_and(|state| !state.unconfirmed.is_empty() || !state.retiring.is_empty())
         };
         if !self.journal.is_empty()
             || !self.remote_writes.is_empty()
@@ -253,6 +260,8 @@ impl Broker {
         {
             return false;
         }
+
+        // With shared storage, the messages are in the store and there is nothing to hand over.
         cx.ctx.setup.shared_storage
             || self
                 .queues
@@ -277,36 +286,24 @@ fn set_member_status(
 pub(super) fn on_join(
     cx: StepContext<'_, Queue>,
     broker: &mut Broker,
-    request: RecordId,
+    id: RecordId,
     out: &mut Effects,
 ) {
+    let request = MembershipRequest { id, is_join: true };
     match broker.membership.status(cx.me) {
         MemberStatus::Out => {
-            broker.membership_request = Some(MembershipRequest {
-                id: request,
-                is_join: true,
-            });
+            broker.membership_request = Some(request);
             broker.stored_since_join = 0;
             set_member_status(cx, broker, MemberStatus::Joining, out);
         }
         MemberStatus::Leaving => {
             fail_pending_request(cx, broker, "it was asked to stay", out);
             set_member_status(cx, broker, MemberStatus::Member, out);
-            reply_to_membership_request(
-                broker,
-                cx,
-                request,
-                true,
-                true,
-                "it had not gone yet",
-                out,
-            );
+            reply_to_request(cx, broker, request, Ok("it had not gone yet"), out);
         }
-        MemberStatus::Joining => {
-            reply_to_membership_request(broker, cx, request, true, false, "it is about to", out)
-        }
+        MemberStatus::Joining => reply_to_request(cx, broker, request, Err("it is about to"), out),
         MemberStatus::Member => {
-            reply_to_membership_request(broker, cx, request, true, false, "it is on the ring", out)
+            reply_to_request(cx, broker, request, Err("it is on the ring"), out)
         }
     }
 }
@@ -314,9 +311,10 @@ pub(super) fn on_join(
 pub(super) fn on_leave(
     cx: StepContext<'_, Queue>,
     broker: &mut Broker,
-    request: RecordId,
+    id: RecordId,
     out: &mut Effects,
 ) {
+    let request = MembershipRequest { id, is_join: false };
     let others = broker
         .membership
         .brokers_where(MemberStatus::is_on_next_ring)
@@ -324,40 +322,21 @@ pub(super) fn on_leave(
         .count();
     match broker.membership.status(cx.me) {
         MemberStatus::Member if others < cx.ctx.setup.replicas => {
-            reply_to_membership_request(broker, cx, request, false, false, TOO_FEW_MEMBERS, out);
+            reply_to_request(cx, broker, request, Err(TOO_FEW_MEMBERS), out);
         }
         MemberStatus::Member => {
-            broker.membership_request = Some(MembershipRequest {
-                id: request,
-                is_join: false,
-            });
+            broker.membership_request = Some(request);
             set_member_status(cx, broker, MemberStatus::Leaving, out);
         }
         MemberStatus::Joining => {
             fail_pending_request(cx, broker, "it was asked to stay away", out);
             set_member_status(cx, broker, MemberStatus::Out, out);
-            reply_to_membership_request(
-                broker,
-                cx,
-                request,
-                false,
-                true,
-                "it had not come yet",
-                out,
-            );
+            reply_to_request(cx, broker, request, Ok("it had not come yet"), out);
         }
-        MemberStatus::Leaving => {
-            reply_to_membership_request(broker, cx, request, false, false, "it is about to", out)
+        MemberStatus::Leaving => reply_to_request(cx, broker, request, Err("it is about to"), out),
+        MemberStatus::Out => {
+            reply_to_request(cx, broker, request, Err("it is not on the ring"), out)
         }
-        MemberStatus::Out => reply_to_membership_request(
-            broker,
-            cx,
-            request,
-            false,
-            false,
-            "it is not on the ring",
-            out,
-        ),
     }
 }
 
@@ -368,30 +347,26 @@ fn fail_pending_request(
     description: &'static str,
     out: &mut Effects,
 ) {
-    if let Some(MembershipRequest {
-        id: request,
-        is_join,
-    }) = broker.membership_request.take()
-    {
-        reply_to_membership_request(broker, cx, request, is_join, false, description, out);
+    if let Some(request) = broker.membership_request.take() {
+        reply_to_request(cx, broker, request, Err(description), out);
     }
 }
 
-fn reply_to_membership_request(
-    broker: &Broker,
+/// Answers a join or leave request that moves no messages. Both outcomes carry their reason.
+fn reply_to_request(
     cx: StepContext<'_, Queue>,
-    request: RecordId,
-    is_join: bool,
-    ok: bool,
-    description: &'static str,
+    broker: &Broker,
+    request: MembershipRequest,
+    outcome: Result<&'static str, &'static str>,
     out: &mut Effects,
 ) {
+    let (Ok(description) | Err(description)) = outcome;
     let status = broker.membership.status(cx.me);
     out.reply(
-        request,
+        request.id,
         Note::Replied(Box::new(ReplyNote::Moved {
-            joins: is_join,
-            ok,
+            joins: request.is_join,
+            ok: outcome.is_ok(),
             standing: status,
             says: description,
             items: 0,
@@ -405,21 +380,6 @@ pub(super) fn on_status(
     request: RecordId,
     out: &mut Effects,
 ) {
-    let queue = |queue_state: &QueueState| {
-        let in_flight = queue_state
-            .owner_state
-            .as_ref()
-            .map_or(0, |owner_state| owner_state.in_flight.len() as u32);
-        let PhaseCounts { live, dead, acked } = PhaseCounts::of(queue_state.items.values());
-        QueueStatus {
-            name: queue_state.name.clone(),
-            owner: queue_state.owner,
-            live,
-            in_flight,
-            dead,
-            acked,
-        }
-    };
     out.reply(
         request,
         Note::Replied(Box::new(ReplyNote::Status {
@@ -430,7 +390,23 @@ pub(super) fn on_status(
                 .brokers_where(MemberStatus::is_on_ring)
                 .collect(),
             suspects: broker.suspects(),
-            queues: broker.queues.values().map(queue).collect(),
+            queues: broker.queues.values().map(queue_status).collect(),
         })),
     );
+}
+
+fn queue_status(queue_state: &QueueState) -> QueueStatus {
+    let in_flight = queue_state
+        .owner_state
+        .as_ref()
+        .map_or(0, |owner_state| owner_state.in_flight.len() as u32);
+    let PhaseCounts { live, dead, acked } = PhaseCounts::of(queue_state.items.values());
+    QueueStatus {
+        name: queue_state.name.clone(),
+        owner: queue_state.owner,
+        live,
+        in_flight,
+        dead,
+        acked,
+    }
 }

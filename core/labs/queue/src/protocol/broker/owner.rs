@@ -44,45 +44,44 @@ pub(super) fn on_client_request(
             replicas,
         }))
     };
+
+    // A broker that does not serve the queue forwards the request to the owner.
     if queue_state.owner_state.is_none() {
-        let to = owner.filter(|owner| *owner != cx.me && hops < HOPS_MAX);
-        if let Some(to) = to {
-            out.send(
-                to,
-                Message::Route {
-                    client,
-                    n,
-                    ask: request.clone(),
-                    hops: hops + 1,
-                },
-            );
-        }
-        return note(if to.is_some() {
-            RequestResult::Forwarded
-        } else {
-            RequestResult::Dropped
-        });
+        let Some(to) = owner.filter(|owner| *owner != cx.me && hops < HOPS_MAX) else {
+            return note(RequestResult::Dropped);
+        };
+        let forwarded = Message::Route {
+            client,
+            n,
+            ask: request.clone(),
+            hops: hops + 1,
+        };
+        out.send(to, forwarded);
+        return note(RequestResult::Forwarded);
     }
+
     // Other brokers may have written to the shared store, so fetch again before reporting an empty
     // queue.
     let finds_nothing = matches!(request, ClientRequest::Consume { .. })
         && queue_state
             .owner_state
             .as_ref()
-            .is_some_and(|f| f.ready.is_empty());
-    let needs_all = matches!(
+            .is_some_and(|owner_state| owner_state.ready.is_empty());
+    let reads_dead_letters = matches!(
         request,
         ClientRequest::Call {
             call: ControlCall { delivery: None, .. },
             ..
         }
     );
-    let needs_fetch =
-        !queue_state.is_loaded || ((finds_nothing || needs_all) && !queue_state.just_loaded);
+    let may_be_stale = (finds_nothing || reads_dead_letters) && !queue_state.just_loaded;
+    let needs_fetch = !queue_state.is_loaded || may_be_stale;
     if let Some(store) = cx.ctx.setup.store()
         && needs_fetch
     {
         queue_state.is_loaded = false;
+        // A client has at most one control call and one other request pending, so this request
+        // replaces an earlier one of its kind.
         let is_call = |request: &ClientRequest| matches!(request, ClientRequest::Call { .. });
         queue_state.deferred_requests.retain(|(other, deferred)| {
             other.client != client || is_call(deferred) != is_call(request)
@@ -98,19 +97,15 @@ pub(super) fn on_client_request(
         );
         return note(RequestResult::AwaitingFetch);
     }
+
     let result = match request {
-        ClientRequest::Produce { body, schedule, .. } => on_produce(
-            cx,
-            broker,
-            queue,
-            Id {
+        ClientRequest::Produce { body, schedule, .. } => {
+            let id = Id {
                 producer: client,
                 n,
-            },
-            body,
-            *schedule,
-            out,
-        ),
+            };
+            on_produce(cx, broker, queue, id, body, *schedule, out)
+        }
         ClientRequest::Call { call, .. } => {
             control::on_control_call(cx, broker, queue, request_id, *call, out)
         }
@@ -136,9 +131,12 @@ fn on_produce(
         || broker.remote_writes.contains_key(&(Rc::clone(queue), id));
     let queue_state = broker.queue_mut(cx, queue);
     let stored_phase = queue_state.items.get(&id).map(|item| item.phase);
-    if stored_phase.is_none() && !is_being_written && queue_state.refuses_messages(&cx.ctx.setup) {
+    let is_new = stored_phase.is_none() && !is_being_written;
+    if is_new && queue_state.refuses_messages(&cx.ctx.setup) {
         return RequestResult::TooFewReplicas;
     }
+
+    // A retry is not stored again, but its producer is waiting for an answer too.
     if let Some(owner_state) = &mut queue_state.owner_state {
         owner_state.unconfirmed.insert(id);
     }
@@ -149,13 +147,12 @@ fn on_produce(
     if is_being_written {
         return RequestResult::DuplicateMessage(MessagePhase::Live);
     }
-    let queue = Rc::clone(queue);
-    let born_us = cx.now_us;
+
     let item = StoredMessage {
         id,
-        queue,
+        queue: Rc::clone(queue),
         body: Some(body.clone()),
-        born_us,
+        born_us: cx.now_us,
         phase: MessagePhase::Live,
         last: None,
         schedule,
@@ -188,6 +185,7 @@ pub(super) fn confirm_to_producers(
     let Some(mut owner_state) = queue_state.owner_state.take() else {
         return;
     };
+
     let mut answered = Vec::new();
     owner_state.unconfirmed.retain(|id| {
         let Some(item) = queue_state.items.get(id) else {
@@ -204,6 +202,7 @@ pub(super) fn confirm_to_producers(
         !enough
     });
     queue_state.owner_state = Some(owner_state);
+
     for id in answered {
         out.send(
             id.producer,
@@ -234,24 +233,24 @@ fn on_consume(
             .owner_state
             .as_ref()
             .and_then(|owner_state| owner_state.in_flight.get(&id).copied());
-        match flight.filter(|flight| flight.delivery.receipt == receipt) {
-            _ if request_number > request_id.number => return RequestResult::Outdated,
-            Some(InFlightDelivery {
-                delivery,
-                deferred_reply: Some(_),
-                ..
-            }) if request_number == request_id.number => {
-                replicate_delivery(cx, broker, queue, id, delivery, out);
+        if request_number > request_id.number {
+            return RequestResult::Outdated;
+        }
+
+        // A retry whose delivery has already expired is treated as a new request.
+        if request_number == request_id.number
+            && let Some(flight) = flight
+            && flight.delivery.receipt == receipt
+        {
+            if flight.deferred_reply.is_some() {
+                replicate_delivery(cx, broker, queue, id, flight.delivery, out);
                 return RequestResult::DeliveryUnrecorded;
             }
-            Some(InFlightDelivery { delivery, .. }) if request_number == request_id.number => {
-                send_delivery(cx, broker, queue, request_id, id, delivery, out);
-                return RequestResult::DeliveryResent;
-            }
-            // A new request, or a retry whose delivery has already expired.
-            _ => {}
+            send_delivery(cx, broker, queue, request_id, id, flight.delivery, out);
+            return RequestResult::DeliveryResent;
         }
     }
+
     let queue_state = broker.queue_mut(cx, queue);
     let Some(id) = queue_state
         .owner_state
@@ -261,6 +260,7 @@ fn on_consume(
         request_id.reply(BrokerReply::Empty, out);
         return RequestResult::Empty;
     };
+
     let count = queue_state
         .items
         .get(&id)
@@ -284,6 +284,8 @@ fn on_consume(
         receipt,
         consumer: request_id.client,
     };
+
+    // If the store must record the delivery first, `on_delivery_recorded` answers the consumer.
     let deferred_reply = cx.ctx.setup.records_delivery_first().then_some(request_id);
     mark_in_flight(cx, broker, queue, id, delivery, deferred_reply, out);
     if deferred_reply.is_none() {
@@ -319,6 +321,7 @@ fn mark_in_flight(
             },
         );
     }
+
     let note = queue_state.transition_note(id, DeliveryState::InFlight, MoveReason::Delivered);
     let mut changes = vec![DiskChange::Delivered];
     if !setup.shared_storage {
@@ -404,21 +407,20 @@ fn replicate_delivery(
         }
         return;
     }
-    let mut recipients: Vec<NodeId> = queue_state
-        .target_replicas
-        .iter()
-        .copied()
-        .filter(|t| *t != cx.me)
-        .collect();
-    if setup.broken.no_replication {
-        recipients.clear();
-    }
-    if let Some(store) = setup.store() {
-        recipients = vec![store];
-    }
-    for broker in recipients {
+
+    let recipients: Vec<NodeId> = match setup.store() {
+        Some(store) => vec![store],
+        None if setup.broken.no_replication => Vec::new(),
+        None => queue_state
+            .target_replicas
+            .iter()
+            .copied()
+            .filter(|replica| *replica != cx.me)
+            .collect(),
+    };
+    for recipient in recipients {
         out.send(
-            broker,
+            recipient,
             Message::Mark {
                 queue: Rc::clone(queue),
                 id,
@@ -439,9 +441,8 @@ fn on_ack(
     out: &mut Effects,
 ) -> RequestResult {
     let queue_state = broker.queue_mut(cx, queue);
-    let result = validate_ack(cx, queue_state, request_id.client, id, receipt);
-    match result {
-        Ok(Some(delivery)) => {
+    match validate_ack(cx, queue_state, request_id.client, id, receipt) {
+        Ok(ValidAck::Ends(delivery)) => {
             let item = queue_state
                 .items
                 .get(&id)
@@ -455,8 +456,8 @@ fn on_ack(
             }
             RequestResult::AckAccepted
         }
-        // A duplicate: answer again if the first acknowledgement has reached the disk.
-        Ok(None) => {
+        // Answer again only if the first acknowledgement has reached the disk.
+        Ok(ValidAck::Duplicate) => {
             if queue_state
                 .items
                 .get(&id)
@@ -473,30 +474,43 @@ fn on_ack(
     }
 }
 
-/// Validates an acknowledgement. Returns the delivery that it ends, or `None` for a duplicate.
+/// An acknowledgement that is not refused.
+enum ValidAck {
+    /// It ends this delivery.
+    Ends(Delivery),
+    /// The delivery has already ended.
+    Duplicate,
+}
+
 fn validate_ack(
     cx: StepContext<'_, Queue>,
     queue_state: &QueueState,
     client: NodeId,
     id: Id,
     receipt: Receipt,
-) -> Result<Option<Delivery>, RefusalReason> {
+) -> Result<ValidAck, RefusalReason> {
     let (Some(item), Some(owner_state)) = (queue_state.items.get(&id), &queue_state.owner_state)
     else {
         return Err(RefusalReason::Unknown);
     };
     let last = item.last.filter(|last| last.receipt == receipt);
     if item.phase == MessagePhase::Acked || owner_state.retiring.contains(&id) {
-        return last.map(|_| None).ok_or(RefusalReason::Over);
+        return match last {
+            Some(_) => Ok(ValidAck::Duplicate),
+            None => Err(RefusalReason::Over),
+        };
     }
     if cx.ctx.setup.broken.stale_ack_accepted && item.phase == MessagePhase::Live {
         // Broken on purpose: accept any receipt.
-        return Ok(Some(Delivery {
+        return Ok(ValidAck::Ends(Delivery {
             count: item.receive_count(),
             receipt,
             consumer: client,
         }));
     }
+
+    // The delivery must still be in flight. With `accept_late_ack`, it may also have timed out,
+    // provided that the message has not been delivered again.
     let in_flight = owner_state
         .in_flight
         .get(&id)
@@ -509,7 +523,7 @@ fn validate_ack(
         None
     };
     match in_flight.or(timed_out) {
-        Some(delivery) if delivery.consumer == client => Ok(Some(delivery)),
+        Some(delivery) if delivery.consumer == client => Ok(ValidAck::Ends(delivery)),
         Some(_) => Err(RefusalReason::NotYours),
         None => Err(RefusalReason::Over),
     }

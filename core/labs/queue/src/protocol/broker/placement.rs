@@ -43,14 +43,15 @@ pub(super) fn compute_placement(
     let position = rings.current.position(&queue_state.name);
     let current = rings.current.brokers_from(position);
     let next = rings.next.brokers_from(position);
+
     let is_alive = |b: &NodeId| broker.is_alive(cx, *b);
     let is_serving = |b: &NodeId| {
-        is_alive(b)
-            && if *b == cx.me {
-                broker.is_serving
-            } else {
-                broker.peers[usize::from(*b)].is_serving
-            }
+        let has_caught_up = if *b == cx.me {
+            broker.is_serving
+        } else {
+            broker.peers[usize::from(*b)].is_serving
+        };
+        is_alive(b) && has_caught_up
     };
     // Skip brokers that are still catching up. If all are, use the first live one.
     queue_state.owner = current
@@ -58,6 +59,7 @@ pub(super) fn compute_placement(
         .copied()
         .find(is_serving)
         .or_else(|| current.iter().copied().find(is_alive));
+
     queue_state.required_replicas = union(
         current.iter().copied().take(setup.replicas),
         next.iter().copied().take(setup.replicas),

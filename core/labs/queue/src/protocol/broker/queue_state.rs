@@ -138,11 +138,10 @@ impl QueueState {
     }
 
     pub(crate) fn remove_message(&mut self, id: Id) {
-        self.live_count -= u64::from(
-            self.items
-                .remove(&id)
-                .is_some_and(|item| item.phase == MessagePhase::Live),
-        );
+        let removed = self.items.remove(&id);
+        if removed.is_some_and(|item| item.phase == MessagePhase::Live) {
+            self.live_count -= 1;
+        }
     }
 
     pub(crate) fn live_count(&self) -> u64 {
@@ -300,6 +299,12 @@ impl QueueState {
 
     /// Whether `broker` is known to have all the messages of this queue that it should have.
     pub(super) fn is_caught_up(&self, cx: StepContext<'_, Queue>, broker: NodeId) -> bool {
+        if cx.ctx.setup.shared_storage || cx.ctx.setup.broken.no_replication {
+            return true;
+        }
+
+        // Only the owner pushes messages to the replicas. Any other broker pushes them to the
+        // owner, so it can only tell whether the owner has them all.
         let tracked_broker = if self.owner == Some(cx.me) {
             Some(broker)
         } else {
@@ -309,9 +314,7 @@ impl QueueState {
             || self.target_replicas.contains(&broker)
             || tracked_broker == self.owner;
         let progress = tracked_broker.and_then(|b| self.replication.get(&b));
-        if cx.ctx.setup.shared_storage || cx.ctx.setup.broken.no_replication {
-            return true;
-        }
+
         // A suspected broker has no entry in `replication`, so it does not count as caught up.
         !is_relevant
             || self.items.is_empty()

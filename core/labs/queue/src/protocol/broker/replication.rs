@@ -44,6 +44,8 @@ pub(super) fn replicate_queue(
     let Some(queue_state) = broker.queues.get_mut(name) else {
         return;
     };
+
+    // Take the map out while it is updated, because `is_settled` borrows the whole queue.
     let mut replication = std::mem::take(&mut queue_state.replication);
     for (to, progress) in &mut replication {
         let mut copies = Vec::new();
@@ -53,6 +55,7 @@ pub(super) fn replicate_queue(
             unconfirmed,
         } = progress;
         unconfirmed.retain(|id| {
+            // Stop tracking messages that are deleted here or fully confirmed there.
             let Some(item) = queue_state.items.get(id) else {
                 return false;
             };
@@ -62,24 +65,31 @@ pub(super) fn replicate_queue(
             {
                 return false;
             }
+
             let is_first = !statuses.contains_key(id);
             let copy_status = statuses.entry(*id).or_default();
             let is_due = is_first
                 || copy_status.sent_us == 0
                 || cx.now_us >= copy_status.sent_us + resend_us;
+            if !is_due {
+                return true;
+            }
+
+            // An offer is enough if the recipient has the message and only has to confirm it.
+            // `sent_us` is at least 1, because 0 means that the message is due at once.
             let is_up_to_date = copy_status.stage >= Some(item.stage());
-            if is_due
-                && (is_up_to_date || (is_first && !send_directly))
-                && offers.len() < OFFER_BATCH_MAX
-            {
+            let is_bulk_transfer = is_first && !send_directly;
+            let should_offer = is_up_to_date || is_bulk_transfer;
+            if should_offer && offers.len() < OFFER_BATCH_MAX {
                 offers.push((*id, item.stage()));
                 copy_status.sent_us = cx.now_us.max(1);
-            } else if is_due && !is_up_to_date && copies.len() < COPY_BATCH_MAX {
+            } else if !is_up_to_date && copies.len() < COPY_BATCH_MAX {
                 copies.push(item.clone());
                 copy_status.sent_us = cx.now_us.max(1);
             }
             true
         });
+
         if !offers.is_empty() {
             out.send(
                 *to,
@@ -113,20 +123,25 @@ pub(super) fn on_copy(
 ) {
     let mut already_stored = Vec::new();
     for item in items.iter() {
-        note_peer_has(broker.queue_mut(cx, queue), from, item.id, item.stage());
-        if broker
-            .queue_mut(cx, queue)
-            .items
-            .get(&item.id)
-            .is_some_and(|local| local.stage() >= item.stage())
-        {
+        let queue_state = broker.queue_mut(cx, queue);
+        note_peer_has(queue_state, from, item.id, item.stage());
+        let local = queue_state.items.get(&item.id);
+        if local.is_some_and(|local| local.stage() >= item.stage()) {
             already_stored.push(item.id);
-        } else if !broker.journal.pending_writes_of(item.id).any(|e| {
-            e.item.stage() >= item.stage() && e.after_write == AfterWrite::ConfirmCopy(from)
-        }) {
-            broker.save(cx, item.clone(), AfterWrite::ConfirmCopy(from), out);
+            continue;
+        }
+
+        // A resent copy needs no second write, since the first one will be confirmed.
+        let confirm = AfterWrite::ConfirmCopy(from);
+        let is_being_written = broker
+            .journal
+            .pending_writes_of(item.id)
+            .any(|entry| entry.item.stage() >= item.stage() && entry.after_write == confirm);
+        if !is_being_written {
+            broker.save(cx, item.clone(), confirm, out);
         }
     }
+
     broker.input_note = Some(Note::Copied {
         new: (items.len() - already_stored.len()) as u32,
         known: already_stored.len() as u32,
@@ -149,12 +164,10 @@ pub(super) fn on_offer(
     let mut new_count = 0;
     for (id, stage) in ids.iter() {
         note_peer_has(queue_state, from, *id, *stage);
-        new_count += u32::from(
-            queue_state
-                .items
-                .get(id)
-                .is_none_or(|local| local.stage() < *stage),
-        );
+        let local = queue_state.items.get(id);
+        if local.is_none_or(|local| local.stage() < *stage) {
+            new_count += 1;
+        }
     }
     broker.input_note = Some(Note::Copied {
         new: new_count,
@@ -204,6 +217,7 @@ pub(super) fn send_storage_status(
         .copied()
         .filter(|id| queue_state.is_fully_replicated(cx, *id))
         .collect();
+
     let queue = Rc::clone(queue);
     out.send(
         to,
@@ -242,6 +256,7 @@ pub(super) fn on_stored(
     let Some(progress) = queue_state.replication.get_mut(&from) else {
         return;
     };
+
     for (id, stage) in stored.iter() {
         let copy_status = progress.copies.entry(*id).or_default();
         // Replies may be reordered, but the stage on a disk only advances.
@@ -262,11 +277,13 @@ pub(super) fn on_stored(
         progress.copies.insert(*id, CopyStatus::default());
         progress.unconfirmed.insert(*id);
     }
+    // Under a different membership table, the sender may require different replicas.
     if same_table {
         for id in safe.iter() {
             progress.copies.entry(*id).or_default().is_safe = true;
         }
     }
+
     commit::send_commits_to_replica(queue_state, from, stored, out);
     replicate_queue(cx, broker, queue, true, out);
     drop_surplus_copies(cx, broker, queue, out);
@@ -287,6 +304,7 @@ pub(super) fn drop_surplus_copies(
     if !queue_state.holds_surplus_copies(cx) {
         return;
     }
+
     let owner = queue_state
         .owner
         .and_then(|owner| queue_state.replication.get(&owner));
@@ -299,6 +317,7 @@ pub(super) fn drop_surplus_copies(
     if ids.is_empty() {
         return;
     }
+
     for id in ids.iter() {
         queue_state.remove_message(*id);
         for progress in queue_state.replication.values_mut() {

@@ -132,6 +132,7 @@ impl Broker {
         if self.last_status.as_ref() == Some(&current) {
             return;
         }
+
         // The initial state needs no record.
         let is_initial = self.last_status.is_none() && self.incarnation == 1;
         let new_table = self
@@ -158,15 +159,19 @@ impl Broker {
         let old = next_ring_size(&self.membership);
         let new = next_ring_size(&table);
         if self.rings.next != rings.next {
+            // If all shares were equal, only the shares of the added or removed brokers would move:
+            // a quarter of the ring when a fourth broker joins.
             let ideal_ppm = 1_000_000 * old.abs_diff(new) as u64 / old.max(new).max(1) as u64;
             self.ring_movement = Some(RingMovement {
                 actual_ppm: self.rings.next.moved_ppm(&rings.next),
                 ideal_ppm,
             });
         }
+
         self.rings = Rc::new(rings);
         self.membership = table.clone();
         self.input_writes.push(DiskChange::Membership(table));
+
         self.peers.iter_mut().for_each(Peer::invalidate_reports);
         for progress in self
             .queues

@@ -55,6 +55,7 @@ impl Broker {
         if torn.is_empty() {
             return false;
         }
+
         for item in &torn {
             let queue_state = self.queue_mut(cx, &item.queue);
             if !queue_state.items.contains_key(&item.id) {
@@ -68,14 +69,18 @@ impl Broker {
     /// Merges a message that has reached stable storage into its queue and schedules its
     /// replication.
     pub(super) fn merge_stored(&mut self, cx: StepContext<'_, Queue>, item: &StoredMessage) {
-        self.stored_since_join += u32::from(
-            self.membership_request
-                .is_some_and(|request| request.is_join),
-        );
+        if self
+            .membership_request
+            .is_some_and(|request| request.is_join)
+        {
+            self.stored_since_join += 1;
+        }
+
         let status = self.membership.status(cx.me);
         let queue_state = self.queue_mut(cx, &item.queue);
         queue_state.insert_or_merge(item);
         queue_state.update_recipients(cx);
+
         let mut replication = std::mem::take(&mut queue_state.replication);
         for progress in replication.values_mut() {
             // Send a new stage at once, even if an older one was sent recently.
@@ -145,6 +150,7 @@ pub(super) fn retry_store_requests(
         let items = Rc::new([remote.item.clone()]);
         out.send(store, Message::Copy { queue, items });
     }
+
     for queue_state in broker
         .queues
         .values()

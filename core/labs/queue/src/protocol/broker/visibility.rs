@@ -18,14 +18,14 @@ pub(super) fn on_visibility_timeout(
         let expired: Vec<Id> = owner_state
             .in_flight
             .iter()
-            .filter(|(_, f)| f.invisible_until_us <= cx.now_us)
+            .filter(|(_, flight)| flight.invisible_until_us <= cx.now_us)
             .map(|(id, _)| *id)
             .collect();
-        dead.extend(
-            expired
-                .into_iter()
-                .filter_map(|id| queue_state.end_delivery(cx, id, 0, MoveReason::Expired, out)),
-        );
+        for id in expired {
+            if let Some(item) = queue_state.end_delivery(cx, id, 0, MoveReason::Expired, out) {
+                dead.push(item);
+            }
+        }
     }
     for item in dead {
         broker.save(cx, item, AfterWrite::DeadLetter, out);
@@ -68,6 +68,7 @@ pub(super) fn arm_timers(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &
             None => out.disarm(timer),
         }
     };
+
     let owner_states = || {
         broker
             .queues
@@ -81,6 +82,7 @@ pub(super) fn arm_timers(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &
             .flat_map(|owner_state| owner_state.delayed.values().copied())
             .min(),
     );
+
     if !cx.ctx.setup.broken.no_redelivery {
         let earliest_us = owner_states()
             .flat_map(|owner_state| {

@@ -72,11 +72,9 @@ impl Consumer {
     /// The latest delivery of the message `id` or, without an id, the one with this receipt or the
     /// latest of all.
     fn find_delivery(&self, id: Option<Id>, receipt: Option<Receipt>) -> Option<&ReceivedDelivery> {
-        self.received.iter().rfind(|received| {
-            id.map_or(
-                receipt.is_none_or(|receipt| receipt == received.receipt),
-                |id| id == received.id,
-            )
+        self.received.iter().rfind(|received| match id {
+            Some(id) => id == received.id,
+            None => receipt.is_none_or(|receipt| receipt == received.receipt),
         })
     }
 }
@@ -161,6 +159,7 @@ fn start_next_job(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
             JobPhase::Acknowledging(*id, Rc::clone(queue), receipt.unwrap_or(last.receipt))
         }
     };
+
     consumer.active_job = Some(ActiveJob {
         request,
         job,
@@ -217,11 +216,13 @@ fn send_request(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
 
 /// Handles a broker's answer. Late answers have no effect.
 fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, out: &mut Effects) {
+    // An answer to an earlier request has no current phase.
     let current_phase = consumer
         .active_job
         .as_ref()
         .filter(|active_job| active_job.request_number == n)
         .map(|active_job| active_job.phase.clone());
+
     match (current_phase, answer) {
         (
             Some(JobPhase::Requesting(_)),
@@ -280,6 +281,7 @@ fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, ou
                     let request = active_job.request;
                     finish_job(ctx, consumer, Some((request, replied)), out);
                 }
+                // `start_processing` has already replied to the user.
                 Job::Consume(_) => finish_job(ctx, consumer, None, out),
             }
         }
@@ -315,6 +317,7 @@ fn start_processing(
         receipt: delivery.receipt,
         queue: Rc::clone(&item.queue),
     });
+
     let item = StoredMessage {
         last: Some(delivery),
         ..item.clone()
@@ -326,6 +329,7 @@ fn start_processing(
         };
         out.reply(active_job.request, Note::Replied(Box::new(replied)));
     }
+
     active_job.phase = JobPhase::Processing(item);
     match ctx.setup.process_us {
         0 => finish_processing(ctx, consumer, out),
@@ -370,6 +374,7 @@ fn finish_processing(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     let (Some(body), Some(delivery)) = (item.body, item.last) else {
         return;
     };
+
     let times = 1 + u32::from(consumer.processed.contains_key(&id));
     consumer.processed.insert(id, (Rc::clone(&queue), delivery));
     let note = Note::Processed {
@@ -379,6 +384,7 @@ fn finish_processing(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
         times,
     };
     out.state_with_write(note, Write(vec![DiskChange::Processed(id)]));
+
     if ctx.setup.auto_ack {
         if let Some(active_job) = &mut consumer.active_job {
             active_job.phase = JobPhase::Acknowledging(id, queue, delivery.receipt);

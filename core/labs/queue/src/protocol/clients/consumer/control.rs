@@ -85,27 +85,17 @@ impl ControlClient {
 
 /// Starts the next call. It waits for a pending `consume`, since it may refer to that delivery.
 pub(super) fn start_next_call(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
-    while !consumer.control.is_busy()
-        && !matches!(
-            consumer.active_job,
-            Some(ActiveJob {
-                phase: JobPhase::Requesting(_),
-                ..
-            })
-        )
-    {
-        let Some((
-            request,
-            ControlRequest {
-                verb,
-                subject,
-                hide_us,
-                via,
-            },
-        )) = consumer.control.waiting.pop_front()
-        else {
+    while !consumer.control.is_busy() && !is_requesting(consumer) {
+        let Some((request, control_request)) = consumer.control.waiting.pop_front() else {
             return;
         };
+        let ControlRequest {
+            verb,
+            subject,
+            hide_us,
+            via,
+        } = control_request;
+
         let (queue, delivery) = match subject {
             ControlTarget::Queue(queue) => (queue, None),
             ControlTarget::Delivery(id, receipt) => {
@@ -121,6 +111,7 @@ pub(super) fn start_next_call(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effe
                 (Rc::clone(queue), Some((*id, receipt.unwrap_or(*latest))))
             }
         };
+
         let n = consumer.jobs.next_serial();
         let call = ControlCall {
             verb,
@@ -135,6 +126,8 @@ pub(super) fn start_next_call(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effe
         });
         consumer.control.broker = ServerPicker::new(via.unwrap_or(consumer.broker.server));
         consumer.control.send(ctx, out);
+
+        // A consumer that rejects the delivery that it is processing also stops processing it.
         if let Some(ActiveJob {
             phase: JobPhase::Processing(item),
             ..
@@ -146,4 +139,9 @@ pub(super) fn start_next_call(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effe
             abandon_message(ctx, consumer, item.id, &queue, out);
         }
     }
+}
+
+fn is_requesting(consumer: &Consumer) -> bool {
+    let active_job = consumer.active_job.as_ref();
+    active_job.is_some_and(|job| matches!(job.phase, JobPhase::Requesting(_)))
 }
