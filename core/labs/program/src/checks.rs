@@ -152,38 +152,16 @@ impl StateCheck<Python> for ProgramRuleCheck {
     }
 
     fn unchecked(&self, ctx: &Context<Python>) -> Vec<UncheckedRule> {
-        let ProgramLab {
-            description,
-            spec,
-            recorded_verdict,
-            ..
-        } = ctx.setup.lab;
-        let reason = |rule: &Rule| {
-            if recorded_verdict
-                .is_some_and(|verdict| verdict.rule == rule.name && rule.name != NO_ERRORS)
-            {
-                Some("the tests are hidden, and only the graded run has a verdict".into())
-            } else if !self.has_evaluated || !(self.has_events || description.has_start) {
-                Some("no handler has run".into())
-            } else if rule.name == LINEARIZABLE && description.history.is_some() {
-                let waiting = self
-                    .not_linearizable
-                    .as_ref()
-                    .map(|_| "the current step has not ended".into());
-                waiting.or_else(|| self.linearizability.unchecked_reason(ctx))
-            } else {
-                self.skipped.get(rule.name).cloned()
-            }
-        };
-        spec.rules
-            .iter()
-            .filter_map(|rule| {
-                Some(UncheckedRule {
+        let mut unchecked = Vec::new();
+        for rule in ctx.setup.lab.spec.rules {
+            if let Some(reason) = self.unchecked_reason(ctx, rule) {
+                unchecked.push(UncheckedRule {
                     rule: rule.name,
-                    reason: reason(rule)?,
-                })
-            })
-            .collect()
+                    reason,
+                });
+            }
+        }
+        unchecked
     }
 
     fn broken_assumptions(&self) -> &[BrokenAssumption] {
@@ -298,6 +276,30 @@ impl ProgramRuleCheck {
         findings
     }
 
+    /// Why a rule has not been checked, or `None` if it has.
+    fn unchecked_reason(&self, ctx: &Context<Python>, rule: &Rule) -> Option<String> {
+        let ProgramLab {
+            description,
+            recorded_verdict,
+            ..
+        } = ctx.setup.lab;
+        let is_recorded = recorded_verdict.is_some_and(|verdict| verdict.rule == rule.name);
+        if is_recorded && rule.name != NO_ERRORS {
+            return Some("the tests are hidden, and only the graded run has a verdict".into());
+        }
+        let has_handler_run = self.has_events || description.has_start;
+        if !self.has_evaluated || !has_handler_run {
+            return Some("no handler has run".into());
+        }
+        if rule.name == LINEARIZABLE && description.history.is_some() {
+            if self.not_linearizable.is_some() {
+                return Some("the current step has not ended".into());
+            }
+            return self.linearizability.unchecked_reason(ctx);
+        }
+        self.skipped.get(rule.name).cloned()
+    }
+
     /// The recorded violation, once the run has reached the point at which it was found.
     fn repeat_verdict(
         &self,
@@ -307,6 +309,10 @@ impl ProgramRuleCheck {
     ) -> RuleViolations {
         let is_due = Some(verdict.fingerprint) == self.fingerprint
             && verdict.is_liveness == (kind == RuleKind::Liveness);
+        if !is_due {
+            return Vec::new();
+        }
+
         let events = verdict
             .events
             .iter()
@@ -317,12 +323,8 @@ impl ProgramRuleCheck {
             explain: verdict.explain.clone(),
             events,
         };
-        Vec::from_iter(
-            lab.spec
-                .rule(&verdict.rule)
-                .filter(|_| is_due)
-                .map(|rule| (rule.name, violation)),
-        )
+        let rule = lab.spec.rule(&verdict.rule);
+        Vec::from_iter(rule.map(|rule| (rule.name, violation)))
     }
 
     /// Notes the first `assuming_` function that is false. An exception in one is a violation.
@@ -398,23 +400,28 @@ impl ProgramRuleCheck {
         if lab.tests.is_none() {
             return Ok(saved.map(StoredProcess::reference).collect());
         }
-        let environment = self.environment(ctx, lab.source.text.contains("property"));
-        let export = |(node, process): (NodeId, StoredProcess<'_>)| {
+
+        // Copying evaluates properties, which may read the time.
+        let reads_time = lab.source.text.contains("property");
+        let environment = self.environment(ctx, reads_time);
+        let mut copies = Vec::new();
+        for (node, process) in (0..).zip(saved) {
             let call = Call::Export {
                 environment: environment.clone(),
                 node,
                 process: process.reference(),
             };
-            ctx.setup
-                .call(&call, process.memory)
-                .map_err(|Failure { line, error }| {
-                    format!(
-                        "Copying {}'s variables failed on line {line}: {error}",
-                        ctx.name(node)
-                    )
-                })
-        };
-        (0..).zip(saved).map(export).collect()
+            match ctx.setup.call(&call, process.memory) {
+                Ok(copy) => copies.push(copy),
+                Err(Failure { line, error }) => {
+                    let name = ctx.name(node);
+                    return Err(format!(
+                        "Copying {name}'s variables failed on line {line}: {error}"
+                    ));
+                }
+            }
+        }
+        Ok(copies)
     }
 
     fn call_rules(
@@ -438,12 +445,12 @@ impl ProgramRuleCheck {
         let reads_time = tests.is_none_or(|tests| reads_clock || imports_time(&tests.text));
         let environment = self.environment(ctx, reads_time);
         let observations = self.observer.observations(description);
-        let memories = Vec::from_iter(
-            views
-                .iter()
-                .filter(|_| tests.is_none())
-                .map(|view| stored_process(view).memory),
-        );
+
+        // The rules of a tests file get copies of the processes, so they need no memories.
+        let mut memories = Vec::new();
+        if tests.is_none() {
+            memories.extend(views.iter().map(|view| stored_process(view).memory));
+        }
         tests.unwrap_or(source).call(
             &Call::Check {
                 environment,

@@ -16,7 +16,7 @@ pub struct TestCase {
     pub name: String,
     pub description: String,
     pub options: TestOptions,
-    /// Or a sentence that says why the program cannot run it.
+    /// The scenario, or a sentence that says why the program cannot run it.
     pub scenario: Result<&'static BuiltinScenario, String>,
 }
 
@@ -51,21 +51,22 @@ pub fn test_cases(lab: &dyn Lab) -> Vec<TestCase> {
     else {
         return Vec::new();
     };
-    let case = |scenario: &Scenario| {
-        let builtin = match loaded
+    let mut cases = Vec::new();
+    for scenario in &loaded.lab.description.scenarios {
+        let unusable = loaded
             .unusable_scenarios
             .iter()
-            .find(|(id, _)| *id == scenario.id)
-        {
+            .find(|(id, _)| *id == scenario.id);
+        let builtin = match unusable {
             Some((_, reason)) => Err(reason.clone()),
             None => Ok(lab
                 .spec()
                 .scenario(&scenario.id)
                 .expect("a scenario is either usable or not")),
         };
-        test_case(scenario, builtin)
-    };
-    loaded.lab.description.scenarios.iter().map(case).collect()
+        cases.push(test_case(scenario, builtin));
+    }
+    cases
 }
 
 /// A violation in a run of a program under tests.
@@ -79,7 +80,7 @@ pub struct FoundViolation<'a> {
 }
 
 /// A tests file for the same processes and settings, without rules and scenarios. With a violation,
-/// it repeats that. `None` if the scenario's program has no tests file.
+/// the file reports it again in the same run. `None` if the program has no tests file.
 pub fn public_tests(
     scenario: &lightcone_scenario::Scenario,
     violation: Option<FoundViolation<'_>>,

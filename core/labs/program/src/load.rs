@@ -163,6 +163,7 @@ fn load_new(
     let recorded_verdict = recorded
         .and_then(|json| serde_json::from_str(json).ok())
         .map(leak);
+
     let register = |scenarios: &[&'static description::Scenario], unusable_scenarios, disabled| {
         let spec = leak(spec::build_spec(
             source,
@@ -189,6 +190,7 @@ fn load_new(
         lock(&LOADED).push(entry);
         entry
     };
+
     // Parsing a scenario looks its program up, so the entry has to be listed first.
     let entry = register(
         &Vec::from_iter(&description.scenarios),
@@ -213,6 +215,8 @@ fn load_new(
             return Ok(entry);
         }
     };
+
+    // If some scenarios cannot run, register the program again with only the usable ones.
     if unusable.is_empty() {
         return Ok(entry);
     }
@@ -301,11 +305,11 @@ fn locate_error(scenario: &description::Scenario, error: &InputError) -> Program
     let line = action_index(error)
         .and_then(|action| scenario.lines.get(action))
         .unwrap_or(&scenario.line);
-    let field = error
-        .path
-        .rsplit('.')
-        .next()
-        .filter(|_| !error.what.contains(" no "));
+    let field = if error.what.contains(" no ") {
+        None
+    } else {
+        error.path.rsplit('.').next()
+    };
     let message = format!(
         "ValueError: {}{}",
         field.map_or(String::new(), |field| format!("{field}: ")),
@@ -321,11 +325,10 @@ impl ProgramLab {
     /// The JSON of a built-in setting, if the setup gives it and the program has no setting of that
     /// name.
     fn built_in_setting<'a>(&self, setup: &'a Setup, name: &str) -> Option<&'a str> {
-        match setup
-            .fields
-            .explicit_value(name)
-            .filter(|_| !self.description.has_setting(name))?
-        {
+        if self.description.has_setting(name) {
+            return None;
+        }
+        match setup.fields.explicit_value(name)? {
             Value::Json(payload) => Some(payload.json()),
             _ => None,
         }

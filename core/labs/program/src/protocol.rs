@@ -23,12 +23,12 @@ use setup::{Settings, no_program_error};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Messages and timers of one process per second of virtual time. More means that they multiply
-/// without end.
+/// Maximum number of messages and timers per process and second of virtual time. A program that
+/// exceeds it is assumed to multiply them without end.
 const RATE_MAX: usize = 50_000;
-/// Timers that one process has running.
+/// Maximum number of running timers per process.
 const TIMERS_MAX: usize = 10_000;
-/// Unanswered requests that a process remembers. Many operations never reply.
+/// Maximum number of unanswered requests that a process remembers. Many operations never reply.
 const PENDING_REQUESTS_MAX: usize = 10_000;
 
 #[derive(Clone, Copy, Debug)]
@@ -167,72 +167,62 @@ impl Protocol for Python {
         input: Input<'_, Self>,
         out: &mut Out<Self>,
     ) {
-        let (input, content, origin) = match input {
-            Input::Message { from, message } => {
-                let kind = message.kind.into();
-                let fields = message.pickle.clone();
-                (
-                    rpc::Input::Message {
-                        from,
-                        kind,
-                        fields,
-                        line: message.line,
-                    },
-                    NoteContent::Nothing,
-                    message.origin,
-                )
-            }
-            Input::Timeout(timer) => {
-                let Some(running) = state.timers.get_mut(timer.slot).and_then(Option::take) else {
-                    return;
-                };
-                let RunningTimer {
-                    name,
-                    fields,
-                    origin,
-                } = &*running;
-                let label = NoteContent::Label(format!(
-                    "{} timeout",
-                    values::format_call(name, &fields.json)
-                ));
-                (
-                    rpc::Input::Timeout {
-                        name: name.clone(),
-                        fields: fields.pickle.clone(),
-                    },
-                    label,
-                    *origin,
-                )
-            }
-            Input::Request { id, request } => {
-                if state.pending_requests.len() == PENDING_REQUESTS_MAX {
-                    state.pending_requests.pop_front();
-                }
-                state.pending_requests.push_back(id);
-                let Request { operation, args } = request.clone();
-                let label = NoteContent::Label(values::format_call(
-                    &operation,
-                    &values::json_entries(&args),
-                ));
-                (
-                    rpc::Input::Request {
-                        id,
-                        operation,
-                        args,
-                    },
-                    label,
-                    Some(id),
-                )
-            }
-        };
-        HandlerCall {
+        let mut call = HandlerCall {
             ctx,
             me,
             state,
-            origin,
+            origin: None,
             out,
-        }
-        .run(input, content, disk.clone());
+        };
+        let (input, content) = match input {
+            Input::Message { from, message } => {
+                call.origin = message.origin;
+                let input = rpc::Input::Message {
+                    from,
+                    kind: message.kind.into(),
+                    fields: message.pickle.clone(),
+                    line: message.line,
+                };
+                (input, NoteContent::Nothing)
+            }
+            Input::Timeout(timer) => {
+                // Free the timer's slot first, so that the handler can start the timer again.
+                let running = call.state.timers.get_mut(timer.slot).and_then(Option::take);
+                let Some(RunningTimer {
+                    name,
+                    fields,
+                    origin,
+                }) = running.as_deref()
+                else {
+                    return;
+                };
+                call.origin = *origin;
+                let label = format!("{} timeout", values::format_call(name, &fields.json));
+                let input = rpc::Input::Timeout {
+                    name: name.clone(),
+                    fields: fields.pickle.clone(),
+                };
+                (input, NoteContent::Label(label))
+            }
+            Input::Request { id, request } => {
+                let pending = &mut call.state.pending_requests;
+                if pending.len() == PENDING_REQUESTS_MAX {
+                    pending.pop_front();
+                }
+                pending.push_back(id);
+                call.origin = Some(id);
+
+                let Request { operation, args } = request.clone();
+                let label = values::format_call(&operation, &values::json_entries(&args));
+                let input = rpc::Input::Request {
+                    id,
+                    operation,
+                    args,
+                };
+                (input, NoteContent::Label(label))
+            }
+        };
+        call.run(input, content, disk.clone());
     }
 
     fn timer_name(timer: Timer) -> &'static str {
@@ -260,8 +250,14 @@ impl HandlerCall<'_> {
         let Settings {
             lab, environment, ..
         } = &self.ctx.setup;
-        let is_routine = matches!(&input, rpc::Input::Message { kind: name, .. } | rpc::Input::Timeout { name, .. }
-            if lab.description.routine.contains(name));
+
+        // The call consumes the input, so first extract what its note needs.
+        let is_routine = match &input {
+            rpc::Input::Message { kind: name, .. } | rpc::Input::Timeout { name, .. } => {
+                lab.description.routine.contains(name)
+            }
+            _ => false,
+        };
         let request = match &input {
             rpc::Input::Request {
                 operation, args, ..
@@ -274,6 +270,8 @@ impl HandlerCall<'_> {
             _ => None,
         };
         let is_start = matches!(input, rpc::Input::Start);
+
+        // Call the handler. After a start, its memory comes from the disk.
         let before = self
             .state
             .memory
@@ -300,6 +298,8 @@ impl HandlerCall<'_> {
             memory: Err(e),
         };
         let result = self.ctx.setup.call(&step, &before).unwrap_or_else(failed);
+
+        // A handler that has failed may still have written to the disk and produced effects.
         let memory = result.memory.map(|update| before.updated(update));
         match (result.disk, &memory) {
             (DiskUpdate::InMemory, Ok(memory)) => disk.contents = memory.clone(),
@@ -312,6 +312,8 @@ impl HandlerCall<'_> {
                 error: error.into(),
             })
         });
+
+        // Keep the new memory, or crash the process if the handler or an effect has failed.
         let mut first = Note {
             request,
             ..new_note(result.line, content)
@@ -323,15 +325,17 @@ impl HandlerCall<'_> {
                 if let Some(name) = &self.ctx.setup.band_variable {
                     self.state.band = values::variable_band(&self.ctx.setup, name, &memory);
                 }
-                first.memory = cut_views(lab.description)
-                    .next()
-                    .map(|_| Box::new(memory.clone()));
+                if cut_views(lab.description).next().is_some() {
+                    first.memory = Some(Box::new(memory.clone()));
+                }
                 self.state.memory = Some(memory);
             }
             Err(Failure { line, error }) => {
                 self.out.crash(new_note(line, NoteContent::Error(error)))
             }
         }
+
+        // Measurements and narration belong to the whole step, so they go on its last note.
         let last = self
             .out
             .effects
@@ -344,6 +348,7 @@ impl HandlerCall<'_> {
         if lab.description.narrates && self.state.memory.is_some() {
             last.narration = Some(new_narration(result.narration));
         }
+
         disk.last_step = Some(Rc::new((step, before)));
         self.out.annotate_input(Some(first), Some(disk));
     }
@@ -361,8 +366,9 @@ impl HandlerCall<'_> {
                     pickle: fields.pickle,
                     origin,
                 });
-                to.into_iter()
-                    .for_each(|to| self.send(to, Rc::clone(&message)));
+                for receiver in to {
+                    self.send(receiver, Rc::clone(&message));
+                }
             }
             Effect::Timer {
                 name,
@@ -374,7 +380,10 @@ impl HandlerCall<'_> {
                 self.check_rate_limit(1)?;
                 let running = self.find_timer_slot(&name, &fields);
                 if restart || running.is_none() {
-                    let slot = running.map_or_else(|| self.allocate_timer_slot(), Ok)?;
+                    let slot = match running {
+                        Some(slot) => slot,
+                        None => self.allocate_timer_slot()?,
+                    };
                     let clock = self.ctx.setup.environment.clock(self.me);
                     self.out.arm(
                         self.timer(&name, slot),
@@ -402,24 +411,11 @@ impl HandlerCall<'_> {
                 request,
                 is_failure,
             } => {
-                let pending = &mut self.state.pending_requests;
-                let named = request
-                    .or(self.origin)
-                    .and_then(|id| pending.binary_search(&id).ok());
-                match named
-                    .or(request.is_none().then_some(0))
-                    .and_then(|index| pending.remove(index))
-                {
-                    Some(id) => self.out.reply(
-                        id,
-                        Note {
-                            is_failure,
-                            ..new_note(line, NoteContent::Value(value))
-                        },
-                    ),
-                    None => self
-                        .out
-                        .deliver(new_note(line, NoteContent::Value(value)), None),
+                let note = new_note(line, NoteContent::Value(value));
+                match self.take_pending_request(request) {
+                    Some(id) => self.out.reply(id, Note { is_failure, ..note }),
+                    // With no request left to answer, the value is recorded as a delivery.
+                    None => self.out.deliver(note, None),
                 }
             }
             Effect::Print { text } => self
@@ -432,6 +428,20 @@ impl HandlerCall<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Removes and returns the request that a reply answers. If the reply names none, that is the
+    /// request that led to this step, or else the oldest one.
+    fn take_pending_request(&mut self, named: Option<RecordId>) -> Option<RecordId> {
+        let pending = &mut self.state.pending_requests;
+        let position = named
+            .or(self.origin)
+            .and_then(|id| pending.binary_search(&id).ok());
+        match position {
+            Some(index) => pending.remove(index),
+            None if named.is_none() => pending.pop_front(),
+            None => None,
+        }
     }
 
     /// Consecutive sends are one event, and only the first can have a note.

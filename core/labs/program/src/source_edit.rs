@@ -1,5 +1,5 @@
-//! Finds its way around a program's text by indentation, which also works while the text has a
-//! syntax error.
+//! Finds classes and functions in a program's text by indentation, which also works while the text
+//! has a syntax error.
 //!
 //! Lines are counted from 1.
 
@@ -68,19 +68,11 @@ pub fn reindent(example: &str, spaces: usize) -> String {
 /// line for the cursor.
 pub fn insert_example(text: &str, cursor: u32, example: &str) -> (String, u32) {
     let mut lines: Vec<&str> = text.lines().collect();
-    let definition = example
-        .lines()
-        .find(|line| !line.starts_with('@'))
-        .unwrap_or(example);
-    let name = definition
-        .split_inclusive(['(', '='])
-        .next()
-        .filter(|_| indent_width(example) <= INDENT_WIDTH);
-    if let Some(existing) =
-        name.and_then(|name| lines.iter().position(|line| line.starts_with(name)))
-    {
+    if let Some(existing) = find_definition(&lines, example) {
         return (text.into(), existing as u32 + 1);
     }
+
+    // Move the cursor up to the nearest line of code. Outside a class, use the first class.
     let cursor = lines
         .iter()
         .take(cursor as usize)
@@ -90,41 +82,59 @@ pub fn insert_example(text: &str, cursor: u32, example: &str) -> (String, u32) {
     let class =
         enclosing_class.or_else(|| block_around(&lines, first_class_line(text) as usize, "class "));
     let (class_start, class_end) = class.unwrap_or((1, lines.len()));
+
     let (after, new) = match indent_width(example) {
+        // A function goes at the end of the module.
         0 if example.starts_with("def ") || example.starts_with('@') => {
             (lines.len(), format!("\n\n{example}"))
         }
-        0 => {
-            let definition = lines
-                .iter()
-                .position(|line| ["class ", "def ", "@"].iter().any(|s| line.starts_with(s)));
-            let head = &lines[..definition.unwrap_or(class_start - 1)];
-            (
-                head.iter()
-                    .rposition(|line| !line.trim().is_empty())
-                    .map_or(0, |i| i + 1),
-                example.into(),
-            )
-        }
+        // Anything else at the top level, such as a constant, goes before the first definition.
+        0 => (header_end(&lines, class_start), example.into()),
+        // A member of a class goes at the end of the class.
         INDENT_WIDTH => (class_end, format!("\n{example}")),
+        // A statement goes below the cursor if that is in a method.
         _ if enclosing_class.is_some() && block_around(&lines, cursor, "def ").is_some() => {
-            let opens_block = block_end(&lines, cursor - 1) > cursor
-                || lines[cursor - 1].trim_end().ends_with(':');
-            (
-                cursor,
-                reindent(
-                    example,
-                    indent_width(lines[cursor - 1]) + if opens_block { INDENT_WIDTH } else { 0 },
-                ),
-            )
+            (cursor, reindent(example, indent_after(&lines, cursor)))
         }
         _ => (class_end, example.into()),
     };
     lines.insert(after, &new);
-    (
-        lines.join("\n") + "\n",
-        (after + new.lines().count()) as u32,
-    )
+    let last_new_line = after + new.lines().count();
+    (lines.join("\n") + "\n", last_new_line as u32)
+}
+
+/// The index of the line that already defines what the example defines. Definitions are compared by
+/// their start, such as `def on_start(` or `N =`.
+fn find_definition(lines: &[&str], example: &str) -> Option<usize> {
+    // A statement inside a method may be repeated.
+    if indent_width(example) > INDENT_WIDTH {
+        return None;
+    }
+    let definition = example
+        .lines()
+        .find(|line| !line.starts_with('@'))
+        .unwrap_or(example);
+    let start = definition.split_inclusive(['(', '=']).next()?;
+    lines.iter().position(|line| line.starts_with(start))
+}
+
+/// The last line that is not blank before the first class or function, or 0 if there is none.
+fn header_end(lines: &[&str], class_start: usize) -> usize {
+    let first_definition = lines
+        .iter()
+        .position(|line| ["class ", "def ", "@"].iter().any(|s| line.starts_with(s)));
+    let header = &lines[..first_definition.unwrap_or(class_start - 1)];
+    header
+        .iter()
+        .rposition(|line| !line.trim().is_empty())
+        .map_or(0, |i| i + 1)
+}
+
+/// The indentation of a statement that is inserted below a line.
+fn indent_after(lines: &[&str], line: usize) -> usize {
+    let text = lines[line - 1];
+    let opens_block = block_end(lines, line - 1) > line || text.trim_end().ends_with(':');
+    indent_width(text) + if opens_block { INDENT_WIDTH } else { 0 }
 }
 
 #[cfg(test)]

@@ -129,14 +129,28 @@ pub(crate) fn build_spec(
         ),
         disabled_scenarios: disabled_scenarios.leak(),
     };
+
     let rules = build_rules(description, recorded_verdict);
     let routine = leak_names(&description.routine);
     let help = non_empty_or(&description.help, "A protocol written in Python.");
+    // A program's own setting takes precedence over the built-in one of the same name.
+    let band_setting = if description.has_setting(BAND_SETTING.name) {
+        None
+    } else {
+        Some(BAND_SETTING.name)
+    };
+    let fault_name = |fault: &'static String| {
+        if fault == CRASH_STOP {
+            "crash"
+        } else {
+            fault.as_str()
+        }
+    };
     LabSpec {
         title: examples::split_title(help).map_or(SPEC.title, |(title, _)| title),
         says: help,
         setup: build_settings(description),
-        shows: Some(BAND_SETTING.name).filter(|name| !description.has_setting(name)),
+        shows: band_setting,
         operations: leak_slice(description.operations.iter().map(build_operation)),
         switches: leak_slice(
             description
@@ -151,15 +165,10 @@ pub(crate) fn build_spec(
         ),
         timers: build_timers(description),
         sorts: leak_names(&description.kinds),
-        faults: description.faults.as_ref().map(|faults| {
-            leak_slice(faults.iter().map(|fault| {
-                if fault == CRASH_STOP {
-                    "crash"
-                } else {
-                    fault.as_str()
-                }
-            }))
-        }),
+        faults: description
+            .faults
+            .as_ref()
+            .map(|faults| leak_slice(faults.iter().map(fault_name))),
         diagram: DiagramStyle {
             label_marks: true,
             mark_states: false,

@@ -187,6 +187,8 @@ impl LinearizabilityCheck {
             return None;
         }
         let note = cx.history.note(record)?;
+
+        // A request opens an operation.
         if let Some(request) = &note.request {
             let Some((key, call)) = parse_request(cx.ctx, model, request) else {
                 self.note_unknown_request(cx.ctx, id, &request.operation);
@@ -208,6 +210,8 @@ impl LinearizabilityCheck {
             self.pending_calls.insert(id, (key, call));
             return None;
         }
+
+        // A reply completes the operation that its request has opened.
         let (RecordKind::Reply, NoteContent::Value(json)) = (record.kind, &note.content) else {
             return None;
         };
@@ -226,11 +230,17 @@ impl LinearizabilityCheck {
         object.unchecked_replies += usize::from(!matches!(call, Call::Write(_) | Call::Enqueue(_)));
         operations[index].call = call;
         operations[index].returned = Some(history_position(id, record));
+
+        // The longer the history, the more replies share one check.
         if object.unchecked_replies * EAGER_CHECK_OPERATIONS_MAX < operations.len() {
             return None;
         }
-        self.check_object(&key, model)
-            .filter(|_| self.unknown_operation.is_none())
+        let violation = self.check_object(&key, model);
+        // An operation that the model does not know may have changed the object.
+        if self.unknown_operation.is_some() {
+            return None;
+        }
+        violation
     }
 
     /// An operation without arguments or a reply, such as `halt()`, is taken for a command that

@@ -60,43 +60,43 @@ fn band_hint(
         );
     }
     let states = &ctx.setup.lab.description.states;
-    let by_position = || {
-        let position = states
-            .iter()
-            .filter(|state| usual_hue(state).is_none())
-            .position(|state| state == band.word)?;
-        let is_free = |hue: &Hue| states.iter().all(|state| usual_hue(state) != Some(*hue));
-        let hues: &[Hue] = match states.len() {
-            2 => &[Hue::Green, Hue::Blue],
-            _ => &[Hue::Amber, Hue::Green, Hue::Blue, Hue::Purple, Hue::Teal],
-        };
-        let idle = usual_hue(&states[0]).is_none().then_some(Hue::Grey);
-        idle.into_iter()
-            .chain(hues.iter().copied())
-            .filter(is_free)
-            .nth(position)
+    let hue = usual_hue(band.word)
+        .or_else(|| hue_by_position(states, band.word))
+        .unwrap_or_else(|| hue_by_first_word(band.word, computed_states));
+    BandHint::new(hue, &[band.word])
+}
+
+/// `None` if the program does not mention the state, or if no free colour is left.
+fn hue_by_position(states: &[String], word: &str) -> Option<Hue> {
+    let position = states
+        .iter()
+        .filter(|state| usual_hue(state).is_none())
+        .position(|state| state == word)?;
+    let is_free = |hue: &Hue| states.iter().all(|state| usual_hue(state) != Some(*hue));
+    let hues: &[Hue] = match states.len() {
+        2 => &[Hue::Green, Hue::Blue],
+        _ => &[Hue::Amber, Hue::Green, Hue::Blue, Hue::Purple, Hue::Teal],
     };
-    // Numbers have no first word, so they all share a colour.
-    let by_first_word = || {
-        let word = band
-            .word
-            .split(|c: char| !c.is_alphabetic())
-            .next()
-            .unwrap_or_default();
-        if !computed_states.contains(&word) && computed_states.len() < COMPUTED_HUES.len() {
-            computed_states.push(word);
-        }
-        COMPUTED_HUES[computed_states
-            .iter()
-            .position(|known| *known == word)
-            .unwrap_or(0)]
-    };
-    BandHint::new(
-        usual_hue(band.word)
-            .or_else(by_position)
-            .unwrap_or_else(by_first_word),
-        &[band.word],
-    )
+    let idle = usual_hue(&states[0]).is_none().then_some(Hue::Grey);
+    idle.into_iter()
+        .chain(hues.iter().copied())
+        .filter(is_free)
+        .nth(position)
+}
+
+/// Colours a computed state by its first word. Numbers have none, so they all share a colour.
+fn hue_by_first_word(state: &'static str, computed_states: &mut Vec<&'static str>) -> Hue {
+    let word = state
+        .split(|c: char| !c.is_alphabetic())
+        .next()
+        .unwrap_or_default();
+    if !computed_states.contains(&word) && computed_states.len() < COMPUTED_HUES.len() {
+        computed_states.push(word);
+    }
+    COMPUTED_HUES[computed_states
+        .iter()
+        .position(|known| *known == word)
+        .unwrap_or(0)]
 }
 
 /// If all of a program's messages are routine, they are its subject.

@@ -97,14 +97,14 @@ fn describe_failure(view: &View, Failure { line, error }: &Failure) -> String {
 
 /// The latest messages as JSON, oldest first.
 fn messages_json(prefix: &TracePrefix<'_, Python>) -> String {
-    let trace = prefix.history.trace;
-    let processes = prefix.ctx.setup.lab.processes;
     let mut sent = Vec::new();
     let mut arrivals = BTreeMap::new();
     for (_, record, _) in prefix.recent().rev() {
         match record.kind {
             _ if sent.len() >= MESSAGES_MAX => break,
-            RecordKind::Receive => _ = arrivals.insert(record.message, record.at_us),
+            RecordKind::Receive => {
+                arrivals.insert(record.message, record.at_us);
+            }
             RecordKind::Send => {
                 let ids = record.message..record.message + u32::from(record.count);
                 sent.extend(ids.rev().map(|id| (id, record.at_us)));
@@ -112,31 +112,36 @@ fn messages_json(prefix: &TracePrefix<'_, Python>) -> String {
             _ => {}
         }
     }
-    let describe = |&(id, sent_us): &(u32, u64)| {
-        let route = trace.message(id);
-        let message = prefix.history.messages.at(id as usize);
-        let mut json = JsonObject::new();
-        let mut fields = JsonObject::new();
-        for (name, value) in &message.fields {
-            fields.raw(name, value);
-        }
-        json.text("sender", &processes[usize::from(route.from)].name);
-        json.text("receiver", &processes[usize::from(route.to)].name);
-        json.text("kind", message.kind)
-            .raw("fields", &fields.end())
-            .raw("sent", &millis_text(sent_us));
-        json.raw(
-            "received",
-            &arrivals
-                .get(&id)
-                .map_or("null".into(), |us| millis_text(*us)),
-        )
-        .end()
-    };
+
+    let describe =
+        |&(id, sent_us): &(u32, u64)| message_json(prefix, id, sent_us, arrivals.get(&id).copied());
     format!(
         "[{}]",
         Vec::from_iter(sent.iter().take(MESSAGES_MAX).rev().map(describe)).join(",")
     )
+}
+
+fn message_json(
+    prefix: &TracePrefix<'_, Python>,
+    id: u32,
+    sent_us: u64,
+    received_us: Option<u64>,
+) -> String {
+    let processes = prefix.ctx.setup.lab.processes;
+    let route = prefix.history.trace.message(id);
+    let message = prefix.history.messages.at(id as usize);
+    let mut json = JsonObject::new();
+    let mut fields = JsonObject::new();
+    for (name, value) in &message.fields {
+        fields.raw(name, value);
+    }
+    json.text("sender", &processes[usize::from(route.from)].name);
+    json.text("receiver", &processes[usize::from(route.to)].name);
+    json.text("kind", message.kind)
+        .raw("fields", &fields.end())
+        .raw("sent", &millis_text(sent_us));
+    let received = received_us.map_or("null".into(), millis_text);
+    json.raw("received", &received).end()
 }
 
 fn content(
@@ -227,19 +232,7 @@ fn ring_panel(
         nodes, keys, down, ..
     }: Ring,
 ) -> Panel {
-    let key = |RingPoint { name, at }| {
-        let owner = (0..)
-            .zip(nodes.iter().map(|node| node.at))
-            .min_by_key(|(_, point)| point.wrapping_sub(at));
-        RingKey {
-            label: name,
-            at,
-            walk: Vec::from_iter(owner),
-            says: String::new(),
-            mark: Highlight::Plain,
-        }
-    };
-    let keys = keys.into_iter().map(key).collect();
+    let keys = keys.into_iter().map(|key| ring_key(&nodes, key)).collect();
     let member = |RingPoint { name, at }| RingMember {
         name: with_display_name(ctx, name),
         points: vec![at],
@@ -258,6 +251,20 @@ fn ring_panel(
         members,
         keys,
         moves: Vec::new(),
+    }
+}
+
+/// A key belongs to the first node at or after its position, clockwise.
+fn ring_key(nodes: &[RingPoint], RingPoint { name, at }: RingPoint) -> RingKey {
+    let owner = (0..)
+        .zip(nodes.iter().map(|node| node.at))
+        .min_by_key(|(_, point)| point.wrapping_sub(at));
+    RingKey {
+        label: name,
+        at,
+        walk: Vec::from_iter(owner),
+        says: String::new(),
+        mark: Highlight::Plain,
     }
 }
 
@@ -336,7 +343,10 @@ pub(crate) fn extend_cuts(cx: &HintContext<'_, Python>, cuts: &mut [CutHint]) {
             .source
             .call::<bool>(&call, &[memory], &Interrupt::default())
         {
-            Ok(is_past) => cut.first_outside.extend(is_past.then_some((node, cx.id))),
+            Ok(true) => {
+                cut.first_outside.insert(node, cx.id);
+            }
+            Ok(false) => {}
             Err(failure) => cut.error = Some(describe_failure(view, &failure)),
         }
     }

@@ -20,6 +20,7 @@ pub(crate) fn can_lose_effects(
     let [before, at_outputs @ .., after] = &versions[..] else {
         return false;
     };
+
     let lost_messages = pending
         .iter()
         .filter(|kind| **kind == RecordKind::Send)
@@ -28,24 +29,29 @@ pub(crate) fn can_lose_effects(
         .iter()
         .filter(|kind| matches!(kind, RecordKind::Deliver | RecordKind::Reply))
         .count();
-    let (done, lost) = at_outputs.split_at(
-        at_outputs
-            .len()
-            .saturating_sub(lost_messages + lost_results),
-    );
+    let done_count = at_outputs
+        .len()
+        .saturating_sub(lost_messages + lost_results);
+    let (done, lost) = at_outputs.split_at(done_count);
+
+    // The crash would keep a write that the program makes only after a lost output.
     if lost.iter().any(|version| version != after) {
-        false
-    } else if before == after {
+        return false;
+    }
+
+    if before == after {
         // No program can guard against losing an input before it has done anything. But a restart
         // repeats `start`.
-        let last_step = process.durable.last_step.as_deref();
-        !done.is_empty()
-            || matches!(last_step, Some((Call::Step(step), _)) if matches!(step.input, Input::Start))
-    } else {
-        // No program could deliver exactly once if a crash separated the delivery from the write
-        // that records it.
-        lost_results == 0
+        let is_start = match process.durable.last_step.as_deref() {
+            Some((Call::Step(step), _)) => matches!(step.input, Input::Start),
+            _ => false,
+        };
+        return !done.is_empty() || is_start;
     }
+
+    // No program could deliver exactly once if a crash separated the delivery from the write that
+    // records it.
+    lost_results == 0
 }
 
 /// See [`Call::DiskVersions`]. `None` if the handler has failed.

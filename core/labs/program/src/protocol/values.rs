@@ -43,6 +43,9 @@ pub(crate) fn format_value(mut json: &str) -> String {
         (",", ", "),
         (":", ": "),
     ];
+
+    // Read one string or symbol at a time: `{"a":[true,null]}` becomes `{a: [True, None]}`. Stop
+    // once the text is long enough for a label, at up to 4 bytes per character.
     let mut text = String::new();
     while let Some(first) = json.chars().next()
         && text.len() < 4 * LABEL_CHARS_MAX
@@ -67,7 +70,7 @@ pub(crate) fn format_value(mut json: &str) -> String {
     shorten(&text, LABEL_CHARS_MAX)
 }
 
-/// anysystem allows empty names.
+/// Shows an empty name, which anysystem allows, as `""`.
 pub(crate) fn visible_name(name: &str) -> &str {
     if name.is_empty() { "\"\"" } else { name }
 }
@@ -99,22 +102,24 @@ pub(crate) fn format_call_with_names(name: &str, fields: &[(String, String)]) ->
 
 /// The band for a value of `self.state`. The first state in the source is grey.
 pub(crate) fn state_band(description: &Description, json: &str) -> Option<Band> {
-    Some(format_value(json))
-        .filter(|label| json != "null" && !label.is_empty())
-        .map(|label| band(description, &label))
+    let label = format_value(json);
+    if json == "null" || label.is_empty() {
+        return None;
+    }
+    Some(band(description, &label))
 }
 
 pub(crate) fn band(description: &Description, label: &str) -> Band {
-    let hash = || {
-        label
-            .bytes()
-            .fold(0, |hash, byte| mix_in(hash, byte.into()))
-    };
+    // The listed states take the colours in turn. Any other label gets one from its hash.
+    let colour = |n: u64| (n % u64::from(NEUTRAL_TONE)) as u8;
     let tone = match description.states.iter().position(|state| state == label) {
         Some(0) => NEUTRAL_TONE,
-        index => {
-            (index.map_or_else(hash, |index| index as u64 - 1) % u64::from(NEUTRAL_TONE)) as u8
-        }
+        Some(index) => colour(index as u64 - 1),
+        None => colour(
+            label
+                .bytes()
+                .fold(0, |hash, byte| mix_in(hash, byte.into())),
+        ),
     };
     Band {
         word: intern(&shorten(label, BAND_CHARS_MAX)),
@@ -123,7 +128,8 @@ pub(crate) fn band(description: &Description, label: &str) -> Band {
     }
 }
 
-/// These calls are for display, so one that is stopped must not interrupt the run.
+/// Calls the program and parses its answer. These calls are for display, so one that is stopped
+/// must not interrupt the run.
 pub(crate) fn ask<T: DeserializeOwned>(
     settings: &Settings,
     call: &Call,
