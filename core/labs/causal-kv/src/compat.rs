@@ -35,31 +35,7 @@ fn stores_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Panel {
     // function.
     let mut keys: BTreeSet<&Arc<str>> = BTreeSet::new();
     keys.extend(nodes.iter().flat_map(|s| s.durable.replica.store.keys()));
-    let row = |key: &Arc<str>| {
-        let slots: Vec<Option<&KeyVersions>> = nodes
-            .iter()
-            .map(|s| s.durable.replica.store.get(key))
-            .collect();
-        let newest = slots
-            .iter()
-            .flatten()
-            .max_by_key(|slot| slot.winner.rank())
-            .map(|slot| slot.winner.id());
-        let cell = |me: usize| {
-            let conflict = slots[me].filter(|slot| !slot.losers.is_empty());
-            let item = conflict.and_then(|_| {
-                nodes[me]
-                    .durable
-                    .replica
-                    .store
-                    .keys()
-                    .position(|other| other == key)
-            });
-            store_cell(ctx, slots[me], newest)
-                .with_question(item.map(|item| Topic::Lost.about(me as NodeId, item)))
-        };
-        (shorten(key), (0..nodes.len()).map(cell).collect())
-    };
+    let row = |key| store_row(ctx, nodes, key);
     Panel::Table {
         title: "Stores".into(),
         says: "The value at each node, and the write it came from. Losing concurrent writes \
@@ -68,6 +44,37 @@ fn stores_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Panel {
         columns: ctx.names[..ctx.setup.nodes.count()].to_vec(),
         rows: keys.into_iter().take(KEYS_SHOWN_MAX).map(row).collect(),
     }
+}
+
+fn store_row(
+    ctx: &Ctx,
+    nodes: &[ProcessView<'_, CausalKv>],
+    key: &Arc<str>,
+) -> (String, Vec<Cell>) {
+    let slots: Vec<Option<&KeyVersions>> = nodes
+        .iter()
+        .map(|s| s.durable.replica.store.get(key))
+        .collect();
+    let newest = slots
+        .iter()
+        .flatten()
+        .max_by_key(|slot| slot.winner.rank())
+        .map(|slot| slot.winner.id());
+
+    let mut cells = Vec::new();
+    for (me, slot) in slots.into_iter().enumerate() {
+        // A question about a conflict identifies the key by its position in the node's store.
+        let has_conflict = slot.is_some_and(|slot| !slot.losers.is_empty());
+        let store = &nodes[me].durable.replica.store;
+        let item = if has_conflict {
+            store.keys().position(|other| other == key)
+        } else {
+            None
+        };
+        let question = item.map(|item| Topic::Lost.about(me as NodeId, item));
+        cells.push(store_cell(ctx, slot, newest).with_question(question));
+    }
+    (shorten(key), cells)
 }
 
 fn store_cell(ctx: &Ctx, slot: Option<&KeyVersions>, newest: Option<VersionId>) -> Cell {
@@ -89,49 +96,52 @@ fn store_cell(ctx: &Ctx, slot: Option<&KeyVersions>, newest: Option<VersionId>) 
 }
 
 fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Panel {
-    let held = |me: usize| {
-        let Some(node) = node_state(&processes[me]) else {
-            return Vec::new();
-        };
-        let mut cells = Vec::new();
-        for (i, held) in node.buffer.iter().enumerate() {
-            let question = Topic::Held.about(me as NodeId, i);
-            let version = &held.version;
-            let label = format!(
-                "{} {}",
-                format_id(ctx, version.id()),
-                format_write(version, Quoting::Off)
-            );
-            cells.push(Cell::marked(label, Highlight::Held).with_question(question));
-            let missing = format_missing(ctx, &missing_dependencies(&node.replica, version));
-            cells.push(
-                Cell::marked(format!("waiting for {missing}"), Highlight::Missing)
-                    .with_question(question),
-            );
-        }
-        for (i, waiter) in node.waiting.iter().enumerate() {
-            let question = Topic::Waiting.about(me as NodeId, i);
-            let label = format!(
-                "{}: {}",
-                ctx.name(waiter.client),
-                format_request(&waiter.operation)
-            );
-            cells.push(Cell::marked(label, Highlight::Held).with_question(question));
-            let missing = format_missing(ctx, &node.replica.missing(&waiter.deps));
-            cells.push(
-                Cell::marked(format!("waiting for {missing}"), Highlight::Missing)
-                    .with_question(question),
-            );
-        }
-        cells
-    };
     Panel::Lists {
         title: "Buffers".into(),
         says: "Replicated writes and client requests that are held back, each with the writes it \
                is waiting for."
             .into(),
         lists: (0..ctx.setup.nodes.count())
-            .map(|i| (ctx.names[i].clone(), held(i)))
+            .map(|i| (ctx.names[i].clone(), held_cells(ctx, processes, i)))
             .collect(),
     }
+}
+
+/// The writes and then the requests that a node holds back, each followed by what it waits for.
+fn held_cells(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>], me: usize) -> Vec<Cell> {
+    let Some(node) = node_state(&processes[me]) else {
+        return Vec::new();
+    };
+    let mut cells = Vec::new();
+    for (i, held) in node.buffer.iter().enumerate() {
+        let question = Topic::Held.about(me as NodeId, i);
+        let version = &held.version;
+        let label = format!(
+            "{} {}",
+            format_id(ctx, version.id()),
+            format_write(version, Quoting::Off)
+        );
+        cells.push(Cell::marked(label, Highlight::Held).with_question(question));
+        let missing = format_missing(ctx, &missing_dependencies(&node.replica, version));
+        cells.push(
+            Cell::marked(format!("waiting for {missing}"), Highlight::Missing)
+                .with_question(question),
+        );
+    }
+
+    for (i, waiter) in node.waiting.iter().enumerate() {
+        let question = Topic::Waiting.about(me as NodeId, i);
+        let label = format!(
+            "{}: {}",
+            ctx.name(waiter.client),
+            format_request(&waiter.operation)
+        );
+        cells.push(Cell::marked(label, Highlight::Held).with_question(question));
+        let missing = format_missing(ctx, &node.replica.missing(&waiter.deps));
+        cells.push(
+            Cell::marked(format!("waiting for {missing}"), Highlight::Missing)
+                .with_question(question),
+        );
+    }
+    cells
 }

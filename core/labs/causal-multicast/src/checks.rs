@@ -177,6 +177,9 @@ impl Check<CausalMulticast> for CausalOrder {
         record: &Record,
     ) -> Option<RuleViolation> {
         let me = usize::from(record.node);
+
+        // A multicast depends on its sender's past. Store only the part since the sender's previous
+        // multicast, which covers the rest.
         if let Some(message) = sent_multicast(cx, record) {
             let past = &mut self.pasts[me];
             let log = &self.sent.0[me];
@@ -189,21 +192,26 @@ impl Check<CausalMulticast> for CausalOrder {
             self.update_highest_seq(record.node, message);
             return None;
         }
+
+        // Any other send is a point-to-point message. Remember what its sender knew.
         if record.kind == RecordKind::Send {
             let message = cx.history.messages.at(record.message as usize);
-            let known = self.highest_seqs[me].clone();
-            self.direct_messages.extend(
-                message
-                    .direct_number
-                    .map(|number| ((message.origin, number), (known, id))),
-            );
+            if let Some(number) = message.direct_number {
+                let known = self.highest_seqs[me].clone();
+                self.direct_messages
+                    .insert((message.origin, number), (known, id));
+            }
             return None;
         }
+
+        // The delivery of a point-to-point message is a `state` record.
         if let (RecordKind::State, Some(EventKind::Delivered(message, _))) =
             (record.kind, cx.history.note(record).map(|note| &note.event))
         {
             return self.direct_messages(cx.ctx, id, record.node, message);
         }
+
+        // A multicast may be delivered only after all that it depends on.
         let message = delivered_multicast(cx, record)?;
         self.update_highest_seq(record.node, message);
         let item = message.multicast_id()?;
@@ -213,9 +221,11 @@ impl Check<CausalMulticast> for CausalOrder {
         let unmet = needed
             .clone()
             .find(|&(origin, seq)| !self.delivered.has(record.node, (origin, seq.into())));
-        if self.delivered.add(record.node, item) && message.origin != record.node {
+        let is_first_delivery = self.delivered.add(record.node, item);
+        if is_first_delivery && message.origin != record.node {
             self.pasts[me].push((message.origin, message.seq()));
         }
+
         let (origin, seq) = unmet?;
         let SentMulticast {
             message: before,
@@ -335,6 +345,7 @@ impl Check<CausalMulticast> for NothingPending {
                 }
                 None => "it never arrived".into(),
             };
+
             let trace = &cx.history.trace;
             let arrived = |&id: &RecordId| {
                 let record = trace.record(id);
@@ -350,6 +361,8 @@ impl Check<CausalMulticast> for NothingPending {
                 events: [multicast.send_record].into_iter().chain(receive).collect(),
             });
         }
+
+        // No multicast is missing, but a process may still have a message left to deliver.
         let blocked = processes
             .iter()
             .position(|s| !s.durable.buffer.is_empty() || s.durable.undelivered_own.is_some())?;

@@ -40,28 +40,7 @@ fn cell_text(ctx: &Ctx, message: &Message) -> String {
 }
 
 fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> Panel {
-    let list = |(me, name): (usize, &String)| {
-        let disk = processes[me].durable;
-        let mut cells = Vec::new();
-        for (i, message) in disk.buffered().take(LIST_ITEMS_MAX).enumerate() {
-            cells.push(
-                Cell::marked(cell_text(ctx, message), Highlight::Held)
-                    .with_question(Topic::Held.about(me as NodeId, i)),
-            );
-            for m in missing_dependencies(&disk.vector, message) {
-                let wait_text = format!(
-                    "{}: needs {}, has {}",
-                    ctx.name(m.component),
-                    m.required,
-                    m.actual
-                );
-                let question = Topic::Waiting
-                    .about(me as NodeId, i * ctx.processes() + usize::from(m.component));
-                cells.push(Cell::marked(wait_text, Highlight::Missing).with_question(question));
-            }
-        }
-        (name.clone(), cells)
-    };
+    let list = |(me, name): (usize, &String)| (name.clone(), held_cells(ctx, processes, me));
     Panel::Lists {
         title: "Held back".into(),
         says: "Messages received but not yet delivered. Below each one: the components of V that \
@@ -71,23 +50,31 @@ fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
     }
 }
 
+fn held_cells(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>], me: usize) -> Vec<Cell> {
+    let disk = processes[me].durable;
+    let mut cells = Vec::new();
+    for (i, message) in disk.buffered().take(LIST_ITEMS_MAX).enumerate() {
+        cells.push(
+            Cell::marked(cell_text(ctx, message), Highlight::Held)
+                .with_question(Topic::Held.about(me as NodeId, i)),
+        );
+        for m in missing_dependencies(&disk.vector, message) {
+            let wait_text = format!(
+                "{}: needs {}, has {}",
+                ctx.name(m.component),
+                m.required,
+                m.actual
+            );
+            let question =
+                Topic::Waiting.about(me as NodeId, i * ctx.processes() + usize::from(m.component));
+            cells.push(Cell::marked(wait_text, Highlight::Missing).with_question(question));
+        }
+    }
+    cells
+}
+
 fn deliveries_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> Panel {
-    let list = |(me, name): (usize, &String)| {
-        let delivered = &processes[me].durable.delivered;
-        let start = delivered.len().saturating_sub(LIST_ITEMS_MAX);
-        let earlier = (start > 0).then(|| Cell::plain(format!("{start} earlier")));
-        let cell = |message: &std::sync::Arc<Message>| {
-            let highlight = mark_if(usize::from(message.origin) == me, Highlight::Own);
-            Cell::marked(cell_text(ctx, message), highlight)
-        };
-        (
-            name.clone(),
-            earlier
-                .into_iter()
-                .chain(delivered.iter_from(start).map(cell))
-                .collect(),
-        )
-    };
+    let list = |(me, name): (usize, &String)| (name.clone(), delivery_cells(ctx, processes, me));
     Panel::Lists {
         title: "Deliveries".into(),
         says: "If one multicast depends on another, every process delivers them in the same \
@@ -95,4 +82,22 @@ fn deliveries_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -
             .into(),
         lists: ctx.names.iter().enumerate().map(list).collect(),
     }
+}
+
+fn delivery_cells(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, CausalMulticast>],
+    me: usize,
+) -> Vec<Cell> {
+    let delivered = &processes[me].durable.delivered;
+    let start = delivered.len().saturating_sub(LIST_ITEMS_MAX);
+    let mut cells = Vec::new();
+    if start > 0 {
+        cells.push(Cell::plain(format!("{start} earlier")));
+    }
+    for message in delivered.iter_from(start) {
+        let highlight = mark_if(usize::from(message.origin) == me, Highlight::Own);
+        cells.push(Cell::marked(cell_text(ctx, message), highlight));
+    }
+    cells
 }

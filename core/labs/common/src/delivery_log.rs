@@ -169,15 +169,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         let names = self.distinct_names(limit);
         let row = |node: usize| {
             let all = &self.by_process[node];
-            let shown = self.shown(node, limit);
-            let mut chips = Vec::new();
-            if prefix.is_truncated() || shown.len() < all.len() {
-                chips.push(Chip::muted("…"));
-            } else if all.is_empty() {
-                chips.push(Chip::muted("Nothing yet"));
-            }
-            let ids = shown.iter().map(|delivery| delivery.item.id());
-            chips.extend(ids.map(|id| Chip::new(&names[&id], ChipStyle::Filled, hues.of(id))));
+            let chips = self.order_chips(node, limit, prefix.is_truncated(), &names, hues);
             let time = all.last().map_or_else(dash, |last| {
                 vec![Chip::muted(prefix.format_time(last.at_us))]
             });
@@ -191,6 +183,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
                 event: all.last().map(|last| last.record),
             }
         };
+
         let mut conclusion = String::new();
         if !prefix.is_truncated() {
             conclusion = self.compare_orders(prefix.ctx, &names, if_different);
@@ -198,6 +191,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         if prefix.is_truncated() || self.by_process.iter().any(|all| all.len() > limit) {
             conclusion += " Earlier deliveries are left out.";
         }
+
         let rows = (0..processes.len()).map(row).collect();
         Panel::chips(
             "Deliveries",
@@ -208,6 +202,31 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         )
     }
 
+    /// A process's latest deliveries, in order.
+    fn order_chips(
+        &self,
+        node: usize,
+        limit: usize,
+        is_truncated: bool,
+        names: &BTreeMap<ItemId, String>,
+        hues: &ItemHues,
+    ) -> Vec<Chip> {
+        let all = &self.by_process[node];
+        let shown = self.shown(node, limit);
+        let mut chips = Vec::new();
+        if is_truncated || shown.len() < all.len() {
+            chips.push(Chip::muted("…"));
+        } else if all.is_empty() {
+            chips.push(Chip::muted("Nothing yet"));
+        }
+        for delivery in shown {
+            let id = delivery.item.id();
+            chips.push(Chip::new(&names[&id], ChipStyle::Filled, hues.of(id)));
+        }
+        chips
+    }
+
+    /// Says in a sentence or two whether the processes have delivered in the same order.
     fn compare_orders<P: Protocol>(
         &self,
         ctx: &Context<P>,
@@ -229,12 +248,18 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
                 .collect()
         };
         let orders: Vec<Vec<&T>> = self.by_process.iter().map(multicasts).collect();
+
         for (process, order) in self.names.iter().zip(&orders) {
             let mut seen = BTreeSet::new();
-            if let Some(item) = order.iter().find(|item| !seen.insert(item.id())) {
-                return format!("{process} has delivered {} more than once.", name(item));
+            for item in order {
+                let is_first = seen.insert(item.id());
+                if !is_first {
+                    return format!("{process} has delivered {} more than once.", name(item));
+                }
             }
         }
+
+        // The orders agree if each is a prefix of the longest one.
         let longest = orders
             .iter()
             .max_by_key(|order| order.len())
@@ -248,6 +273,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         {
             return format!("The orders differ. {if_different}");
         }
+
         let behind = (0..)
             .zip(&orders)
             .filter(|(_, order)| order.len() < longest.len());

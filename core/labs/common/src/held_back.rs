@@ -37,18 +37,18 @@ pub struct HeldBack {
 /// A name that is short enough for a chip. It is cut after a word if it has several.
 pub fn chip_text(name: &str) -> String {
     // An ellipsis is no shorter than one more character.
-    let short = shorten(
-        name,
-        CHIP_CHARS_MAX + usize::from(name.chars().count() == CHIP_CHARS_MAX + 1),
-    );
-    match short
-        .strip_suffix('…')
-        .filter(|_| short != name)
-        .and_then(|cut| cut.rsplit_once(' '))
+    let is_one_too_long = name.chars().count() == CHIP_CHARS_MAX + 1;
+    let short = shorten(name, CHIP_CHARS_MAX + usize::from(is_one_too_long));
+
+    // Drop the partial last word, unless that leaves only a short one such as "the".
+    if short != name
+        && let Some(cut) = short.strip_suffix('…')
+        && let Some((words, _)) = cut.rsplit_once(' ')
+        && words.len() > 3
     {
-        Some((words, _)) if words.len() > 3 => format!("{}…", words.trim_end_matches([',', ' '])),
-        _ => short,
+        return format!("{}…", words.trim_end_matches([',', ' ']));
     }
+    short
 }
 
 /// The colour of the `index`th item of a run.

@@ -11,7 +11,10 @@ use std::sync::Arc;
 /// readable diagram.
 pub const PROCESSES_MAX: u64 = 26;
 
-/// The courses' words for `local`, `send` and `multicast` in a script.
+/// Other ways to write `local`, `send` and `multicast` in a script, as (pattern, request).
+///
+/// In a pattern, `a|b` is either word and `a?` is optional. `$a` captures a word, `@a` a process,
+/// and with `+` several. [`lightcone_protocol::ScriptProfile::phrases`] defines the notation.
 #[doc(hidden)]
 pub const PHRASES: &[(&str, &str)] = &[
     (
@@ -98,37 +101,45 @@ pub type Vector = Arc<[u32]>;
 /// is the process's own component. Fails if one process knows of more events of another than that
 /// process has counted.
 pub fn initial_vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, InvalidValue> {
-    let read = |payload: &Payload| -> Result<Vec<Vector>, InputError> {
-        let mut all = vec![vec![0; size]; size];
-        let doc = JsonValue::parse(payload.json())?;
-        let mut object = doc.object()?;
-        for (i, vector) in all.iter_mut().enumerate() {
-            let Some(given) = object.take(&format!("P{}", i + 1)) else {
-                continue;
-            };
-            let Ok(list) = given.list() else {
-                vector[i] = given.int(0, CLOCK_MAX)? as u32;
-                continue;
-            };
-            if list.len() != size {
-                return given.error(format!("expected one number per process, {size} in total"));
-            }
-            for (component, number) in vector.iter_mut().zip(list) {
-                *component = number.int(0, CLOCK_MAX)? as u32;
-            }
+    read_vectors(&given.json("clocks"), size)
+        .map_err(|e| InvalidValue::from_input_error("clocks", e))
+}
+
+fn read_vectors(payload: &Payload, size: usize) -> Result<Vec<Vector>, InputError> {
+    let mut all = vec![vec![0; size]; size];
+    let doc = JsonValue::parse(payload.json())?;
+    let mut object = doc.object()?;
+    for (i, vector) in all.iter_mut().enumerate() {
+        let Some(given) = object.take(&format!("P{}", i + 1)) else {
+            continue;
+        };
+        let Ok(list) = given.list() else {
+            vector[i] = given.int(0, CLOCK_MAX)? as u32;
+            continue;
+        };
+        if list.len() != size {
+            return given.error(format!("expected one number per process, {size} in total"));
         }
-        object.finish()?;
-        for (i, vector) in all.iter().enumerate() {
-            if let Some(k) = (0..size).find(|&k| vector[k] > all[k][k]) {
-                let (i, k, known, actual) = (i + 1, k + 1, vector[k], all[k][k]);
-                return doc.error(format!(
-                    "P{i}'s component for P{k} is {known}, but P{k}'s own is only {actual}"
-                ));
-            }
+        for (component, number) in vector.iter_mut().zip(list) {
+            *component = number.int(0, CLOCK_MAX)? as u32;
         }
-        Ok(all.into_iter().map(Vector::from).collect())
-    };
-    read(&given.json("clocks")).map_err(|e| InvalidValue::from_input_error("clocks", e))
+    }
+    object.finish()?;
+
+    // No process can know of more events of another than that process has counted itself.
+    for (i, vector) in all.iter().enumerate() {
+        if let Some(k) = (0..size).find(|&k| vector[k] > all[k][k]) {
+            let known = vector[k];
+            let actual = all[k][k];
+            let process = i + 1;
+            let other = k + 1;
+            return doc.error(format!(
+                "P{process}'s component for P{other} is {known}, but P{other}'s own is only \
+                 {actual}"
+            ));
+        }
+    }
+    Ok(all.into_iter().map(Vector::from).collect())
 }
 
 /// Parses initial scalar clocks such as `{"P1": 4}`; the default is zero.
@@ -193,24 +204,24 @@ pub fn parse_receivers<P: Protocol>(
     me: NodeId,
     to: &Payload,
 ) -> Result<Vec<NodeId>, InvalidValue> {
-    let read = || -> Result<Vec<NodeId>, InputError> {
-        let doc = JsonValue::parse(to.json())?;
-        let mut nodes = Vec::new();
-        for name in doc.list()? {
-            let text = name.string()?;
-            match ctx.names.iter().position(|known| *known == text) {
-                Some(node) if !nodes.contains(&(node as NodeId)) => nodes.push(node as NodeId),
-                Some(_) => return name.error(format!("{text} is named twice")),
-                None => return name.error(format!("there is no process {text}")),
-            }
+    let named = read_receivers(&ctx.names, to).map_err(|e| ("to", e.what))?;
+    if !named.is_empty() {
+        return Ok(named);
+    }
+    let others = (0..ctx.processes() as NodeId).filter(|&node| node != me);
+    Ok(others.collect())
+}
+
+fn read_receivers(names: &[String], to: &Payload) -> Result<Vec<NodeId>, InputError> {
+    let doc = JsonValue::parse(to.json())?;
+    let mut nodes = Vec::new();
+    for name in doc.list()? {
+        let text = name.string()?;
+        match names.iter().position(|known| *known == text) {
+            Some(node) if !nodes.contains(&(node as NodeId)) => nodes.push(node as NodeId),
+            Some(_) => return name.error(format!("{text} is named twice")),
+            None => return name.error(format!("there is no process {text}")),
         }
-        Ok(nodes)
-    };
-    let named = read().map_err(|e| ("to", e.what))?;
-    let others = || {
-        (0..ctx.processes() as NodeId)
-            .filter(|&node| node != me)
-            .collect()
-    };
-    Ok(if named.is_empty() { others() } else { named })
+    }
+    Ok(nodes)
 }

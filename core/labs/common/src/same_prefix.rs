@@ -68,6 +68,8 @@ impl<P: Protocol, T: PartialEq + Clone> Check<P> for SamePrefix<P, T> {
                 *next_position - 1
             }
         };
+
+        // The first process to reach a position sets the value that all others must have there.
         if position == self.first_values.len() {
             self.first_values.push(FirstValue {
                 record: id,
@@ -76,6 +78,7 @@ impl<P: Protocol, T: PartialEq + Clone> Check<P> for SamePrefix<P, T> {
             });
             return None;
         }
+
         let first = self
             .first_values
             .get(position)

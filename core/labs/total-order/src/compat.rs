@@ -36,45 +36,11 @@ pub(crate) fn panels(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>]) -> Ve
 }
 
 fn queues_panel(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>]) -> Panel {
-    let list = |(me, s): (usize, &ProcessView<'_, TotalOrder>)| {
-        let mut cells = Vec::new();
-        let question = |item| Topic::Held.about(me as NodeId, item);
-        for (i, (key, message)) in s.durable.queue.iter().take(LISTED_MAX).enumerate() {
-            let name = labels::multicast_name(ctx, message.id());
-            let key = match s.durable.order_number(*key) {
-                Some(number) => format!("{name}: number {number}"),
-                None if ctx.setup.sequencer => format!("{name}: no number yet"),
-                None => format!(
-                    "{name} at ({}, {})",
-                    message.timestamp,
-                    ctx.name(message.origin)
-                ),
-            };
-            cells.push(Cell::marked(key, Highlight::Held).with_question(question(i)));
-        }
-        if ctx.setup.sequencer {
-            if let Some(blocker) = describe_blocker(ctx, s.durable) {
-                cells.insert(
-                    0,
-                    Cell::marked(format!("waiting for {blocker}"), Highlight::Missing)
-                        .with_question(question(0)),
-                );
-            }
-        } else if let Some(BlockedHead {
-            awaited: missing, ..
-        }) = queue_head(ctx, me as NodeId, s.durable)
-        {
-            cells.insert(
-                1,
-                awaited_cell(ctx, processes, &missing)
-                    .with_question((!missing.is_empty()).then_some(question(0))),
-            );
-        }
-        let more = s.durable.queue.len().saturating_sub(LISTED_MAX);
-        if more > 0 {
-            cells.push(Cell::plain(format!("and {more} more")));
-        }
-        (process_title(ctx, me, s), cells)
+    let list = |(me, process)| {
+        (
+            process_title(ctx, me, process),
+            queue_cells(ctx, processes, me),
+        )
     };
     Panel::Lists {
         title: "Hold-back queues".into(),
@@ -88,6 +54,51 @@ fn queues_panel(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>]) -> Panel {
         .into(),
         lists: processes.iter().enumerate().map(list).collect(),
     }
+}
+
+fn queue_cells(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>], me: usize) -> Vec<Cell> {
+    let durable = processes[me].durable;
+    let mut cells = Vec::new();
+    let question = |item| Topic::Held.about(me as NodeId, item);
+    for (i, (key, message)) in durable.queue.iter().take(LISTED_MAX).enumerate() {
+        let name = labels::multicast_name(ctx, message.id());
+        let text = match durable.order_number(*key) {
+            Some(number) => format!("{name}: number {number}"),
+            None if ctx.setup.sequencer => format!("{name}: no number yet"),
+            None => format!(
+                "{name} at ({}, {})",
+                message.timestamp,
+                ctx.name(message.origin)
+            ),
+        };
+        cells.push(Cell::marked(text, Highlight::Held).with_question(question(i)));
+    }
+
+    // Say what the queue waits for: at the top with a sequencer, otherwise below its head.
+    if ctx.setup.sequencer {
+        if let Some(blocker) = describe_blocker(ctx, durable) {
+            cells.insert(
+                0,
+                Cell::marked(format!("waiting for {blocker}"), Highlight::Missing)
+                    .with_question(question(0)),
+            );
+        }
+    } else if let Some(BlockedHead {
+        awaited: missing, ..
+    }) = queue_head(ctx, me as NodeId, durable)
+    {
+        cells.insert(
+            1,
+            awaited_cell(ctx, processes, &missing)
+                .with_question((!missing.is_empty()).then_some(question(0))),
+        );
+    }
+
+    let more = durable.queue.len().saturating_sub(LISTED_MAX);
+    if more > 0 {
+        cells.push(Cell::plain(format!("and {more} more")));
+    }
+    cells
 }
 
 fn awaited_cell(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>], missing: &[NodeId]) -> Cell {
@@ -104,7 +115,7 @@ fn awaited_cell(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>], missing: &
     )
 }
 
-/// The message delivered at `position` (from 0), if it is still in `recent`.
+/// The message delivered at `position` (from 0), if it is still in `recent_deliveries`.
 fn nth_delivery(durable: &Durable, position: usize) -> Option<(NodeId, u32)> {
     let skipped = durable.delivered_count as usize - durable.recent_deliveries.len();
     position
@@ -114,44 +125,48 @@ fn nth_delivery(durable: &Durable, position: usize) -> Option<(NodeId, u32)> {
 }
 
 fn deliveries_panel(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>]) -> Panel {
-    let differs = |position, own_entry| {
-        processes
-            .iter()
-            .filter_map(|s| nth_delivery(s.durable, position))
-            .any(|other_entry| other_entry != own_entry)
-    };
-    let list = |(me, s): (usize, &ProcessView<'_, TotalOrder>)| {
-        let mut cells = Vec::new();
-        let skipped = s.durable.delivered_count as usize - s.durable.recent_deliveries.len();
-        if skipped > 0 {
-            cells.push(Cell::plain(format!("{skipped} earlier")));
-        }
-        for (i, &(origin, seq)) in s.durable.recent_deliveries.iter().enumerate() {
-            let position = skipped + i;
-            let is_duplicate = s
-                .durable
-                .recent_deliveries
-                .iter()
-                .take(i)
-                .any(|earlier| *earlier == (origin, seq));
-            let highlight = mark_if(
-                is_duplicate || differs(position, (origin, seq)),
-                Highlight::Bad,
-            );
-            cells.push(Cell::marked(
-                format!(
-                    "{}. {}",
-                    position + 1,
-                    labels::multicast_name(ctx, (origin, seq))
-                ),
-                highlight,
-            ));
-        }
-        (process_title(ctx, me, s), cells)
+    let list = |(me, process)| {
+        (
+            process_title(ctx, me, process),
+            delivery_cells(ctx, processes, me),
+        )
     };
     Panel::Lists {
         title: "Deliveries".into(),
         says: "Messages delivered, in order. Each list must be a prefix of the longest one.".into(),
         lists: processes.iter().enumerate().map(list).collect(),
     }
+}
+
+fn delivery_cells(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>], me: usize) -> Vec<Cell> {
+    let durable = processes[me].durable;
+    let mut cells = Vec::new();
+    let skipped = durable.delivered_count as usize - durable.recent_deliveries.len();
+    if skipped > 0 {
+        cells.push(Cell::plain(format!("{skipped} earlier")));
+    }
+    for (i, &id) in durable.recent_deliveries.iter().enumerate() {
+        let position = skipped + i;
+        let mut earlier = durable.recent_deliveries.iter().take(i);
+        let is_duplicate = earlier.any(|earlier| *earlier == id);
+        let highlight = mark_if(
+            is_duplicate || is_disputed(processes, position, id),
+            Highlight::Bad,
+        );
+        let text = format!("{}. {}", position + 1, labels::multicast_name(ctx, id));
+        cells.push(Cell::marked(text, highlight));
+    }
+    cells
+}
+
+/// Whether some process has delivered a message other than `id` at `position`.
+fn is_disputed(
+    processes: &[ProcessView<'_, TotalOrder>],
+    position: usize,
+    id: (NodeId, u32),
+) -> bool {
+    processes
+        .iter()
+        .filter_map(|process| nth_delivery(process.durable, position))
+        .any(|other| other != id)
 }

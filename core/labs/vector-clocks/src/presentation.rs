@@ -163,20 +163,8 @@ impl Presentation for VectorClocks {
 
     fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         let row = |(me, name): (usize, &String)| {
-            let cell = |k: usize| {
-                let known = processes[me].durable[k];
-                let actual = processes[k].durable[k];
-                let highlight = match known.cmp(&actual) {
-                    _ if me == k => Highlight::Own,
-                    std::cmp::Ordering::Less => Highlight::Behind,
-                    std::cmp::Ordering::Equal => Highlight::Plain,
-                    std::cmp::Ordering::Greater => Highlight::Ahead,
-                };
-                let question = (highlight == Highlight::Behind)
-                    .then_some(Topic::Waiting.about(me as NodeId, k));
-                Cell::marked(known.to_string(), highlight).with_question(question)
-            };
-            (name.clone(), (0..ctx.processes()).map(cell).collect())
+            let cells = (0..ctx.processes()).map(|k| clock_cell(processes, me, k));
+            (name.clone(), cells.collect())
         };
         vec![Panel::Table {
             title: "Clocks".into(),
@@ -216,6 +204,21 @@ impl Presentation for VectorClocks {
     fn lane_requests(_process: &ProcessView<'_, Self>) -> Vec<LaneRequest> {
         vec![LaneRequest::new("Send", "send")]
     }
+}
+
+/// Component `k` of process `me`'s clock, compared with the count that process `k` has itself.
+fn clock_cell(processes: &[ProcessView<'_, VectorClocks>], me: usize, k: usize) -> Cell {
+    let known = processes[me].durable[k];
+    let actual = processes[k].durable[k];
+    let highlight = match known.cmp(&actual) {
+        _ if me == k => Highlight::Own,
+        std::cmp::Ordering::Less => Highlight::Behind,
+        std::cmp::Ordering::Equal => Highlight::Plain,
+        std::cmp::Ordering::Greater => Highlight::Ahead,
+    };
+    let question =
+        (highlight == Highlight::Behind).then_some(Topic::Waiting.about(me as NodeId, k));
+    Cell::marked(known.to_string(), highlight).with_question(question)
 }
 
 /// Nobody refers to later events of a process by name, and a million names would take 100 MB.

@@ -2,14 +2,13 @@
 
 use super::labels::format_id;
 use crate::protocol::node::missing_dependencies;
-use crate::protocol::{CausalKv, Message, Note, Outcome, VersionId, node_state};
+use crate::protocol::{CausalKv, Message, Note, Outcome, Reply, VersionId, node_state};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::{PastSearch, ProcessView};
 use lightcone_trace::explanation::{Explanation, Question, Topic};
 use lightcone_trace::{MessageId, NodeId};
 
 pub(crate) fn explain_event(past: &PastSearch<'_, CausalKv>) -> Option<Explanation> {
-    let ctx = past.ctx;
     let me = past.record().node;
     match past.note() {
         Some(Note::Arrived { fate: arrival, .. }) => arrival
@@ -25,56 +24,61 @@ pub(crate) fn explain_event(past: &PastSearch<'_, CausalKv>) -> Option<Explanati
         }) => Some(explain_conflict(past, me, *stored, *concurrent.first()?)),
         Some(Note::Replied {
             said: client_reply, ..
-        }) if client_reply.outcome.is_none() => {
-            let request = past.last_sent(&|m, x| {
-                m.from == me && matches!(x, Message::Ask { n, .. } if *n == client_reply.n)
-            });
-            let reply = past.last_sent(&|m, x| {
-                m.to == me && matches!(x, Message::Answer { n, .. } if *n == client_reply.n)
-            });
-            let (subject, last) = if reply.or(past.arrival(request)).is_some() {
-                ("the reply from", reply)
-            } else {
-                ("its last request to", request)
-            };
-            let sentence = format!(
-                "{} gives up because {subject} {} {}.",
-                ctx.name(me),
-                ctx.name(client_reply.node),
-                past.delivery_status(last)
-            );
-            Some(past.explanation(sentence, &[request, reply]))
-        }
-        _ => {
-            let reply = past.arrow()?;
-            let (
-                m,
-                Message::Answer {
-                    outcome: Outcome::Missing(missing),
-                    ..
-                },
-            ) = past.message(reply)
-            else {
-                return None;
-            };
-            let verb_phrase = format!(
-                "rejects {}'s request after {} ms",
-                ctx.name(m.to),
-                millis_text(ctx.setup.max_wait_us)
-            );
-            let past_at_send = past.until(m.send);
-            Some(
-                explain_missing_dependency(
-                    &past_at_send,
-                    m.from,
-                    &verb_phrase,
-                    last_request(&past_at_send, m.from, m.to),
-                    missing,
-                )
-                .at(Some(past.id)),
-            )
-        }
+        }) if client_reply.outcome.is_none() => Some(explain_giving_up(past, me, client_reply)),
+        _ => explain_refusal(past),
     }
+}
+
+/// A client got no answer in time. Names the message that did not arrive.
+fn explain_giving_up(
+    past: &PastSearch<'_, CausalKv>,
+    me: NodeId,
+    client_reply: &Reply,
+) -> Explanation {
+    let ctx = past.ctx;
+    let request = past.last_sent(&|route, message| {
+        route.from == me && matches!(message, Message::Ask { n, .. } if *n == client_reply.n)
+    });
+    let reply = past.last_sent(&|route, message| {
+        route.to == me && matches!(message, Message::Answer { n, .. } if *n == client_reply.n)
+    });
+    let (subject, last) = if reply.or(past.arrival(request)).is_some() {
+        ("the reply from", reply)
+    } else {
+        ("its last request to", request)
+    };
+    let sentence = format!(
+        "{} gives up because {subject} {} {}.",
+        ctx.name(me),
+        ctx.name(client_reply.node),
+        past.delivery_status(last)
+    );
+    past.explanation(sentence, &[request, reply])
+}
+
+/// `None` unless the record's message is a node's refusal of a request.
+fn explain_refusal(past: &PastSearch<'_, CausalKv>) -> Option<Explanation> {
+    let ctx = past.ctx;
+    let (route, message) = past.message(past.arrow()?);
+    let Message::Answer {
+        outcome: Outcome::Missing(missing),
+        ..
+    } = message
+    else {
+        return None;
+    };
+    let verb_phrase = format!(
+        "rejects {}'s request after {} ms",
+        ctx.name(route.to),
+        millis_text(ctx.setup.max_wait_us)
+    );
+
+    // Explain what was missing when the node refused, since it may have arrived by now.
+    let past_at_send = past.until(route.send);
+    let request = last_request(&past_at_send, route.from, route.to);
+    let explanation =
+        explain_missing_dependency(&past_at_send, route.from, &verb_phrase, request, missing);
+    Some(explanation.at(Some(past.id)))
 }
 
 /// The question's item is a position in the buffer, among the waiting requests, or in the store.
@@ -120,7 +124,12 @@ fn carrying_message(
     id: VersionId,
     to: NodeId,
 ) -> Option<MessageId> {
-    let carries = |message: &Message| match message {
+    past.last_received(&|route, message| route.to == to && carries(message, id))
+        .or_else(|| past.last_sent(&|route, message| route.to == to && carries(message, id)))
+}
+
+fn carries(message: &Message, id: VersionId) -> bool {
+    match message {
         Message::Replicate(version)
         | Message::Answer {
             outcome: Outcome::Written(version),
@@ -132,9 +141,7 @@ fn carrying_message(
             ..
         } => versions.iter().any(|version| version.id() == id),
         _ => false,
-    };
-    past.last_received(&|m, x| m.to == to && carries(x))
-        .or_else(|| past.last_sent(&|m, x| m.to == to && carries(x)))
+    }
 }
 
 fn last_request(past: &PastSearch<'_, CausalKv>, me: NodeId, client: NodeId) -> Option<MessageId> {

@@ -148,24 +148,7 @@ pub(crate) fn views(
 
 pub(crate) fn clocks_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Panel {
     let nodes = ctx.setup.nodes.count();
-    let own = |k: usize| processes[k].durable.replica.clock[k];
-    let row = |me: usize| {
-        let clock: Vec<u32> = match processes[me].state.map(|state| &state.0) {
-            Some(Process::Client(client)) => client.context.clone(),
-            None if me >= nodes => vec![0; nodes],
-            _ => processes[me].durable.replica.clock.clone(),
-        };
-        let cell = |k: usize| {
-            let highlight = match clock[k].cmp(&own(k)) {
-                _ if me == k => Highlight::Own,
-                std::cmp::Ordering::Less if me < nodes => Highlight::Behind,
-                std::cmp::Ordering::Greater => Highlight::Ahead,
-                _ => Highlight::Plain,
-            };
-            Cell::marked(clock[k].to_string(), highlight)
-        };
-        (ctx.names[me].clone(), (0..nodes).map(cell).collect())
-    };
+    let row = |me| clock_row(ctx, processes, me);
     Panel::Table {
         title: "Clocks".into(),
         says: "For each origin: how many writes a node has applied, or how many a client's \
@@ -174,4 +157,26 @@ pub(crate) fn clocks_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -
         columns: ctx.names[..nodes].to_vec(),
         rows: (0..ctx.processes()).map(row).collect(),
     }
+}
+
+/// A node's clock or a client's context, compared with each origin's own count.
+fn clock_row(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>], me: usize) -> (String, Vec<Cell>) {
+    let nodes = ctx.setup.nodes.count();
+    let clock: Vec<u32> = match processes[me].state.map(|state| &state.0) {
+        Some(Process::Client(client)) => client.context.clone(),
+        // A crash clears the context of a client.
+        None if me >= nodes => vec![0; nodes],
+        _ => processes[me].durable.replica.clock.clone(),
+    };
+    let cell = |k: usize| {
+        let at_origin = processes[k].durable.replica.clock[k];
+        let highlight = match clock[k].cmp(&at_origin) {
+            _ if me == k => Highlight::Own,
+            std::cmp::Ordering::Less if me < nodes => Highlight::Behind,
+            std::cmp::Ordering::Greater => Highlight::Ahead,
+            _ => Highlight::Plain,
+        };
+        Cell::marked(clock[k].to_string(), highlight)
+    };
+    (ctx.names[me].clone(), (0..nodes).map(cell).collect())
 }

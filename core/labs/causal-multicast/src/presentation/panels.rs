@@ -87,6 +87,7 @@ fn buffers_panel(
             );
             let held = Chip::new(text, ChipStyle::Soft, hues.of(message.id()))
                 .with_question(Topic::Held.about(me, i));
+
             let mut awaited = Vec::new();
             for missing in missing_dependencies(&disk.vector, message) {
                 let text = format!(
@@ -108,12 +109,9 @@ fn buffers_panel(
             ]));
         }
     }
-    let conclusion = match processes
-        .iter()
-        .map(|process| process.durable.buffer.len())
-        .max()
-        .unwrap_or(0)
-    {
+
+    let lengths = processes.iter().map(|process| process.durable.buffer.len());
+    let conclusion = match lengths.max().unwrap_or(0) {
         0 => log.describe_empty_queues(),
         1..=ROWS_MAX => {
             "A message leaves once everything that it depends on has been delivered.".into()
@@ -132,31 +130,7 @@ fn buffers_panel(
 }
 
 pub(crate) fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> Panel {
-    let row = |(me, name): (usize, &String)| {
-        let disk = processes[me].durable;
-        let mut awaited = vec![None; ctx.processes()];
-        for (i, message) in disk.buffered().enumerate() {
-            for k in missing_dependencies(&disk.vector, message)
-                .iter()
-                .map(|m| usize::from(m.component))
-            {
-                awaited[k]
-                    .get_or_insert(Topic::Waiting.about(me as NodeId, i * ctx.processes() + k));
-            }
-        }
-        let cell = |k: usize| {
-            let own_entry = disk.vector[k];
-            let highlight = match own_entry.cmp(&processes[k].durable.vector[k]) {
-                _ if me == k => Highlight::Own,
-                _ if awaited[k].is_some() => Highlight::Missing,
-                std::cmp::Ordering::Less => Highlight::Behind,
-                std::cmp::Ordering::Equal => Highlight::Plain,
-                std::cmp::Ordering::Greater => Highlight::Ahead,
-            };
-            Cell::marked(own_entry.to_string(), highlight).with_question(awaited[k])
-        };
-        (name.clone(), (0..ctx.processes()).map(cell).collect())
-    };
+    let row = |(me, name): (usize, &String)| (name.clone(), vector_cells(ctx, processes, me));
     Panel::Table {
         title: "Vectors".into(),
         says: "Each row is a process's V: how many multicasts it has delivered from each process. \
@@ -165,4 +139,32 @@ pub(crate) fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMultic
         columns: ctx.names.clone(),
         rows: ctx.names.iter().enumerate().map(row).collect(),
     }
+}
+
+fn vector_cells(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>], me: usize) -> Vec<Cell> {
+    let disk = processes[me].durable;
+
+    // For each component, ask about the first buffered message that waits for it.
+    let mut awaited = vec![None; ctx.processes()];
+    for (i, message) in disk.buffered().enumerate() {
+        for k in missing_dependencies(&disk.vector, message)
+            .iter()
+            .map(|m| usize::from(m.component))
+        {
+            awaited[k].get_or_insert(Topic::Waiting.about(me as NodeId, i * ctx.processes() + k));
+        }
+    }
+
+    let cell = |k: usize| {
+        let own_entry = disk.vector[k];
+        let highlight = match own_entry.cmp(&processes[k].durable.vector[k]) {
+            _ if me == k => Highlight::Own,
+            _ if awaited[k].is_some() => Highlight::Missing,
+            std::cmp::Ordering::Less => Highlight::Behind,
+            std::cmp::Ordering::Equal => Highlight::Plain,
+            std::cmp::Ordering::Greater => Highlight::Ahead,
+        };
+        Cell::marked(own_entry.to_string(), highlight).with_question(awaited[k])
+    };
+    (0..ctx.processes()).map(cell).collect()
 }

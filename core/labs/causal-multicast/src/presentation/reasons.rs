@@ -93,6 +93,8 @@ fn delivery_reason(
     let stamp = format_vector(&message.timestamp);
     let from = ctx.name(message.origin);
     let origin = usize::from(message.origin);
+
+    // Deliveries that the usual rule does not explain have their own sentences.
     if timing == DeliveryTiming::Repeated {
         return format!(
             "Broken on purpose: {me} delivered {name} before the crash and now delivers it again."
@@ -128,6 +130,8 @@ fn delivery_reason(
             format_all_missing(ctx, &unmet)
         );
     }
+
+    // The usual rule: the message is its sender's next one, and V covers its other components.
     let other = |k: usize| k != origin && message.timestamp[k] > 0;
     let others: Vec<String> = (0..ctx.processes())
         .filter(|&k| other(k))
@@ -138,12 +142,13 @@ fn delivery_reason(
             )
         })
         .collect();
-    let others = match others.is_empty() {
-        true => "and it does not depend on any other process's multicasts".into(),
-        false => format!(
+    let others = if others.is_empty() {
+        "and it does not depend on any other process's multicasts".into()
+    } else {
+        format!(
             "and {me} has delivered everything that {from} had ({})",
             others.join(", ")
-        ),
+        )
     };
     let seq = message.seq();
     let start = if timing == DeliveryTiming::AfterWait {

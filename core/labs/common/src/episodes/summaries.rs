@@ -19,8 +19,13 @@ impl ItemWriter<'_> {
     ) -> Wording {
         let kind = log.episode(episodes[0]).kind;
         let mut is_done_on_receipt = false;
-        let [mut complete, mut incomplete] = [0; 2];
-        let [mut losses, mut holds, mut duplicates, mut redeliveries] = [0; 4];
+        let mut complete = 0;
+        let mut incomplete = 0;
+        let mut losses = 0;
+        let mut holds = 0;
+        let mut duplicates = 0;
+        let mut redeliveries = 0;
+
         for fact in episodes
             .iter()
             .flat_map(|&id| self.tracker.facts_backwards(id))
@@ -34,8 +39,11 @@ impl ItemWriter<'_> {
                     } else {
                         item.delivered
                     };
-                    complete += usize::from(done == item.recipients);
-                    incomplete += usize::from(done != item.recipients);
+                    if done == item.recipients {
+                        complete += 1;
+                    } else {
+                        incomplete += 1;
+                    }
                 }
                 FactKind::Lost | FactKind::ControlLost => losses += 1,
                 FactKind::Held(_) if !self.words.is_total_order() => holds += 1,
@@ -44,6 +52,9 @@ impl ItemWriter<'_> {
                 _ => {}
             }
         }
+
+        // The first sentence counts the episodes and their incidents, as in "Three more multicasts
+        // follow, with one duplicate."
         let counts = [
             (losses, "lost message", "lost messages"),
             (holds, "hold-back", "hold-backs"),
@@ -61,6 +72,8 @@ impl ItemWriter<'_> {
             kind.plural,
             if counts.is_empty() { "" } else { ", with " }
         );
+
+        // The second sentence says how many of the items have reached all their recipients.
         let participle = if is_done_on_receipt {
             "received"
         } else {

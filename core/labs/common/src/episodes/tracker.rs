@@ -280,9 +280,11 @@ impl ItemTracker {
                 let Some(action) = log.owner(id) else { return };
                 let lagging = self.group.iter().filter(|&node| {
                     let process = &self.processes[usize::from(node)];
-                    process.lacking > 0 || node == record.node && !process.held.is_empty()
+                    let holds_items = node == record.node && !process.held.is_empty();
+                    process.lacking > 0 || holds_items
                 });
                 self.lagging.insert(action, lagging.collect());
+
                 let Some(process) = self.processes.get_mut(usize::from(record.node)) else {
                     return;
                 };

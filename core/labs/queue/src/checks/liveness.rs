@@ -137,6 +137,8 @@ impl NothingPending {
                 .stored_ids()
                 .find_map(|id| self.describe_undeliverable(cx, processes, id));
         }
+
+        // A queue's replicas are defined only if all brokers agree on the ring.
         let tables: Vec<_> = processes
             .iter()
             .filter_map(as_broker)
@@ -146,6 +148,8 @@ impl NothingPending {
         if tables.iter().any(|other| other != table) {
             return Some("The brokers disagree about the ring's membership.".into());
         }
+
+        // Each message must be on exactly the replicas of its queue, in its latest stage.
         let rings = Rings::from_table(ctx, table);
         for id in self.locations.stored_ids() {
             let queue = Rc::clone(&self.locations.produced.get(&id)?.queue);
@@ -154,6 +158,7 @@ impl NothingPending {
             let stage = self.latest_stage(ctx, id)?;
             let name = || message_name(cx, id);
             let phase_name = stage.phase.name();
+
             for node in ctx.setup.brokers.all() {
                 let local_stage = self.locations.stage(id, node);
                 let broker_name = ctx.name(node);
@@ -183,6 +188,7 @@ impl NothingPending {
                     _ => {}
                 }
             }
+
             if let Some(explain) = self.describe_undeliverable(cx, processes, id) {
                 return Some(explain);
             }

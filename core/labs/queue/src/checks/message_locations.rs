@@ -41,18 +41,26 @@ pub(super) struct MessageLocations {
 impl MessageLocations {
     pub(super) fn observe(&mut self, cx: &CheckContext<'_, Queue>, id: RecordId, record: &Record) {
         self.removed_from_disk = false;
+
+        // The kind of record says what is in transit and which processes are down.
         match record.kind {
             RecordKind::Send => self.apply_send(cx, id, record),
-            RecordKind::Drop => drop(self.deliveries_in_transit.remove(&record.message)),
+            RecordKind::Drop => {
+                self.deliveries_in_transit.remove(&record.message);
+            }
             RecordKind::Receive => self.apply_receive(cx, record),
             RecordKind::Crash => {
                 self.down.insert(record.node);
                 self.being_processed
                     .retain(|(consumer, _)| *consumer != record.node);
             }
-            RecordKind::Restart => drop(self.down.remove(&record.node)),
+            RecordKind::Restart => {
+                self.down.remove(&record.node);
+            }
             _ => {}
         }
+
+        // The note says what is on disk and what has been processed.
         match cx.history.note(record) {
             Some(Note::Saved(saved)) => {
                 for item in saved.items.iter() {
@@ -81,7 +89,9 @@ impl MessageLocations {
                 self.unprocessed.remove(id);
                 self.being_processed.remove(&(record.node, *id));
             }
-            Some(Note::Failed { id, .. }) => drop(self.being_processed.remove(&(record.node, *id))),
+            Some(Note::Failed { id, .. }) => {
+                self.being_processed.remove(&(record.node, *id));
+            }
             Some(Note::Replied(replied)) => {
                 if let ReplyNote::Produced { id: message, .. } = &**replied
                     && !self.processed.contains_key(message)

@@ -121,6 +121,8 @@ pub(crate) fn explain_panel_item(
     if question.topic == Topic::Waiting {
         return explain_handover(past, question.node, &processes[usize::from(question.node)]);
     }
+
+    // Any other question is about a message, which it identifies by producer and number.
     let ctx = past.ctx;
     let id = Id {
         producer: question.node,
@@ -133,6 +135,8 @@ pub(crate) fn explain_panel_item(
     let item = merged_messages(processes, queue).remove(&id)?;
     let name = id_text(ctx, id);
     let sent = produce_request(past, id);
+
+    // Find the replicas that the owner is still waiting for.
     let mut queue_states = processes
         .iter()
         .filter_map(|process| as_broker(process)?.queues.get(queue));
@@ -146,6 +150,7 @@ pub(crate) fn explain_panel_item(
     let missing = unconfirmed
         .map(|queue_state| queue_state.missing_replicas(id))
         .unwrap_or_default();
+
     let explanation = if item.phase == MessagePhase::Dead {
         explain_dead_letter(past, id, item.receive_count())
     } else if item.phase == MessagePhase::Acked {
@@ -170,8 +175,11 @@ pub(crate) fn explain_panel_item(
             &[sent],
         )
     } else if let Some(&replica) = missing.first() {
-        let copy = past.last_sent(&|m, x| {
-            m.to == replica && matches!(x, Message::Copy { items, .. } if items.iter().any(|item| item.id == id))
+        let copy = past.last_sent(&|route, message| match message {
+            Message::Copy { items, .. } if route.to == replica => {
+                items.iter().any(|item| item.id == id)
+            }
+            _ => false,
         });
         let state = if is_uncommitted(processes, &item) {
             "cannot be delivered"
@@ -191,12 +199,17 @@ pub(crate) fn explain_panel_item(
                 ctx.name(owner)
             ),
         };
-        let is_consume = |x: &Message| matches!(x, Message::Ask { ask: ClientRequest::Consume { queue: requested_queue }, .. } if requested_queue == queue);
-        past.explanation(
-            format!("{name} waits because {cause}."),
-            &[sent, past.last_sent(&|_, x| is_consume(x))],
-        )
+        let consume = past.last_sent(&|_, message| match message {
+            Message::Ask {
+                ask: ClientRequest::Consume { queue: requested },
+                ..
+            } => requested == queue,
+            _ => false,
+        });
+        past.explanation(format!("{name} waits because {cause}."), &[sent, consume])
     };
+
+    // Point to the message's latest change of state, or else to the arrival of its request.
     let transition = past
         .notes()
         .find(|(.., note)| matches!(note, Note::Moved(transition) if transition.id == id));

@@ -414,15 +414,15 @@ impl Hints {
             self.roles = Roles::Assigned {
                 replicas: request.replicas.clone(),
             };
-            hints.extend(
-                request
-                    .replicas
-                    .iter()
-                    .filter(|_| has_replicas)
-                    .map(|&replica| Hint::Role(replica, "replica")),
-            );
+            if has_replicas {
+                for &replica in &request.replicas {
+                    hints.push(Hint::Role(replica, "replica"));
+                }
+            }
             hints.push(Hint::Role(owner, "owner"));
         }
+
+        // Withdraw the roles for good once they may no longer describe the brokers.
         let Roles::Assigned { replicas } = &self.roles else {
             return;
         };

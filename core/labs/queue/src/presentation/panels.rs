@@ -181,49 +181,59 @@ pub(crate) fn band(_ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) -> 
 /// Shows beside each waiting producer which disks have its message.
 pub(crate) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<(NodeId, Vec<Badge>)> {
     let brokers = &processes[..ctx.setup.brokers.count()];
-    let producer_badges = |(me, processes): (usize, &ProcessView<'_, Queue>)| {
-        let Some(Process::Producer(producer)) = processes.state.map(|state| &state.0) else {
-            return None;
-        };
-        let active_job = producer.active_job.as_ref()?;
-        let me = me as NodeId;
-        let id = Id {
-            producer: me,
-            n: active_job.request_number,
-        };
-        let queue_states = brokers
-            .iter()
-            .filter_map(as_broker)
-            .filter_map(|broker| broker.queues.get(&active_job.job.queue));
-        let targets = queue_states
-            .filter(|queue_state| queue_state.owner_state.is_some())
-            .map(|queue_state| &queue_state.target_replicas)
-            .next()?;
-        let sign = |broker: &NodeId| {
-            let has_copy = brokers[usize::from(*broker)]
-                .durable
-                .log
-                .get(&active_job.job.queue)
-                .is_some_and(|log| log.contains_key(&id));
-            let sign = if has_copy {
-                BadgeStatus::Have
-            } else {
-                BadgeStatus::Open
-            };
-            let name = ctx.name(*broker).to_string();
-            Badge {
-                sign,
-                says: format!("{} on {name}'s disk", id_text(ctx, id)),
-                name,
-            }
-        };
-        Some((me, targets.iter().map(sign).collect()))
-    };
     processes
         .iter()
         .enumerate()
-        .filter_map(producer_badges)
+        .filter_map(|(me, process)| producer_badges(ctx, brokers, me, process))
         .collect()
+}
+
+fn producer_badges(
+    ctx: &Ctx,
+    brokers: &[ProcessView<'_, Queue>],
+    me: usize,
+    process: &ProcessView<'_, Queue>,
+) -> Option<(NodeId, Vec<Badge>)> {
+    let Some(Process::Producer(producer)) = process.state.map(|state| &state.0) else {
+        return None;
+    };
+    let active_job = producer.active_job.as_ref()?;
+    let me = me as NodeId;
+    let id = Id {
+        producer: me,
+        n: active_job.request_number,
+    };
+
+    // The first broker that serves the queue says which disks should get the message.
+    let queue_states = brokers
+        .iter()
+        .filter_map(as_broker)
+        .filter_map(|broker| broker.queues.get(&active_job.job.queue));
+    let targets = queue_states
+        .filter(|queue_state| queue_state.owner_state.is_some())
+        .map(|queue_state| &queue_state.target_replicas)
+        .next()?;
+
+    let mut badges = Vec::new();
+    for &broker in targets {
+        let log = brokers[usize::from(broker)]
+            .durable
+            .log
+            .get(&active_job.job.queue);
+        let has_copy = log.is_some_and(|log| log.contains_key(&id));
+        let sign = if has_copy {
+            BadgeStatus::Have
+        } else {
+            BadgeStatus::Open
+        };
+        let name = ctx.name(broker).to_string();
+        badges.push(Badge {
+            sign,
+            says: format!("{} on {name}'s disk", id_text(ctx, id)),
+            name,
+        });
+    }
+    Some((me, badges))
 }
 
 pub(crate) fn views(

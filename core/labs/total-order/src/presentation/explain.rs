@@ -47,14 +47,18 @@ pub(crate) fn explain_panel_item(
     let me = question.node;
     let durable = processes[usize::from(me)].durable;
     let Some(message) = durable.queue.values().nth(question.item) else {
+        if !ctx.setup.sequencer {
+            return None;
+        }
         // A number can arrive before any message does.
-        return explain_awaited_number(past, me, None).filter(|_| ctx.setup.sequencer);
+        return explain_awaited_number(past, me, None);
     };
     let multicast_id = message.id();
     let head = panels::queue_head(ctx, me, durable)?;
     let process_name = ctx.name(me);
     let message_name = multicast_name(ctx, multicast_id);
     let arrow = find_multicast_copy(past, multicast_id, me);
+
     let blocked = if ctx.setup.sequencer {
         describe_blocker(ctx, durable)
             .and_then(|_| explain_awaited_number(past, me, Some(multicast_id)))
@@ -79,6 +83,7 @@ pub(crate) fn explain_panel_item(
             &[arrow, find_multicast_copy(past, head.message.id(), me)],
         ))
     };
+
     let ready = || {
         past.explanation(
             format!(
@@ -89,11 +94,13 @@ pub(crate) fn explain_panel_item(
         )
     };
     let sent = arrow.map(|arrow| past.message(arrow).0.send);
-    Some(blocked.unwrap_or_else(ready).at(if message.origin == me {
+    let explanation = blocked.unwrap_or_else(ready);
+    let queued_at = if message.origin == me {
         sent
     } else {
         past.arrival(arrow)
-    }))
+    };
+    Some(explanation.at(queued_at))
 }
 
 /// The copy of a multicast that goes to a process; any copy if that is its sender.
@@ -139,6 +146,7 @@ fn explain_awaited_timestamp(
         .take_while(|&id| timestamp_of(past.message(id).1) >= message.timestamp)
         .last();
     let copy = find_multicast_copy(past, multicast_id, silent);
+
     let state = match awaited.map(|id| past.message(id).1) {
         Some(Message::Ack { .. }) => format!(
             "{other}'s acknowledgement {}",
@@ -155,19 +163,17 @@ fn explain_awaited_timestamp(
         ),
     };
     let process_name = ctx.name(me);
-    let silent = join_names(ctx, missing, "or");
+    let silent_names = join_names(ctx, missing, "or");
     let sentence = format!(
         "{process_name} holds back {message_name} because an earlier message could still come \
-         from {silent}: {state}."
+         from {silent_names}: {state}."
     );
-    Some(past.explanation(
-        sentence,
-        &[
-            awaited,
-            copy,
-            find_multicast_copy(past, multicast_id, me).filter(|_| message.origin != me),
-        ],
-    ))
+    let own_copy = if message.origin == me {
+        None
+    } else {
+        find_multicast_copy(past, multicast_id, me)
+    };
+    Some(past.explanation(sentence, &[awaited, copy, own_copy]))
 }
 
 /// With a sequencer: the next delivery needs a number and its message. `None` if both have arrived.
@@ -182,6 +188,7 @@ fn explain_awaited_number(
         _ => None,
     });
     let next = delivered.unwrap_or(0) + 1;
+
     let is_next = |order: &Order| match held {
         Some(multicast_id) if ctx.setup.skip_gaps => multicast_id == order.id(),
         _ => order.number == next,
@@ -189,6 +196,9 @@ fn explain_awaited_number(
     let numbered = past.last_sent(&|m, message| {
         m.to == me && matches!(message, Message::Order { order, .. } if is_next(order))
     });
+
+    // If the number has been sent, either it or its message has not arrived. Otherwise the
+    // sequencer has not issued it.
     let (reason, cause) =
         if let Some(Message::Order { order, .. }) = numbered.map(|id| past.message(id).1) {
             let multicast_id = order.id();
@@ -227,6 +237,7 @@ fn explain_awaited_number(
                 ),
             }
         };
+
     let verb_phrase = held.map_or_else(
         || "is waiting".into(),
         |multicast_id| format!("holds back {}", multicast_name(ctx, multicast_id)),

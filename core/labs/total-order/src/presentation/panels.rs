@@ -146,47 +146,7 @@ fn queues_panel(
     log: &DeliveryLog<'_, Multicast>,
     hues: &ItemHues,
 ) -> Panel {
-    let row = |me: NodeId| {
-        let durable = processes[usize::from(me)].durable;
-        let queue = if durable.queue.is_empty() {
-            log.empty_queue_cell(me)
-        } else {
-            queue_cell(ctx, me, durable, hues)
-        };
-        let mut cells = vec![process_header(ctx, processes, me), queue];
-        let awaited = |text: String| {
-            Chip::new(text, ChipStyle::Soft, Hue::Amber).with_question(Topic::Held.about(me, 0))
-        };
-        if ctx.setup.sequencer {
-            cells.push(
-                describe_blocker(ctx, durable).map_or_else(dash, |blocker| vec![awaited(blocker)]),
-            );
-        } else if let Some(BlockedHead {
-            awaited: missing, ..
-        }) = queue_head(ctx, me, durable)
-        {
-            let heard_from = (0..ctx.processes() as NodeId)
-                .filter(|other| *other != me && !missing.contains(other));
-            let heard_from: Vec<&str> = heard_from.map(|other| ctx.name(other)).collect();
-            // These switches deliver without hearing from anyone.
-            let is_checked = !ctx.setup.no_acks && !ctx.setup.deliver_on_receive;
-            cells.push(if heard_from.is_empty() || !is_checked {
-                dash()
-            } else {
-                vec![Chip::text(heard_from.join(", "))]
-            });
-            let title =
-                |&other: &NodeId| process_title(ctx, other.into(), &processes[usize::from(other)]);
-            cells.push(if missing.is_empty() {
-                dash()
-            } else {
-                missing.iter().map(title).map(awaited).collect()
-            });
-        } else {
-            cells.extend([dash(), dash()]);
-        }
-        ChipRow::new(cells)
-    };
+    let row = |me| queue_row(ctx, processes, log, hues, me);
     let (caption, columns, rule): (_, &[&str], _) = if ctx.setup.sequencer {
         (
             "Messages received but not yet delivered, with their sequence numbers.",
@@ -200,6 +160,7 @@ fn queues_panel(
             "The first message leaves once nobody can still send an earlier one.",
         )
     };
+
     let is_idle = processes
         .iter()
         .all(|process| process.durable.queue.is_empty());
@@ -215,6 +176,56 @@ fn queues_panel(
         (0..ctx.processes() as NodeId).map(row).collect(),
         conclusion,
     )
+}
+
+fn queue_row(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, TotalOrder>],
+    log: &DeliveryLog<'_, Multicast>,
+    hues: &ItemHues,
+    me: NodeId,
+) -> ChipRow {
+    let durable = processes[usize::from(me)].durable;
+    let queue = if durable.queue.is_empty() {
+        log.empty_queue_cell(me)
+    } else {
+        queue_cell(ctx, me, durable, hues)
+    };
+    let mut cells = vec![process_header(ctx, processes, me), queue];
+
+    // With a sequencer, only "Waits for" follows. Otherwise "Heard from" comes before it.
+    let awaited = |text: String| {
+        Chip::new(text, ChipStyle::Soft, Hue::Amber).with_question(Topic::Held.about(me, 0))
+    };
+    if ctx.setup.sequencer {
+        cells.push(
+            describe_blocker(ctx, durable).map_or_else(dash, |blocker| vec![awaited(blocker)]),
+        );
+    } else if let Some(BlockedHead {
+        awaited: missing, ..
+    }) = queue_head(ctx, me, durable)
+    {
+        let heard_from =
+            (0..ctx.processes() as NodeId).filter(|other| *other != me && !missing.contains(other));
+        let heard_from: Vec<&str> = heard_from.map(|other| ctx.name(other)).collect();
+        // These switches deliver without hearing from anyone.
+        let is_checked = !ctx.setup.no_acks && !ctx.setup.deliver_on_receive;
+        cells.push(if heard_from.is_empty() || !is_checked {
+            dash()
+        } else {
+            vec![Chip::text(heard_from.join(", "))]
+        });
+        let title =
+            |&other: &NodeId| process_title(ctx, other.into(), &processes[usize::from(other)]);
+        cells.push(if missing.is_empty() {
+            dash()
+        } else {
+            missing.iter().map(title).map(awaited).collect()
+        });
+    } else {
+        cells.extend([dash(), dash()]);
+    }
+    ChipRow::new(cells)
 }
 
 fn queue_cell(ctx: &Ctx, me: NodeId, durable: &Durable, hues: &ItemHues) -> Vec<Chip> {
@@ -243,25 +254,11 @@ fn queue_cell(ctx: &Ctx, me: NodeId, durable: &Durable, hues: &ItemHues) -> Vec<
 }
 
 pub(crate) fn accounts_panel(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>]) -> Panel {
-    let row = |(me, s): (usize, &ProcessView<'_, TotalOrder>)| {
-        let d = s.durable;
-        let has_diverged = |o: &ProcessView<'_, TotalOrder>| {
-            o.durable.delivered_count == d.delivered_count && o.durable.balance != d.balance
-        };
-        let max_delivered = processes
-            .iter()
-            .map(|s| s.durable.delivered_count)
-            .max()
-            .unwrap_or(0);
-        let balance = mark_if(processes.iter().any(has_diverged), Highlight::Bad);
-        let delivered = mark_if(d.delivered_count < max_delivered, Highlight::Behind);
-        let cells = vec![
-            Cell::marked(account::format_cents(d.balance), balance),
-            Cell::marked(d.delivered_count.to_string(), delivered),
-            Cell::plain(d.queue.len().to_string()),
-            Cell::plain(d.clock.to_string()),
-        ];
-        (process_title(ctx, me, s), cells)
+    let row = |(me, process): (usize, &ProcessView<'_, TotalOrder>)| {
+        (
+            process_title(ctx, me, process),
+            account_cells(processes, process.durable),
+        )
     };
     table_panel(
         "Accounts",
@@ -270,6 +267,24 @@ pub(crate) fn accounts_panel(ctx: &Ctx, processes: &[ProcessView<'_, TotalOrder>
         &["Balance", "Delivered", "Held", "Clock"],
         processes.iter().enumerate().map(row),
     )
+}
+
+fn account_cells(processes: &[ProcessView<'_, TotalOrder>], durable: &Durable) -> Vec<Cell> {
+    let has_diverged = processes.iter().any(|other| {
+        other.durable.delivered_count == durable.delivered_count
+            && other.durable.balance != durable.balance
+    });
+    let is_behind = processes
+        .iter()
+        .any(|other| other.durable.delivered_count > durable.delivered_count);
+    let balance = mark_if(has_diverged, Highlight::Bad);
+    let delivered = mark_if(is_behind, Highlight::Behind);
+    vec![
+        Cell::marked(account::format_cents(durable.balance), balance),
+        Cell::marked(durable.delivered_count.to_string(), delivered),
+        Cell::plain(durable.queue.len().to_string()),
+        Cell::plain(durable.clock.to_string()),
+    ]
 }
 
 /// Messages sent so far, one per receiver.

@@ -115,6 +115,8 @@ impl Episodes {
             .iter()
             .map(|item| item.received.len())
             .sum();
+
+        // Start with the messages that have arrived.
         let mut text = match sent {
             0 => "No message has been sent".into(),
             1 => format!(
@@ -133,6 +135,8 @@ impl Episodes {
                 agree(received, "has", "have")
             ),
         };
+
+        // Name the lost ones.
         let lost: Vec<MessageId> = (0..self.message_count)
             .filter(|&message| self.tracker.is_lost(message))
             .collect();
@@ -154,6 +158,8 @@ impl Episodes {
                 agree(lost.len(), "was", "were")
             );
         }
+
+        // Count the rest, which either wait for a paused process or are in flight.
         let is_waiting = |&message: &MessageId| {
             let to = cx.history.trace.message(message).to;
             log.faults().status(to) == Status::Paused

@@ -69,21 +69,26 @@ fn actions_json(
     placed: &[EventPlacement],
     order: Vec<usize>,
 ) -> Vec<String> {
+    // For each event, find the events that receive a message from it.
     let mut receivers: Vec<Vec<usize>> = vec![Vec::new(); placed.len()];
     for (n, place) in placed.iter().enumerate() {
-        place
-            .heard
-            .iter()
-            .for_each(|(source, _)| receivers[*source as usize].push(n));
+        for (source, _) in &place.heard {
+            receivers[*source as usize].push(n);
+        }
     }
+
     let host = |n: usize| execution.events[n].host as usize;
     let mut sent = vec![vec![0u64; execution.hosts.len()]; execution.hosts.len()];
     let mut actions = Vec::new();
     for n in order {
         let at_us = u64::from(placed[n].step) * STEP_US;
         let has_received = !placed[n].heard.is_empty();
+
+        // A multicast reaches each host at most once.
         receivers[n].sort_by_key(|to| host(*to));
         receivers[n].dedup_by_key(|to| host(*to));
+
+        // An event that only receives needs no request, since the message's arrival causes it.
         if receivers[n].is_empty() {
             if !has_received {
                 actions.push(action_json(
@@ -94,6 +99,8 @@ fn actions_json(
             }
             continue;
         }
+
+        // An event that both receives and sends becomes a receive and a slightly later send.
         let at_us = at_us + if has_received { SEND_DELAY_US } else { 0 };
         let text: String = execution.events[n]
             .text
@@ -112,6 +119,8 @@ fn actions_json(
             "request",
             &request_json(host(n), "multicast", &args.end()),
         ));
+
+        // Just after the send, set each message's delay so that it arrives at its receiver's step.
         for &to in &receivers[n] {
             let count = &mut sent[host(n)][host(to)];
             *count += 1;

@@ -120,6 +120,8 @@ impl Episodes {
             Message::Answer { n, outcome } => (link.to, *n, Some(outcome)),
             _ => return None,
         };
+
+        // A request number that has not been seen before belongs to the client's current request.
         let current = self.sessions[usize::from(client)].open.front().copied();
         let Some(SentRequest {
             episode,
@@ -136,6 +138,8 @@ impl Episodes {
             log.assign(id, current);
             return self.add_progress(sent.episode, id, Progress::Sent, log);
         };
+
+        // Retries and answers belong to the episode of their request, even if that has ended.
         if record.kind == RecordKind::Send {
             log.assign(id, Some(episode));
             adopt_timer(cx, record.cause, id, log);
@@ -143,6 +147,8 @@ impl Episodes {
         if current != Some(episode) {
             return None;
         }
+
+        // Work out how this record advances the current request.
         let is_retry = record.message != first_message;
         let follows_loss = self.requests.get(episode)?.last()?.1.is_loss();
         let progress = match (record.kind, answer) {

@@ -35,6 +35,7 @@ impl QueueNarrator {
             "ack" => &ACK,
             _ => &CONTROL,
         };
+
         let job = self.begin_job(event, event.id, kind);
         event.log.feature(event.id);
         let client = &mut self.clients[usize::from(request.node)];
@@ -42,7 +43,9 @@ impl QueueNarrator {
         let is_working = client.processing.is_some()
             || latest.is_some_and(|job| self.jobs[job].awaited.is_some());
         let unanswered = &mut client.unanswered[usize::from(*kind == CONTROL)];
-        let is_busy = !unanswered.is_empty() || is_working && *kind != CONTROL;
+        // Control calls run alongside the other jobs, so they wait only for each other.
+        let waits_for_work = is_working && *kind != CONTROL;
+        let is_busy = !unanswered.is_empty() || waits_for_work;
         unanswered.push_back(job);
         let fact = if is_busy {
             Fact::Queued
@@ -425,6 +428,8 @@ impl QueueNarrator {
         let node = event.record.node;
         let broken = event.cx.ctx.setup.broken;
         let broker = &mut self.brokers[usize::from(node)];
+
+        // Find the delivery that the request names, and whether a switch accepts a stale receipt.
         let (delivery, accepts_stale) = match asked.request {
             ClientRequest::Ack { id, receipt, .. } => {
                 if matches!(asked.result, AckAccepted | AwaitingFetch) {
@@ -441,12 +446,15 @@ impl QueueNarrator {
         if asked.result == RequestResult::Accepted {
             broker.last_accepted = Some(job);
         }
+
+        // The receipt is stale if this broker's latest change to the message has a different one.
         let producer = delivery.map_or(self.jobs[job].target, |(id, _)| self.producing_job(id));
         let last_move = producer
             .and_then(|job| self.jobs[job].message.last_move)
             .filter(|(broker, ..)| *broker == node);
         let current = last_move.and_then(|(.., receipt)| receipt);
         let is_stale = current.is_some() && current != delivery.map(|(_, receipt)| receipt);
+
         let disk = event.cx.ctx.setup.store().unwrap_or(node);
         let fact = match asked.result {
             RequestResult::Forwarded => return,
@@ -464,9 +472,12 @@ impl QueueNarrator {
             }
             _ => None,
         };
-        if fact.map_or(is_needed, |fact| {
-            self.tell_about(event, job, producer, fact)
-        }) {
+
+        let is_featured = match fact {
+            Some(fact) => self.tell_about(event, job, producer, fact),
+            None => is_needed,
+        };
+        if is_featured {
             feature_route(event);
         }
         if asked.result != RequestResult::Dropped {

@@ -31,13 +31,24 @@ struct MessageHistory<'a> {
     /// Disks drop it once the message is acknowledged.
     body: Option<&'a Payload>,
     attempts: Vec<Attempt>,
-    /// The latest change of state, its record, and the broker that made it.
-    latest: Option<(DeliveryState, RecordId, NodeId)>,
+    latest: Option<StateChange>,
+}
+
+/// A message's change of state, with the broker that made it.
+#[derive(Clone, Copy)]
+struct StateChange {
+    to: DeliveryState,
+    record: RecordId,
+    broker: NodeId,
 }
 
 impl MessageHistory<'_> {
     fn apply(&mut self, id: RecordId, record: &Record, transition: &TransitionNote) {
-        self.latest = Some((transition.to, id, record.node));
+        self.latest = Some(StateChange {
+            to: transition.to,
+            record: id,
+            broker: record.node,
+        });
         let Some(delivery) = transition.delivery else {
             return;
         };
@@ -126,7 +137,9 @@ fn state_chip(
         .any(|attempt| matches!(attempt.end, Some((MoveReason::RemovedOnDelivery, _))));
     // While an owner writes the end of a delivery to disk, the message is neither in flight nor
     // ready.
-    let is_ending = matches!(message.latest, Some((DeliveryState::InFlight, _, broker)) if owners.contains(&broker));
+    let is_ending = message.latest.is_some_and(|change| {
+        change.to == DeliveryState::InFlight && owners.contains(&change.broker)
+    });
     let (text, hue) = match item.phase {
         MessagePhase::Acked if is_removed => {
             return Chip::new("Deleted", ChipStyle::Soft, Hue::Grey);
@@ -181,8 +194,9 @@ pub(super) fn panel(
         .any(|message| message.queue != messages[0].queue);
     let latest = messages
         .iter()
-        .filter_map(|message| Some(message.latest?.1))
+        .filter_map(|message| Some(message.latest?.record))
         .max();
+
     let mut rows = Vec::new();
     for message in &messages[messages.len().saturating_sub(prefix.row_limit(ROWS_MAX))..] {
         let name = message.body.map_or_else(
@@ -193,6 +207,7 @@ pub(super) fn panel(
         if has_several_queues {
             header.push(Chip::muted(format!("in {}", shorten(message.queue))));
         }
+
         let last = message.attempts.len().saturating_sub(1);
         for i in 0..=last {
             let attempt = message.attempts.get(i);
@@ -200,34 +215,24 @@ pub(super) fn panel(
             if i > 0 {
                 cells[0].push(Chip::muted("again"));
             }
-            cells.extend(attempt.map_or_else(
-                || [dash(), dash(), dash(), dash()],
-                |attempt| {
+            cells.extend(match attempt {
+                Some(attempt) => {
+                    // Only the last delivery can still be in flight.
                     let deadline_us = if i == last {
                         invisible_until_us(processes, message.queue, message.id)
                     } else {
                         None
                     };
-                    let Delivery {
-                        consumer, receipt, ..
-                    } = attempt.delivery;
-                    let sent = Chip::text(prefix.format_time(attempt.sent_us));
-                    let receipt = Chip::text(receipt_text(ctx, receipt));
-                    [
-                        Chip::bold(ctx.name(consumer)),
-                        sent,
-                        receipt,
-                        outcome_chip(prefix, attempt, deadline_us),
-                    ]
-                    .map(|chip| vec![chip])
-                },
-            ));
+                    attempt_cells(prefix, attempt, deadline_us)
+                }
+                None => [dash(), dash(), dash(), dash()],
+            });
             cells.push(if i == last {
                 vec![state_chip(ctx, processes, message)]
             } else {
                 Vec::new()
             });
-            let changed = message.latest.map(|(_, record, _)| record);
+            let changed = message.latest.map(|change| change.record);
             let is_current = i == last && changed.is_some() && changed == latest;
             rows.push(ChipRow {
                 cells,
@@ -236,6 +241,7 @@ pub(super) fn panel(
             });
         }
     }
+
     let conclusion = if prefix.is_truncated() {
         omission_note(true).trim_start().into()
     } else if messages.is_empty() {
@@ -260,4 +266,23 @@ pub(super) fn panel(
         rows,
         conclusion,
     )
+}
+
+/// The columns "To", "Sent", "Receipt" and "Outcome".
+fn attempt_cells(
+    prefix: &TracePrefix<'_, Queue>,
+    attempt: &Attempt,
+    deadline_us: Option<u64>,
+) -> [Vec<Chip>; 4] {
+    let ctx = prefix.ctx;
+    let Delivery {
+        consumer, receipt, ..
+    } = attempt.delivery;
+    let chips = [
+        Chip::bold(ctx.name(consumer)),
+        Chip::text(prefix.format_time(attempt.sent_us)),
+        Chip::text(receipt_text(ctx, receipt)),
+        outcome_chip(prefix, attempt, deadline_us),
+    ];
+    chips.map(|chip| vec![chip])
 }

@@ -136,36 +136,10 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
     });
     let omitted = shown.len().saturating_sub(MESSAGES_MAX);
     shown.truncate(MESSAGES_MAX);
+
     let holders = (0..ctx.processes() as NodeId)
         .filter(|b| processes[usize::from(*b)].durable.log.contains_key(queue));
-    let row = |b: NodeId| {
-        let process = &processes[usize::from(b)];
-        let serves = serving_brokers(ctx, processes, queue).contains(&b);
-        let (description, tone) = match (process.state.is_some(), serves) {
-            (false, _) => ("down", None),
-            (true, true) => ("serving", Some(2)),
-            (true, false) if ctx.setup.store() == Some(b) => ("shared store", Some(0)),
-            (true, false) => ("has copies", Some(0)),
-        };
-        let log = process.durable.log.get(queue);
-        let cell = |item: &&StoredMessage| {
-            message_cell(
-                ctx,
-                processes,
-                queue,
-                log.and_then(|log| log.get(&item.id)),
-                b,
-            )
-        };
-        MatrixRow {
-            head: ctx.name(b).into(),
-            says: description.into(),
-            tone,
-            cells: shown.iter().map(cell).collect(),
-            pins: Vec::new(),
-            why: None,
-        }
-    };
+    let row = |holder| disk_row(ctx, processes, queue, &shown, holder);
     let omitted_text = if omitted > 0 {
         format!(" Not shown: {omitted} more.")
     } else {
@@ -180,6 +154,42 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
         columns: shown.iter().map(|item| id_text(ctx, item.id)).collect(),
         rows: holders.map(row).collect(),
     })
+}
+
+/// The `shown` messages as the disk of one broker, or of the store, has them.
+fn disk_row(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    queue: &Rc<str>,
+    shown: &[&StoredMessage],
+    b: NodeId,
+) -> MatrixRow {
+    let process = &processes[usize::from(b)];
+    let serves = serving_brokers(ctx, processes, queue).contains(&b);
+    let (description, tone) = match (process.state.is_some(), serves) {
+        (false, _) => ("down", None),
+        (true, true) => ("serving", Some(2)),
+        (true, false) if ctx.setup.store() == Some(b) => ("shared store", Some(0)),
+        (true, false) => ("has copies", Some(0)),
+    };
+    let log = process.durable.log.get(queue);
+    let cell = |item: &&StoredMessage| {
+        message_cell(
+            ctx,
+            processes,
+            queue,
+            log.and_then(|log| log.get(&item.id)),
+            b,
+        )
+    };
+    MatrixRow {
+        head: ctx.name(b).into(),
+        says: description.into(),
+        tone,
+        cells: shown.iter().map(cell).collect(),
+        pins: Vec::new(),
+        why: None,
+    }
 }
 
 fn message_cell(
@@ -212,6 +222,7 @@ fn message_cell(
         0 => String::new(),
         n => format!(", delivered {}", labels::times_text(n)),
     };
+
     let (text, tone, style, state_text) = match (item.phase, until_us) {
         (MessagePhase::Live, Some(until_us)) => {
             let to = item.last.map_or("unknown", |last| ctx.name(last.consumer));
@@ -246,6 +257,7 @@ fn message_cell(
         (MessagePhase::Dead, _) => (text, 3, CellStyle::Struck, "dead letter".into()),
         (MessagePhase::Acked, _) => ("acked".into(), 0, CellStyle::Hatched, "acknowledged".into()),
     };
+
     let why = (item.phase != MessagePhase::Acked).then_some(why_held_question(item.id));
     MatrixCell {
         text,
@@ -260,40 +272,10 @@ fn message_cell(
 
 /// The consumer lag of each queue. It counts distinct messages, so it is never negative.
 pub(crate) fn lag_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
-    let row = |queue: &Rc<str>| {
-        let all = merged_messages(processes, queue);
-        let MessageCounts {
-            live,
-            ready,
-            in_flight,
-            dead,
-            acked,
-        } = message_counts(processes, queue, &all);
-        let first_in_flight = all.values().find(|item| {
-            item.phase == MessagePhase::Live
-                && invisible_until_us(processes, queue, item.id).is_some()
-        });
-        let dead_letter = all.values().find(|item| item.phase == MessagePhase::Dead);
-        let consumers = (0..ctx.processes() as NodeId)
-            .filter(|w| is_consuming(&processes[usize::from(*w)], queue));
-        let marked = |n: usize, mark| Cell::marked(n.to_string(), mark_if(n > 0, mark));
-        let cells = vec![
-            Cell::plain(names_or_dash(ctx, serving_brokers(ctx, processes, queue))),
-            marked(live, Highlight::Behind),
-            Cell::plain(ready.to_string()),
-            marked(in_flight, Highlight::Held)
-                .with_question(first_in_flight.map(|item| why_held_question(item.id))),
-            Cell::plain(acked.to_string()),
-            marked(dead, Highlight::Bad)
-                .with_question(dead_letter.map(|item| why_held_question(item.id))),
-            Cell::plain(names_or_dash(ctx, consumers)),
-        ];
-        (shorten(queue), cells)
-    };
     let rows: Vec<_> = queue_names(ctx, processes)
         .iter()
         .take(ROWS_MAX)
-        .map(row)
+        .map(|queue| lag_row(ctx, processes, queue))
         .collect();
     let description = if rows.is_empty() {
         "A queue is created when its first message arrives."
@@ -321,6 +303,41 @@ pub(crate) fn lag_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Pane
         columns,
         rows,
     }
+}
+
+fn lag_row(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    queue: &Rc<str>,
+) -> (String, Vec<Cell>) {
+    let all = merged_messages(processes, queue);
+    let MessageCounts {
+        live,
+        ready,
+        in_flight,
+        dead,
+        acked,
+    } = message_counts(processes, queue, &all);
+    let first_in_flight = all.values().find(|item| {
+        item.phase == MessagePhase::Live && invisible_until_us(processes, queue, item.id).is_some()
+    });
+    let dead_letter = all.values().find(|item| item.phase == MessagePhase::Dead);
+    let consumers =
+        (0..ctx.processes() as NodeId).filter(|w| is_consuming(&processes[usize::from(*w)], queue));
+
+    let marked = |n: usize, mark| Cell::marked(n.to_string(), mark_if(n > 0, mark));
+    let cells = vec![
+        Cell::plain(names_or_dash(ctx, serving_brokers(ctx, processes, queue))),
+        marked(live, Highlight::Behind),
+        Cell::plain(ready.to_string()),
+        marked(in_flight, Highlight::Held)
+            .with_question(first_in_flight.map(|item| why_held_question(item.id))),
+        Cell::plain(acked.to_string()),
+        marked(dead, Highlight::Bad)
+            .with_question(dead_letter.map(|item| why_held_question(item.id))),
+        Cell::plain(names_or_dash(ctx, consumers)),
+    ];
+    (shorten(queue), cells)
 }
 
 /// A sentence for each message that cannot be confirmed because a replica is down, suspected or

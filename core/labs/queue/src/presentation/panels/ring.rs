@@ -3,7 +3,7 @@
 
 use super::{live_count_on_disk, merged_messages, newest_membership};
 use crate::protocol::members::Rings;
-use crate::protocol::positions::QUEUES_MAX;
+use crate::protocol::positions::{Positions, QUEUES_MAX};
 use crate::protocol::{Ctx, MemberStatus, MembershipTable, MessagePhase, Queue, Ring, as_broker};
 use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel};
@@ -122,18 +122,8 @@ pub(crate) fn details(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> RingDe
     let table = newest_membership(ctx, processes);
     let rings = compared_rings(ctx, table);
     let queues = queue_names(ctx, processes);
-    let moved = |(index, queue): (usize, &Rc<str>)| {
-        let former = rings.current.owner(rings.current.position(queue))?;
-        let (_, owner) = available_points(ctx, processes, &rings.next, queue).next()?;
-        (owner != former).then(|| {
-            (
-                index,
-                shorten(queue),
-                [former, owner].map(|broker| ctx.name(broker).to_string()),
-            )
-        })
-    };
-    let moved = Vec::from_iter(queues.iter().enumerate().filter_map(moved));
+    let moved = moved_queues(ctx, processes, &rings, &queues);
+
     let [singular, plural] = if is_changing(table) {
         ["moves", "move"]
     } else {
@@ -144,22 +134,59 @@ pub(crate) fn details(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> RingDe
     details.conclusion = match moved.as_slice() {
         [] if rings.current.points() == rings.next.points() => String::new(),
         [] => format!("No queue {singular}."),
-        [(_, queue, [former, owner])] => format!(
-            "{} {queue} {singular}, from {former} to {owner}.",
-            if queues.len() > 1 {
+        [
+            MovedQueue {
+                name,
+                owners: [former, owner],
+                ..
+            },
+        ] => {
+            let subject = if queues.len() > 1 {
                 "Only"
             } else {
                 "The queue"
-            }
-        ),
+            };
+            format!("{subject} {name} {singular}, from {former} to {owner}.")
+        }
         several => format!("{} of {} queues {plural}.", several.len(), queues.len()),
     };
     details.moved_keys = moved
         .into_iter()
-        .filter(|(index, ..)| *index < QUEUES_MAX)
-        .map(|(index, _, owners)| (index as u16, owners))
+        .filter(|queue| queue.index < QUEUES_MAX)
+        .map(|queue| (queue.index as u16, queue.owners))
         .collect();
     details
+}
+
+/// A queue whose owner differs between two rings.
+struct MovedQueue {
+    /// Its position among all queues.
+    index: usize,
+    name: String,
+    /// The names of the former and the new owner.
+    owners: [String; 2],
+}
+
+fn moved_queues(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    rings: &Rings,
+    queues: &BTreeSet<Rc<str>>,
+) -> Vec<MovedQueue> {
+    let mut moved = Vec::new();
+    for (index, queue) in queues.iter().enumerate() {
+        if let Some(former) = rings.current.owner(rings.current.position(queue))
+            && let Some((_, owner)) = available_points(ctx, processes, &rings.next, queue).next()
+            && owner != former
+        {
+            moved.push(MovedQueue {
+                index,
+                name: shorten(queue),
+                owners: [former, owner].map(|broker| ctx.name(broker).to_string()),
+            });
+        }
+    }
+    moved
 }
 
 /// A joining broker's points are already drawn, in a pale colour, to show which arcs will move.
@@ -176,31 +203,7 @@ pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
     let rings = Rings::from_table(ctx, table);
     let drawn = drawn_brokers(ctx, table);
     let shares: BTreeMap<NodeId, u64> = rings.current.shares_ppm().into_iter().collect();
-    let member = |b: &NodeId| {
-        let up = processes[usize::from(*b)].state.is_some();
-        let ring = if table.status(*b) == MemberStatus::Joining {
-            &rings.next
-        } else {
-            &rings.current
-        };
-        RingMember {
-            name: ctx.name(*b).into(),
-            says: describe_member(ctx, *b, if up { table.status(*b).name() } else { "down" }),
-            tone: (b % TONE_COUNT) as u8,
-            mark: match (up, table.status(*b)) {
-                (false, _) => Highlight::Bad,
-                (true, MemberStatus::Member) => Highlight::Plain,
-                (true, _) => Highlight::Held,
-            },
-            points: ring
-                .points()
-                .iter()
-                .filter(|(_, broker)| broker == b)
-                .map(|(point, _)| drawing_position(*point))
-                .collect(),
-            share_ppm: shares.get(b).copied().unwrap_or(0),
-        }
-    };
+    let member = |broker: &NodeId| ring_member(ctx, processes, table, &rings, &shares, *broker);
     let key = |queue: &Rc<str>| queue_marker(ctx, processes, &rings.current, &drawn, queue);
     Panel::Ring {
         title: "Ring".into(),
@@ -215,16 +218,49 @@ pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
     }
 }
 
-fn describe_member(ctx: &Ctx, broker: NodeId, status: &str) -> String {
-    match ctx
-        .setup
-        .positions
-        .as_ref()
-        .map(|positions| positions.describe_broker(broker))
-    {
-        Some(positions) if status == MemberStatus::Member.name() => format!("at {positions}"),
-        Some(positions) => format!("{status}, at {positions}"),
-        None => status.into(),
+fn ring_member(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    table: &MembershipTable,
+    rings: &Rings,
+    shares: &BTreeMap<NodeId, u64>,
+    broker: NodeId,
+) -> RingMember {
+    let is_up = processes[usize::from(broker)].state.is_some();
+    let status = table.status(broker);
+    let mark = match (is_up, status) {
+        (false, _) => Highlight::Bad,
+        (true, MemberStatus::Member) => Highlight::Plain,
+        (true, _) => Highlight::Held,
+    };
+
+    // A joining broker has points only on the next ring.
+    let ring = if status == MemberStatus::Joining {
+        &rings.next
+    } else {
+        &rings.current
+    };
+    let points = ring.points().iter().filter(|(_, owner)| *owner == broker);
+    RingMember {
+        name: ctx.name(broker).into(),
+        says: describe_member(ctx, broker, status, is_up),
+        tone: (broker % TONE_COUNT) as u8,
+        mark,
+        points: points.map(|(point, _)| drawing_position(*point)).collect(),
+        share_ppm: shares.get(&broker).copied().unwrap_or(0),
+    }
+}
+
+fn describe_member(ctx: &Ctx, broker: NodeId, status: MemberStatus, is_up: bool) -> String {
+    let status_text = if is_up { status.name() } else { "down" };
+    let Some(positions) = &ctx.setup.positions else {
+        return status_text.into();
+    };
+    let positions = positions.describe_broker(broker);
+    if is_up && status == MemberStatus::Member {
+        format!("at {positions}")
+    } else {
+        format!("{status_text}, at {positions}")
     }
 }
 
@@ -253,14 +289,16 @@ fn describe_ring(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], rings: &Rings)
         },
         rings.current.balance_percent()
     );
-    let moved = processes.iter().filter_map(as_broker).max_by_key(|b| {
+
+    // The broker with the highest versions in its table knows about the latest change.
+    let best_informed = processes.iter().filter_map(as_broker).max_by_key(|b| {
         b.membership
             .entries()
             .iter()
             .map(|s| s.version)
             .sum::<u32>()
     });
-    if let Some(movement) = moved.and_then(|broker| broker.ring_movement) {
+    if let Some(movement) = best_informed.and_then(|broker| broker.ring_movement) {
         description += &format!(
             " The latest membership change moves {} of the ring; the ideal is {}.",
             format_percent(movement.actual_ppm),
@@ -337,6 +375,8 @@ fn moving_arcs(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
         .collect();
     positions.sort_unstable();
     positions.dedup();
+
+    // An arc runs from the previous point of either ring. The first arc starts at the last point.
     let previous_points = positions
         .iter()
         .cycle()
@@ -366,44 +406,7 @@ pub(crate) fn brokers_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> 
     let now = shares_by_broker(&rings.current);
     let next = shares_by_broker(&rings.next);
     let queues = queue_names(ctx, processes);
-    let row = |b: NodeId| {
-        let process = &processes[usize::from(b)];
-        let status = table.status(b);
-        let up = process.state.is_some();
-        let share = |shares: &BTreeMap<NodeId, u64>| {
-            shares
-                .get(&b)
-                .map_or_else(|| "–".into(), |ppm| format_percent(*ppm))
-        };
-        let share_now = share(&now);
-        let share_next = share(&next);
-        let next_share_cell = Cell::marked(
-            share_next.clone(),
-            mark_if(share_next != share_now, Highlight::Ahead),
-        );
-        let served_count = queues
-            .iter()
-            .filter(|queue| serving_brokers(ctx, processes, queue).contains(&b))
-            .count();
-        let status_text = if up { status.name() } else { "down" };
-        let is_changing = up && matches!(status, MemberStatus::Joining | MemberStatus::Leaving);
-        let cells = vec![
-            Cell::marked(
-                status_text,
-                if up && status == MemberStatus::Member {
-                    Highlight::Plain
-                } else {
-                    Highlight::Held
-                },
-            )
-            .with_question(is_changing.then_some(Topic::Waiting.about(b, 0))),
-            Cell::plain(share_now),
-            next_share_cell,
-            Cell::plain(served_count.to_string()),
-            Cell::plain(live_count_on_disk(process).to_string()),
-        ];
-        (ctx.name(b).to_string(), cells)
-    };
+    let row = |b| broker_row(ctx, processes, table.status(b), [&now, &next], &queues, b);
     table_panel(
         "Brokers",
         &format!(
@@ -422,37 +425,87 @@ pub(crate) fn brokers_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> 
     )
 }
 
+fn broker_row(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    status: MemberStatus,
+    [now, next]: [&BTreeMap<NodeId, u64>; 2],
+    queues: &BTreeSet<Rc<str>>,
+    b: NodeId,
+) -> (String, Vec<Cell>) {
+    let process = &processes[usize::from(b)];
+    let up = process.state.is_some();
+    let share = |shares: &BTreeMap<NodeId, u64>| {
+        shares
+            .get(&b)
+            .map_or_else(|| "–".into(), |ppm| format_percent(*ppm))
+    };
+    let share_now = share(now);
+    let share_next = share(next);
+    let next_share_cell = Cell::marked(
+        share_next.clone(),
+        mark_if(share_next != share_now, Highlight::Ahead),
+    );
+    let served_count = queues
+        .iter()
+        .filter(|queue| serving_brokers(ctx, processes, queue).contains(&b))
+        .count();
+
+    let status_text = if up { status.name() } else { "down" };
+    let is_changing = up && matches!(status, MemberStatus::Joining | MemberStatus::Leaving);
+    let is_settled = up && status == MemberStatus::Member;
+    let status_cell = Cell::marked(status_text, mark_if(!is_settled, Highlight::Held))
+        .with_question(is_changing.then_some(Topic::Waiting.about(b, 0)));
+
+    let cells = vec![
+        status_cell,
+        Cell::plain(share_now),
+        next_share_cell,
+        Cell::plain(served_count.to_string()),
+        Cell::plain(live_count_on_disk(process).to_string()),
+    ];
+    (ctx.name(b).to_string(), cells)
+}
+
 /// A table of the queues in ring order, if the ring has a given size.
 pub(super) fn positions_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Option<Panel> {
     let positions = ctx.setup.positions.as_ref()?;
     let initial_ring = ctx.setup.initial_ring();
     let mut queues = Vec::from_iter(queue_names(ctx, processes));
     sort_by_key(&mut queues, |queue| positions.of_queue(queue));
-    let row = |queue: &Rc<str>| {
-        let initial = initial_ring.owner(initial_ring.position(queue));
-        let owners = serving_brokers(ctx, processes, queue);
-        let states = owners.iter().filter_map(|owner| {
-            as_broker(&processes[usize::from(*owner)])?
-                .queues
-                .get(queue)
-        });
-        let is_replica = |broker: &NodeId| !owners.contains(broker) && !ctx.setup.shared_storage;
-        let replicas = states
-            .flat_map(|state| state.target_replicas.iter().copied())
-            .filter(is_replica);
-        let mark = mark_if(owners != initial.as_slice(), Highlight::Ahead);
-        let cells = vec![
-            Cell::plain(positions.of_queue(queue).to_string()),
-            Cell::plain(names_or_dash(ctx, initial)),
-            Cell::marked(names_or_dash(ctx, owners.iter().copied()), mark),
-            Cell::plain(names_or_dash(ctx, replicas)),
-        ];
-        (shorten(queue), cells)
-    };
+    let row = |queue| position_row(ctx, processes, positions, &initial_ring, queue);
     Some(table_panel(
         "Positions",
         "A queue belongs to the first available broker at or after its position.",
         &["Position", "Initial owner", "Owner", "Other replicas"],
         queues.iter().map(row),
     ))
+}
+
+fn position_row(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    positions: &Positions,
+    initial_ring: &Ring,
+    queue: &Rc<str>,
+) -> (String, Vec<Cell>) {
+    let initial = initial_ring.owner(initial_ring.position(queue));
+    let owners = serving_brokers(ctx, processes, queue);
+    let states = owners.iter().filter_map(|owner| {
+        as_broker(&processes[usize::from(*owner)])?
+            .queues
+            .get(queue)
+    });
+    let is_replica = |broker: &NodeId| !owners.contains(broker) && !ctx.setup.shared_storage;
+    let replicas = states
+        .flat_map(|state| state.target_replicas.iter().copied())
+        .filter(is_replica);
+    let mark = mark_if(owners != initial.as_slice(), Highlight::Ahead);
+    let cells = vec![
+        Cell::plain(positions.of_queue(queue).to_string()),
+        Cell::plain(names_or_dash(ctx, initial)),
+        Cell::marked(names_or_dash(ctx, owners.iter().copied()), mark),
+        Cell::plain(names_or_dash(ctx, replicas)),
+    ];
+    (shorten(queue), cells)
 }
