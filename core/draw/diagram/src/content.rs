@@ -1,5 +1,10 @@
 //! Chooses the marks and arrows of a view. A summary hides bookkeeping, and gives each step of a
 //! process one mark.
+//!
+//! A *step* here is one input of a process, such as a receive or a timeout, with its effects. A
+//! *summary* is a view with `folded` set. An *overview* also has a plan, which lists the records to
+//! draw and replaces whole rounds of messages with *bars*. A *chip* is a mark that contains text.
+//! *Pinned* records and messages are drawn even where the view would hide others of their kind.
 
 mod clocks;
 mod marking;
@@ -22,7 +27,7 @@ use lightcone_base::format::shorten;
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
-use lightcone_trace::{MessageId, NONE, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, Trace};
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
@@ -52,8 +57,25 @@ pub(crate) struct Mark {
     pub(crate) note: Option<String>,
     pub(crate) callout: Option<String>,
     pub(crate) column: Option<String>,
-    /// If the mark is a bar: the lanes that took part, ascending, and its colour.
-    pub(crate) bar: Option<(Vec<usize>, Hue)>,
+    pub(crate) bar: Option<MarkBar>,
+}
+
+/// A bar across several lanes, which stands for a whole round of messages.
+#[derive(Clone, Debug)]
+pub(crate) struct MarkBar {
+    /// The lanes that took part, ascending.
+    pub(crate) lanes: Vec<usize>,
+    pub(crate) hue: Hue,
+}
+
+/// Whether a view draws a message or a record.
+#[derive(Clone, Copy)]
+enum Visibility {
+    Drawn,
+    /// Hidden, and the note under the diagram does not mention it.
+    Hidden,
+    /// Hidden, and the note lists it under this name, such as "disk writes".
+    HiddenAs(&'static str),
 }
 
 /// A message, a copy of one, or a link-layer frame that has ended.
@@ -93,7 +115,7 @@ pub(crate) struct Content<'a> {
     pub(crate) marks: Vec<Mark>,
     /// In the order of their ends.
     pub(crate) arrows: Vec<Transmission>,
-    /// What is hidden, as plurals.
+    /// The names under which the note lists what is hidden, such as "timers".
     pub(crate) hidden: Vec<&'static str>,
     /// Whether there are too many marks to draw. The lists are then incomplete.
     pub(crate) is_dense: bool,
@@ -115,22 +137,8 @@ impl<'a> Content<'a> {
         let trace = run.trace();
         let pinned = view.pinned_records(trace, index);
         let lanes = Lanes::of(run, index, view);
-        let mut pinned_messages = view.pinned_messages(trace, &pinned);
-        // A message that is delayed or starts a step is drawn even if it is bookkeeping, but it does
-        // not open a group.
-        let receives = pinned
-            .iter()
-            .map(|&id| trace.record(id))
-            .filter(|record| record.kind == RecordKind::Receive);
-        let delayed = index.delayed().iter().map(|&(id, _)| id);
-        for id in delayed.chain(receives.map(|record| record.message)) {
-            let message = trace.message(id);
-            let joins_lanes = lanes.of_node(message.from) != lanes.of_node(message.to);
-            if joins_lanes && !view.hidden.contains(&run.message_kind(id)) {
-                pinned_messages.push(id);
-            }
-        }
-        pinned_messages.sort_unstable();
+        let pinned_messages = messages_to_pin(run, index, view, &lanes, &pinned);
+
         let plan = view.overview.as_deref();
         let candidates = match plan {
             Some(plan) => Some(&plan.records[..]),
@@ -145,6 +153,7 @@ impl<'a> Content<'a> {
         }
         additions.sort_unstable();
         additions.dedup();
+
         let mut content = Content {
             run,
             trace,
@@ -205,7 +214,7 @@ impl<'a> Content<'a> {
             for id in sent_messages(self.trace.record(send)) {
                 let message = self.trace.message(id);
                 if !drawn.contains(&id)
-                    && self.hides(id).is_none()
+                    && self.shows_message(id)
                     && self.index.ends_of(self.trace, id).next().is_none()
                     && let Some(sender) = self.lanes.of_node(message.from)
                     && let Some(receiver) = self.lanes.of_node(message.to)
@@ -226,32 +235,43 @@ impl<'a> Content<'a> {
 
     /// Whether more than `limit` pairs of arrows cross, with time to scale.
     pub(crate) fn has_more_crossings_than(&self, limit: usize) -> bool {
-        let times = |drawn: &Transmission| {
-            [drawn.start, drawn.arrow.end].map(|id| self.trace.record(id).at_us)
-        };
-        let lane_at = |drawn: &Transmission, us: u64| {
-            let [from_us, to_us] = times(drawn);
-            let [from, to] = drawn.lanes.map(|lane| lane as f64);
-            from + (to - from) * (us - from_us) as f64 / (to_us - from_us) as f64
-        };
-        let pairs = self.arrows.iter().enumerate().flat_map(|(i, later)| {
-            let overlapping = self.arrows[..i]
-                .iter()
-                .rev()
-                .take_while(move |earlier| times(earlier)[1] > times(later)[0]);
-            overlapping.map(move |earlier| (earlier, later))
-        });
-        let cross = |&(earlier, later): &(&Transmission, &Transmission)| {
-            let shared = [times(earlier)[0].max(times(later)[0]), times(earlier)[1]];
-            shared
-                .map(|us| lane_at(earlier, us) - lane_at(later, us))
-                .iter()
-                .product::<f64>()
-                < 0.0
-        };
-        pairs.filter(cross).nth(limit).is_some()
+        let mut crossings = 0;
+        for (i, later) in self.arrows.iter().enumerate() {
+            let [later_start_us, _] = self.times_of(later);
+            for earlier in self.arrows[..i].iter().rev() {
+                // The arrows are sorted by their ends, so no earlier one overlaps either.
+                let [earlier_start_us, earlier_end_us] = self.times_of(earlier);
+                if earlier_end_us <= later_start_us {
+                    break;
+                }
+
+                // Two arrows cross if they swap sides while both are in transit.
+                let gap_at = |us| self.lane_at(earlier, us) - self.lane_at(later, us);
+                let overlap_start_us = earlier_start_us.max(later_start_us);
+                if gap_at(overlap_start_us) * gap_at(earlier_end_us) < 0.0 {
+                    crossings += 1;
+                }
+                if crossings > limit {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
+    /// When an arrow starts and ends, in microseconds.
+    fn times_of(&self, drawn: &Transmission) -> [u64; 2] {
+        [drawn.start, drawn.arrow.end].map(|id| self.trace.record(id).at_us)
+    }
+
+    /// Where an arrow is at a given time: 1.5 is halfway between lanes 1 and 2.
+    fn lane_at(&self, drawn: &Transmission, us: u64) -> f64 {
+        let [from_us, to_us] = self.times_of(drawn);
+        let [from, to] = drawn.lanes.map(|lane| lane as f64);
+        from + (to - from) * (us - from_us) as f64 / (to_us - from_us) as f64
+    }
+
+    /// The time after which a timeline draws bookkeeping too: the start of its *tail*.
     fn tail_start_us(&self) -> Option<u64> {
         self.view.scale.as_ref()?.background_from_us
     }
@@ -262,41 +282,88 @@ impl<'a> Content<'a> {
             .is_some_and(|us| self.trace.message(id).sent_us > us)
     }
 
-    /// Why a message is hidden, as a plural; `None` if it is drawn. The reason is empty if no note
-    /// needs to name it.
-    pub(crate) fn hides(&self, id: MessageId) -> Option<&'static str> {
-        let run = self.run;
+    pub(crate) fn shows_message(&self, id: MessageId) -> bool {
+        matches!(self.message_visibility(id), Visibility::Drawn)
+    }
+
+    /// The first rule that applies decides.
+    fn message_visibility(&self, id: MessageId) -> Visibility {
         let view = self.view;
         let message = self.trace.message(id);
         let hint = self.index.hints.message(id);
-        let bookkeeping = hint
-            .and_then(|hint| hint.bookkeeping)
-            .filter(|_| view.folded && !self.is_in_tail(id));
+        let bookkeeping = if view.folded && !self.is_in_tail(id) {
+            hint.and_then(|hint| hint.bookkeeping)
+        } else {
+            None
+        };
+
+        // Even a pinned message needs a lane at each end.
         let (Some(from), Some(to)) = (
             self.lanes.of_node(message.from),
             self.lanes.of_node(message.to),
         ) else {
-            return bookkeeping.or(Some(""));
+            return bookkeeping.map_or(Visibility::Hidden, Visibility::HiddenAs);
         };
         if self.pinned_messages.binary_search(&id).is_ok() {
-            None
-        } else if view.hidden.iter().any(|kind| *kind != LINK_LAYER)
-            && view.hidden.contains(&run.message_kind(id))
-        {
-            Some(run.message_kind(id))
-        } else if from == to && message.from != message.to {
-            Some(WITHIN_GROUP)
-        } else if let Some(plan) = self.plan {
-            (!plan.shows_message(id)).then_some("")
-        } else if view.folded
-            && view.hides_faint
-            && hint.is_some_and(|hint| hint.stroke == Stroke::Faint)
-        {
-            bookkeeping.or(Some("minor replies"))
-        } else {
-            bookkeeping
+            return Visibility::Drawn;
+        }
+
+        let hides_some_kinds = view.hidden.iter().any(|kind| *kind != LINK_LAYER);
+        if hides_some_kinds && view.hidden.contains(&self.run.message_kind(id)) {
+            return Visibility::HiddenAs(self.run.message_kind(id));
+        }
+        if from == to && message.from != message.to {
+            return Visibility::HiddenAs(WITHIN_GROUP);
+        }
+
+        // An overview has already chosen its messages, so the rules of a summary do not apply.
+        if let Some(plan) = self.plan {
+            return if plan.shows_message(id) {
+                Visibility::Drawn
+            } else {
+                Visibility::Hidden
+            };
+        }
+
+        if let Some(name) = bookkeeping {
+            return Visibility::HiddenAs(name);
+        }
+        let is_faint = hint.is_some_and(|hint| hint.stroke == Stroke::Faint);
+        if view.folded && view.hides_faint && is_faint {
+            return Visibility::HiddenAs("minor replies");
+        }
+        Visibility::Drawn
+    }
+}
+
+/// The messages that are drawn even if they are bookkeeping, sorted.
+fn messages_to_pin(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    lanes: &Lanes,
+    pinned: &[RecordId],
+) -> Vec<MessageId> {
+    let trace = run.trace();
+    let mut messages = view.pinned_messages(trace, pinned);
+
+    // A message that is delayed or starts a step is drawn even if it is bookkeeping, but it does
+    // not open a group.
+    let receives = pinned
+        .iter()
+        .map(|&id| trace.record(id))
+        .filter(|record| record.kind == RecordKind::Receive);
+    let delayed = index.delayed().iter().map(|&(id, _)| id);
+    for id in delayed.chain(receives.map(|record| record.message)) {
+        let message = trace.message(id);
+        let joins_lanes = lanes.of_node(message.from) != lanes.of_node(message.to);
+        if joins_lanes && !view.hidden.contains(&run.message_kind(id)) {
+            messages.push(id);
         }
     }
+
+    messages.sort_unstable();
+    messages
 }
 
 fn starts_step(kind: RecordKind) -> bool {
@@ -307,9 +374,9 @@ fn starts_step(kind: RecordKind) -> bool {
 impl Content<'_> {
     fn select_marks(&mut self, marks_max: usize) {
         let Range { start: mut id, end } = self.records;
-        while let Some(first) = self
-            .next_step(id)
-            .filter(|first| *first < end && !self.is_dense)
+        while let Some(first) = self.next_step(id)
+            && first < end
+            && !self.is_dense
         {
             id = (first + 1..end)
                 .find(|&next| !self.continues_step(first, next))
@@ -319,24 +386,24 @@ impl Content<'_> {
         }
     }
 
+    /// Whether the record `id` belongs to the same step as the earlier record `first`.
     fn continues_step(&self, first: RecordId, id: RecordId) -> bool {
         // A request that has waited for its turn gets a mark of its own when it is served.
-        if self.plan.is_some_and(|plan| {
-            plan.starts_section(id)
-                && plan
-                    .story
-                    .log
-                    .owner(id)
-                    .is_some_and(|episode| plan.story.log.episode(episode).request.is_some())
-        }) {
+        if let Some(plan) = self.plan
+            && plan.starts_section(id)
+            && let Some(episode) = plan.story.log.owner(id)
+            && plan.story.log.episode(episode).request.is_some()
+        {
             return false;
         }
+
         let first = self.trace.record(first);
         let record = self.trace.record(id);
-        let is_own = record.node == first.node && !starts_step(record.kind);
+        let is_own_effect = record.node == first.node && !starts_step(record.kind);
+        let is_outside_protocol = record.node_id().is_none() || record.kind == RecordKind::Link;
         first.node_id().is_some()
             && record.at_us == first.at_us
-            && (is_own || record.node_id().is_none() || record.kind == RecordKind::Link)
+            && (is_own_effect || is_outside_protocol)
     }
 
     /// The start of the first step of a process from `from` on that may have a mark.
@@ -350,11 +417,13 @@ impl Content<'_> {
             .filter_map(next_in)
             .min()
             .filter(|id| *id < self.trace.len())?;
+
+        // The candidate may be in the middle of its step, so go back to the step's start.
         (from..=next).rfind(|&id| id == from || !self.continues_step(id - 1, id))
     }
 
     /// Whether an overview leaves a record out.
-    fn is_closed(&self, id: RecordId) -> bool {
+    fn is_left_out(&self, id: RecordId) -> bool {
         self.plan
             .is_some_and(|plan| !plan.shows(id) && self.additions.binary_search(&id).is_err())
     }
@@ -363,6 +432,7 @@ impl Content<'_> {
         self.plan.is_some_and(|plan| plan.ends_minor_arrow(id)) && !self.is_pinned(id)
     }
 
+    /// What a record is about, or else what its step is about. This selects the track of a lane.
     fn subject(&self, id: RecordId, step: &Range<RecordId>) -> Option<SubjectId> {
         std::iter::once(id)
             .chain(step.clone())
@@ -370,76 +440,99 @@ impl Content<'_> {
     }
 
     /// The bar at a record, unless all who took part share one lane.
-    fn bar(&self, id: RecordId, step: &Range<RecordId>) -> Option<(Vec<usize>, Hue)> {
+    fn bar(&self, id: RecordId, step: &Range<RecordId>) -> Option<MarkBar> {
         let bar = self.plan?.bars.get(&id)?;
-        let all = &self.lanes;
         let members = bar
             .members
             .iter()
             .copied()
             .chain([self.trace.record(id).node]);
         let mut lanes: Vec<usize> = members
-            .filter_map(|node| Some(all.track_of(all.open(node)?, self.subject(id, step))))
+            .filter_map(|node| self.lanes.open(node))
+            .map(|lane| self.lanes.track_of(lane, self.subject(id, step)))
             .collect();
         lanes.sort_unstable();
         lanes.dedup();
-        (lanes.len() > 1).then_some((lanes, bar.hue))
+        (lanes.len() > 1).then_some(MarkBar {
+            lanes,
+            hue: bar.hue,
+        })
     }
 
     pub(crate) fn is_pinned(&self, id: RecordId) -> bool {
         self.pinned.binary_search(&id).is_ok()
     }
 
-    fn note_hidden(&mut self, plural: &'static str) {
-        if !plural.is_empty() && !self.hidden.contains(&plural) {
-            self.hidden.push(plural);
+    /// Lists a name in the note under the diagram. A lab may have supplied an empty one.
+    fn note_hidden(&mut self, name: &'static str) {
+        if !name.is_empty() && !self.hidden.contains(&name) {
+            self.hidden.push(name);
         }
     }
 
-    /// Whether a message is drawn. If not, the note under the diagram says so.
-    fn shows_message(&mut self, id: MessageId) -> bool {
-        self.hides(id)
-            .inspect(|plural| self.note_hidden(plural))
-            .is_none()
+    /// Lists a hidden item in the note if it has a name. Returns whether the item is drawn.
+    fn admit(&mut self, visibility: Visibility) -> bool {
+        if let Visibility::HiddenAs(name) = visibility {
+            self.note_hidden(name);
+        }
+        matches!(visibility, Visibility::Drawn)
     }
 
-    /// Whether a record is drawn for its own sake, with a mark that it may share.
-    fn is_shown(&mut self, id: RecordId, record: &Record) -> bool {
+    /// Like [`Self::admit`], for a record. A send is drawn if any of its messages is.
+    fn admit_record(&mut self, id: RecordId, record: &Record) -> bool {
+        if record.kind != RecordKind::Send {
+            return self.admit(self.record_visibility(id, record));
+        }
+
+        // Visit every message, so that the note lists all the hidden ones.
+        let mut is_drawn = false;
+        for message in sent_messages(record) {
+            is_drawn |= self.admit(self.message_visibility(message));
+        }
+        is_drawn
+    }
+
+    /// Whether a record other than a send is drawn for its own sake. If it is not, it may still
+    /// get a mark from [`Self::place_unmarked`].
+    fn record_visibility(&self, id: RecordId, record: &Record) -> Visibility {
+        if self.is_left_out(id) {
+            return Visibility::Hidden;
+        }
+
         let is_summary = self.view.folded;
         match record.kind {
-            RecordKind::Send => {
-                sent_messages(record).fold(false, |any, message| self.shows_message(message) | any)
+            RecordKind::Receive => self.message_visibility(record.message),
+            RecordKind::Link => {
+                if !self.view.hidden.contains(&LINK_LAYER) || self.is_pinned(id) {
+                    Visibility::Drawn
+                } else if is_summary {
+                    Visibility::HiddenAs("link-layer frames")
+                } else {
+                    Visibility::Hidden
+                }
             }
-            _ if self.is_closed(id) => false,
-            RecordKind::Receive => self.shows_message(record.message),
-            RecordKind::Link if self.view.hidden.contains(&LINK_LAYER) && !self.is_pinned(id) => {
-                self.note_hidden(if is_summary { "link-layer frames" } else { "" });
-                false
-            }
-            _ if !is_summary => true,
+            _ if !is_summary => Visibility::Drawn,
             RecordKind::Local | RecordKind::Deliver => {
-                let bookkeeping = self
-                    .index
-                    .hints
-                    .bookkeeping(id)
-                    .filter(|_| !(self.is_pinned(id) && record.kind.ticks()));
-                bookkeeping
-                    .inspect(|plural| self.note_hidden(plural))
-                    .is_none()
+                if self.is_pinned(id) && record.kind.ticks() {
+                    return Visibility::Drawn;
+                }
+                let bookkeeping = self.index.hints.bookkeeping(id);
+                bookkeeping.map_or(Visibility::Drawn, Visibility::HiddenAs)
             }
-            RecordKind::Link => true,
-            kind if changes_status(kind) => true,
-            // Without hints or bands, nothing else would show a change of state.
+            kind if changes_status(kind) => Visibility::Drawn,
             RecordKind::State => {
+                // Without hints or bands, nothing else would show a change of state.
                 let is_plain = !self.index.hints.is_from_lab() && self.trace.bands.is_empty();
-                is_plain && self.run.scenario().lab.spec().diagram.mark_states
+                if is_plain && self.run.scenario().lab.spec().diagram.mark_states {
+                    Visibility::Drawn
+                } else {
+                    Visibility::Hidden
+                }
             }
-            RecordKind::Persist => {
-                let in_group = self.lanes.is_grouped(record.node);
-                self.note_hidden(if in_group { "" } else { "disk writes" });
-                false
+            RecordKind::Persist if !self.lanes.is_grouped(record.node) => {
+                Visibility::HiddenAs("disk writes")
             }
-            _ => false,
+            _ => Visibility::Hidden,
         }
     }
 
@@ -455,45 +548,42 @@ impl Content<'_> {
             if !has_mark(record.kind) || self.index.excludes(id) {
                 continue;
             }
+
+            // An event with a name always gets an ordinary mark of its own to carry that name.
             let is_named =
                 self.run.event_name(id).is_some() || self.view.named.binary_search(&id).is_ok();
-            if let Some(bar) = self.bar(id, &step)
-                && !is_named
-            {
-                let mut mark = self.new_mark(id, lane, &step);
-                if mark.chip.is_none() {
-                    mark.kind = RecordKind::Send;
-                    mark.hue = bar.1;
+            if !is_named {
+                if let Some(bar) = self.bar(id, &step) {
+                    self.marks.push(self.new_bar_mark(id, lane, &step, bar));
+                    continue;
                 }
-                mark.is_faint = false;
-                mark.bar = Some(bar);
-                self.marks.push(mark);
-                continue;
+                if !self.admit_record(id, record) {
+                    unmarked.push(id);
+                    continue;
+                }
             }
-            if !is_named && !self.is_shown(id, record) {
-                unmarked.push(id);
-                continue;
-            }
-            let may_share = self.view.shares_marks() && !is_named;
+
+            // A send can share the mark of the receive or send before it, so that a request and
+            // its answer meet in one point.
+            let may_share =
+                self.view.shares_marks() && !is_named && record.kind == RecordKind::Send;
             let track = self.lanes.track_of(lane, self.subject(id, &step));
-            let new_marks = &mut self.marks[first_mark..];
-            match new_marks.iter_mut().rfind(|mark| mark.chip.is_none()) {
-                Some(host)
-                    if may_share
-                        && host.bar.is_none()
-                        && host.lane == track
-                        && record.kind == RecordKind::Send
-                        && matches!(host.kind, RecordKind::Receive | RecordKind::Send) =>
-                {
-                    host.shared.push(id);
-                }
-                _ => {
-                    let mut mark = self.new_mark(id, lane, &step);
-                    mark.is_attached = mark.chip.is_some() && self.marks.len() > first_mark;
-                    self.marks.push(mark);
-                }
+            let step_marks = &mut self.marks[first_mark..];
+            if may_share
+                && let Some(host) = step_marks.iter_mut().rfind(|mark| mark.chip.is_none())
+                && host.bar.is_none()
+                && host.lane == track
+                && matches!(host.kind, RecordKind::Receive | RecordKind::Send)
+            {
+                host.shared.push(id);
+                continue;
             }
+
+            let mut mark = self.new_mark(id, lane, &step);
+            mark.is_attached = mark.chip.is_some() && self.marks.len() > first_mark;
+            self.marks.push(mark);
         }
+
         if self.view.folded {
             self.place_unmarked(&step, first_mark, &unmarked);
         }
@@ -509,10 +599,13 @@ impl Content<'_> {
         if let Some(plan) = self.plan
             && !self.is_pinned(id)
         {
+            if !plan.shows(id) {
+                return false;
+            }
+            // A group's lane stands for several processes, so it shows only featured records, and
+            // never their timeouts.
             let is_in_group = self.lanes.is_grouped(record.node);
-            if !plan.shows(id)
-                || is_in_group && (!plan.is_featured(id) || record.kind == RecordKind::Timeout)
-            {
+            if is_in_group && (!plan.is_featured(id) || record.kind == RecordKind::Timeout) {
                 return false;
             }
             // A band shows a change of state better than a mark.
@@ -523,6 +616,7 @@ impl Content<'_> {
                 return true;
             }
         }
+
         let has_text = self
             .hints(id)
             .is_some_and(|hints| hints.callout.is_some() || hints.note.is_some());
@@ -538,43 +632,32 @@ impl Content<'_> {
             || self.default_note(id).is_some()
     }
 
-    /// Lets the records without a mark share one of their step's marks, and adds one if they need
-    /// it.
+    /// Lets the records without a mark share one of their step's marks, and adds a mark if they
+    /// need one. The step's marks start at the position `first_mark`.
     fn place_unmarked(&mut self, step: &Range<RecordId>, first_mark: usize, unmarked: &[RecordId]) {
         let Some(&first) = unmarked.first() else {
             return;
         };
         let input = self.trace.record(first);
-        let has_marks = self.marks.len() > first_mark;
         let Some(lane) = self.lanes.open(input.node) else {
             return;
         };
+        let has_marks = self.marks.len() > first_mark;
         let is_timeout = input.kind == RecordKind::Timeout;
-        let changes_band = || {
-            let starts = self.index.hints.lane_bands(&self.lanes.all[lane], step);
-            starts
-                .last()
-                .is_some_and(|start| start.record >= step.start && start.band.is_some())
-        };
-        let needed = unmarked.iter().copied().find(|&id| self.matters(id));
-        // With clocks, a timeout that is drawn at all needs its own mark, because it has its own
-        // clock.
-        let shows_tick = is_timeout
-            && !self.is_closed(first)
-            && self.view.labels != ClockLabels::None
-            && (self.is_pinned(first) || has_marks && !self.index.is_routine(first));
-        let extra_mark = match input.kind {
-            _ if shows_tick => Some(first),
-            _ if has_marks => None,
-            RecordKind::Timeout
-                if needed.is_some()
-                    || !self.index.is_routine(first)
-                        && self.index.hints.bookkeeping(first).is_none()
-                        && changes_band() =>
-            {
-                Some(first)
-            }
-            _ => needed,
+
+        // A step without marks gets one if any of its records matters. A timeout is the cause of
+        // the other records, so it takes precedence.
+        let first_that_matters = unmarked.iter().copied().find(|&id| self.matters(id));
+        let extra_mark = if is_timeout && self.timeout_shows_clock(first, has_marks) {
+            Some(first)
+        } else if has_marks {
+            None
+        } else if is_timeout
+            && (first_that_matters.is_some() || self.timeout_starts_band(first, lane, step))
+        {
+            Some(first)
+        } else {
+            first_that_matters
         };
         if let Some(id) = extra_mark {
             let mark = self.new_mark(id, lane, step);
@@ -582,37 +665,69 @@ impl Content<'_> {
         } else if is_timeout && !has_marks && !self.lanes.all[lane].is_group {
             self.note_hidden("timers");
         }
+        if self.marks.len() == first_mark {
+            return;
+        }
+
         for &id in unmarked.iter().filter(|&&id| Some(id) != extra_mark) {
-            let is_hidden_message = matches!(
-                self.trace.record(id).kind,
-                RecordKind::Send | RecordKind::Receive
-            );
-            let is_hidden_tick =
-                self.trace.record(id).kind.ticks() && self.view.labels != ClockLabels::None;
-            let hints = self.hints(id).cloned().unwrap_or_default();
-            let note = self.default_note(id);
-            if hints.note.is_some() && self.is_further_reply(first_mark, id) {
+            let has_note = self.hints(id).is_some_and(|hints| hints.note.is_some());
+            if has_note && self.is_further_reply(first_mark, id) {
                 let mark = self.new_mark(id, lane, step);
                 let position = self.marks.partition_point(|other| other.id < id);
                 self.marks.insert(position.max(first_mark), mark);
-                continue;
+            } else {
+                self.merge_into_mark(id, first_mark);
             }
-            let marks = &mut self.marks[first_mark..];
-            let host = marks
-                .iter()
-                .rposition(|mark| mark.id < id && !mark.is_attached)
-                .unwrap_or(0);
-            let Some(host) = marks.get_mut(host) else {
-                return;
-            };
-            if !is_hidden_message && !is_hidden_tick {
-                host.shared.push(id);
-            }
-            host.note = hints.note.or(note).or(host.note.take());
-            // Of several entries that are committed at once, the last says the most.
-            host.callout = hints.callout.or(host.callout.take());
-            host.column = host.column.take().or(hints.column);
         }
+    }
+
+    /// With clocks, a timeout that is drawn at all needs its own mark, because it has its own
+    /// clock.
+    fn timeout_shows_clock(&self, id: RecordId, step_has_marks: bool) -> bool {
+        if self.is_left_out(id) || self.view.labels == ClockLabels::None {
+            return false;
+        }
+        self.is_pinned(id) || (step_has_marks && !self.index.is_routine(id))
+    }
+
+    /// Whether a timeout's step starts a band on its lane. Routine timeouts and bookkeeping do not
+    /// count.
+    fn timeout_starts_band(&self, id: RecordId, lane: usize, step: &Range<RecordId>) -> bool {
+        if self.index.is_routine(id) || self.index.hints.bookkeeping(id).is_some() {
+            return false;
+        }
+        let starts = self.index.hints.lane_bands(&self.lanes.all[lane], step);
+        starts
+            .last()
+            .is_some_and(|start| start.record >= step.start && start.band.is_some())
+    }
+
+    /// Gives a record and its texts to the last mark before it in its step, or else to the step's
+    /// first mark, which must exist.
+    fn merge_into_mark(&mut self, id: RecordId, first_mark: usize) {
+        let kind = self.trace.record(id).kind;
+        let hints = self.hints(id).cloned().unwrap_or_default();
+        let default_note = self.default_note(id);
+
+        let step_marks = &mut self.marks[first_mark..];
+        let position = step_marks
+            .iter()
+            .rposition(|mark| mark.id < id && !mark.is_attached)
+            .unwrap_or(0);
+        let host = &mut step_marks[position];
+
+        // The mark cannot stand for a message without an arrow, nor for an event with another
+        // clock. Such a record contributes only its texts.
+        let is_hidden_message = matches!(kind, RecordKind::Send | RecordKind::Receive);
+        let has_own_clock = kind.ticks() && self.view.labels != ClockLabels::None;
+        if !is_hidden_message && !has_own_clock {
+            host.shared.push(id);
+        }
+
+        host.note = hints.note.or(default_note).or(host.note.take());
+        // Of several entries that are committed at once, the last says the most.
+        host.callout = hints.callout.or(host.callout.take());
+        host.column = host.column.take().or(hints.column);
     }
 
     /// Whether a record answers a request, and the marks from `first_mark` on already stand for
@@ -631,107 +746,128 @@ impl Content<'_> {
     fn default_note(&self, id: RecordId) -> Option<String> {
         let style = self.run.scenario().lab.spec().diagram;
         let record = self.trace.record(id);
-        let is_unhinted = !self.index.hints.is_from_lab();
+        let labels_requests =
+            style.label_marks || (style.label_requests && !self.index.hints.is_from_lab());
+        let labels_effect = || style.label_marks && self.index.hints.bookkeeping(id).is_none();
         match record.kind {
-            RecordKind::Request if style.label_marks || is_unhinted && style.label_requests => {}
-            RecordKind::Reply | RecordKind::Local
-                if style.label_marks && self.index.hints.bookkeeping(id).is_none() => {}
+            RecordKind::Request if labels_requests => Some(self.short_label(id)),
+            RecordKind::Local if labels_effect() => Some(self.short_label(id)),
+            RecordKind::Reply if labels_effect() => Some(format!("→ {}", self.short_label(id))),
             RecordKind::Crash if style.label_marks && record.cause_id().is_some() => {
-                return self
-                    .run
-                    .screen_label(id)
-                    .split(':')
-                    .next()
-                    .map(String::from);
+                let label = self.run.screen_label(id);
+                label.split(':').next().map(String::from)
             }
-            _ => return None,
+            _ => None,
         }
-        let arrow = if record.kind == RecordKind::Reply {
-            "→ "
-        } else {
-            ""
-        };
-        Some(format!("{arrow}{}", self.short_label(id)))
+    }
+
+    /// The text beside a record's own mark, if the lab's hints give none.
+    fn fallback_note(&self, id: RecordId, lane: usize) -> Option<String> {
+        let is_summary = self.view.folded;
+        match self.trace.record(id).kind {
+            // A group's lane does not show which member is affected.
+            kind if changes_status(kind) && self.lanes.all[lane].is_group => {
+                Some(crate::tooltips::describe_event(self.run, id))
+            }
+            RecordKind::Local | RecordKind::State
+                if is_summary && !self.index.hints.is_from_lab() =>
+            {
+                Some(self.short_label(id))
+            }
+            RecordKind::Reply if is_summary && self.default_note(id).is_none() => {
+                Some(self.short_label(id))
+            }
+            _ => self.default_note(id),
+        }
     }
 
     fn new_mark(&self, id: RecordId, lane: usize, step: &Range<RecordId>) -> Mark {
         let record = self.trace.record(id);
         let hints = self.hints(id).cloned().unwrap_or_default();
-        let drawn = |message: &MessageId| self.hides(*message).is_none();
+        let is_summary = self.view.folded;
+
         let message = match record.kind {
             RecordKind::Receive => Some(record.message),
-            _ => sent_messages(record).find(drawn),
+            _ => sent_messages(record).find(|&message| self.shows_message(message)),
         };
-        let message = message.and_then(|message| self.index.hints.message(message));
+        let message_hint = message.and_then(|message| self.index.hints.message(message));
         let is_chip =
             record.kind == RecordKind::Deliver && self.index.hints.bookkeeping(id).is_none();
         let chip = if is_chip { hints.chip } else { None };
-        let in_group = self.lanes.all[lane].is_group;
-        let note = match record.kind {
-            kind if changes_status(kind) && in_group => {
-                Some(crate::tooltips::describe_event(self.run, id))
-            }
-            RecordKind::Local | RecordKind::State
-                if !self.index.hints.is_from_lab() && self.view.folded =>
-            {
-                Some(self.short_label(id))
-            }
-            RecordKind::Reply if self.view.folded && self.default_note(id).is_none() => {
-                Some(self.short_label(id))
-            }
-            _ => self.default_note(id),
-        };
+
         // In a summary, whatever is neither a message nor a fault is a local event.
-        let is_minor = matches!(
-            record.kind,
+        let is_minor = match record.kind {
             RecordKind::Request
-                | RecordKind::Reply
-                | RecordKind::State
-                | RecordKind::Persist
-                | RecordKind::Boot
-        ) || record.kind == RecordKind::Deliver && !is_chip
-            || matches!(record.kind, RecordKind::Send | RecordKind::Receive) && message.is_none();
+            | RecordKind::Reply
+            | RecordKind::State
+            | RecordKind::Persist
+            | RecordKind::Boot => true,
+            RecordKind::Deliver => !is_chip,
+            RecordKind::Send | RecordKind::Receive => message_hint.is_none(),
+            _ => false,
+        };
+        let kind = if (is_minor && is_summary) || self.run.is_plain_timer(record) {
+            RecordKind::Local
+        } else {
+            record.kind
+        };
+
+        let hue = match (&chip, message_hint) {
+            (Some((_, hue)), _) => *hue,
+            (None, Some(hint)) => hint.hue,
+            (None, None) if is_minor && !is_summary => Hue::Grey,
+            (None, None) => Hue::Black,
+        };
+        let is_faint = self.ends_minor_arrow(id)
+            || message_hint.is_some_and(|hint| hint.stroke == Stroke::Faint);
+
         Mark {
             id,
-            kind: if is_minor && self.view.folded || self.run.is_plain_timer(record) {
-                RecordKind::Local
-            } else {
-                record.kind
-            },
+            kind,
             lane: self.lanes.track_of(lane, self.subject(id, step)),
             step: step.clone(),
             shared: Vec::new(),
-            hue: chip
-                .as_ref()
-                .map(|(_, hue)| *hue)
-                .or(message.map(|hint| hint.hue))
-                .unwrap_or(if is_minor && !self.view.folded {
-                    Hue::Grey
-                } else {
-                    Hue::Black
-                }),
-            is_faint: self.ends_minor_arrow(id)
-                || message.is_some_and(|hint| hint.stroke == Stroke::Faint),
+            hue,
+            is_faint,
             chip: chip.map(|(text, _)| text),
             is_attached: false,
             clock: None,
-            note: hints.note.or(note),
+            note: hints.note.or(self.fallback_note(id, lane)),
             callout: hints.callout,
             column: hints.column,
             bar: None,
         }
     }
 
+    fn new_bar_mark(
+        &self,
+        id: RecordId,
+        lane: usize,
+        step: &Range<RecordId>,
+        bar: MarkBar,
+    ) -> Mark {
+        let mut mark = self.new_mark(id, lane, step);
+        if mark.chip.is_none() {
+            mark.kind = RecordKind::Send;
+            mark.hue = bar.hue;
+        }
+        mark.is_faint = false;
+        mark.bar = Some(bar);
+        mark
+    }
+
     pub(crate) fn time_of(&self, id: RecordId) -> Option<u64> {
         (id < self.trace.len()).then(|| self.trace.record(id).at_us)
     }
 
+    /// The time of the last record before the range.
     pub(crate) fn time_before(&self) -> Option<u64> {
         self.time_of(self.records.start.checked_sub(1)?)
     }
 
     fn arrows_in_range(&self) -> Vec<Arrow> {
-        // Between the neighbouring records, so that arrows which only pass through are found too.
+        // Search up to the records on either side of the range, so that arrows which only pass
+        // through are found too.
         let from_us = self.time_before().map_or(0, |us| us + 1);
         let to_us = self
             .time_of(self.records.end)
@@ -741,6 +877,9 @@ impl Content<'_> {
         let Some(candidates) = self.candidates else {
             return self.index.arrows_between(from_us, to_us).copied().collect();
         };
+
+        // Only a candidate, an addition or a record of the tail can end an arrow. An arrow may end
+        // after the range, as long as it was sent in time.
         let is_other = |id: &RecordId| candidates.binary_search(id).is_err();
         let later = &candidates[candidates.partition_point(|id| *id < self.records.start)..];
         let known = later
@@ -766,53 +905,70 @@ impl Content<'_> {
             if index.excludes(arrow.origin) || index.excludes(arrow.end) {
                 continue;
             }
-            let is_pinned = self.is_pinned(arrow.end)
-                || self.view.evidence.contains(&arrow.message)
-                    && self.trace.message(arrow.message).send == arrow.origin;
-            let hint = match arrow.link {
-                true if self.view.hidden.contains(&LINK_LAYER) && !is_pinned => continue,
-                true => Some(&frame_hint),
-                false if self.shows_message(arrow.message) => index.hints.message(arrow.message),
-                false => continue,
+
+            let hint = if arrow.link {
+                self.shows_frame(arrow).then_some(&frame_hint)
+            } else if self.admit(self.message_visibility(arrow.message)) {
+                index.hints.message(arrow.message)
+            } else {
+                None
             };
-            let receiver = match arrow.message {
-                NONE => self.run.link_peer(arrow.origin),
-                _ if arrow.link
-                    && let Some(node) = self.trace.record(arrow.end).node_id() =>
-                {
-                    Some(node)
-                }
-                message => Some(self.trace.message(message).to),
+            let Some(hint) = hint else { continue };
+            let Some(lanes) = self.lanes_of(arrow) else {
+                continue;
             };
-            let lanes = &self.lanes;
-            let ends = lanes
-                .of_node(self.trace.record(arrow.origin).node)
-                .zip(receiver.and_then(|node| lanes.of_node(node)));
-            if let (Some((from, to)), Some(hint)) = (ends, hint) {
-                let track = |(id, lane): (RecordId, usize)| {
-                    self.mark_of(id).map_or(lane, |mark| self.marks[mark].lane)
-                };
-                let lanes = [(arrow.origin, from), (arrow.end, to)].map(track);
-                let hint = if self.ends_minor_arrow(arrow.end) {
-                    Rc::new(MessageHint::clone(hint).faint())
-                } else {
-                    Rc::clone(hint)
-                };
-                let tells_story = self.view.folded
-                    && self.view.axis == crate::Axis::Story
-                    && self.view.cut.is_none();
-                let start = index
-                    .retransmissions
-                    .of_arrival(arrow.end)
-                    .filter(|_| tells_story)
-                    .unwrap_or(arrow.origin);
-                self.arrows.push(Transmission {
-                    arrow,
-                    start,
-                    lanes,
-                    hint,
-                });
-            }
+
+            let hint = if self.ends_minor_arrow(arrow.end) {
+                Rc::new(MessageHint::clone(hint).faint())
+            } else {
+                Rc::clone(hint)
+            };
+            self.arrows.push(Transmission {
+                arrow,
+                start: self.start_of(arrow),
+                lanes,
+                hint,
+            });
         }
+    }
+
+    /// Whether a link-layer frame is drawn. Pinned frames and evidence always are.
+    fn shows_frame(&self, arrow: Arrow) -> bool {
+        let is_evidence = self.view.evidence.contains(&arrow.message)
+            && self.trace.message(arrow.message).send == arrow.origin;
+        is_evidence || self.is_pinned(arrow.end) || !self.view.hidden.contains(&LINK_LAYER)
+    }
+
+    fn receiver_of(&self, arrow: Arrow) -> Option<NodeId> {
+        if arrow.message == NONE {
+            return self.run.link_peer(arrow.origin);
+        }
+        if arrow.link
+            && let Some(node) = self.trace.record(arrow.end).node_id()
+        {
+            return Some(node);
+        }
+        Some(self.trace.message(arrow.message).to)
+    }
+
+    /// The lanes on which an arrow starts and ends. `None` if either process has no lane.
+    fn lanes_of(&self, arrow: Arrow) -> Option<[usize; 2]> {
+        let from = self.lanes.of_node(self.trace.record(arrow.origin).node)?;
+        let to = self.lanes.of_node(self.receiver_of(arrow)?)?;
+
+        // An end with a mark goes to that mark's track, which need not be the lane's first.
+        let track = |id, lane| self.mark_of(id).map_or(lane, |mark| self.marks[mark].lane);
+        Some([track(arrow.origin, from), track(arrow.end, to)])
+    }
+
+    /// See [`Transmission::start`].
+    fn start_of(&self, arrow: Arrow) -> RecordId {
+        let tells_story =
+            self.view.folded && self.view.axis == crate::Axis::Story && self.view.cut.is_none();
+        if !tells_story {
+            return arrow.origin;
+        }
+        let retransmission = self.index.retransmissions.of_arrival(arrow.end);
+        retransmission.unwrap_or(arrow.origin)
     }
 }

@@ -3,6 +3,9 @@
 //!
 //! Time always runs along x here. If it runs downwards, the finished scene is transposed; only text
 //! needs special handling, because it stays upright.
+//!
+//! Labels are placed by cost. The caller lists places, each with a penalty that says how much less
+//! it is preferred. The [`LabelPlacer`] adds the cost of what a place covers, and takes the cheapest.
 
 mod arrows;
 mod bands;
@@ -46,7 +49,7 @@ pub(crate) const NAME_FONT: f32 = 14.0;
 /// The least distance between the centres of two marks, and between two chips.
 pub(crate) const MARK_SPACING: f32 = 12.0;
 pub(crate) const CHIP_GAP: f32 = 3.0;
-/// Bold labels in a row would read as one if they were closer.
+/// The free space on both sides of a bold label. Two closer ones would read as one.
 const CALLOUT_GAP: f32 = 12.0;
 pub(crate) const BAR_WIDTH: f32 = 14.0;
 pub const MARK_RADIUS: f32 = 4.6;
@@ -68,8 +71,9 @@ pub struct Painter {
     pub placer: LabelPlacer,
     /// The area of the lanes, without their names and the ruler.
     pub(crate) plot: Rect,
-    /// The lower edge of the ruler, and the places that its labels have taken, from the left.
+    /// The lower edge of the ruler.
     pub(crate) ruler_y: f32,
+    /// The places that the ruler's labels have taken, from left to right.
     pub(crate) ruler_labels: Vec<Rect>,
     /// The position of each lane across the time axis, ascending.
     pub(crate) lane_ys: Vec<f32>,
@@ -123,6 +127,7 @@ impl Painter {
         self.scene.orientation == Orientation::Down
     }
 
+    /// Marks shrink when the lanes are close together.
     pub(crate) fn mark_radius(&self) -> f32 {
         (self.lane_spacing / 5.0).clamp(2.4, MARK_RADIUS)
     }
@@ -211,6 +216,7 @@ impl Painter {
         text: String,
         style: Font,
     ) -> Shape {
+        // Position the text as it will appear, and convert the result back for `finish`.
         let rect = if self.is_vertical() {
             rect.transposed()
         } else {
@@ -285,6 +291,8 @@ impl Painter {
         let offset = self.band_half() + 2.5;
         let bounds = self.placer.bounds;
         let centred = (at.0 - w / 2.0).min(bounds.right() - w - 0.1).max(bounds.x);
+
+        // Prefer a centred text, and the row above the lane to the row below.
         let xs = [
             (centred, 0.0),
             (at.0 - 4.0, 0.1),
@@ -293,9 +301,9 @@ impl Painter {
             (at.0 - 9.0 - w, 0.25),
         ];
         let rows = [(at.1 - offset - h, 0.0), (at.1 + offset, 0.05)];
-        let places = xs
-            .into_iter()
-            .flat_map(|(x, a)| rows.map(|(y, b)| (Rect { x, y, w, h }, a + b)));
+        let places = xs.into_iter().flat_map(|(x, x_penalty)| {
+            rows.map(|(y, y_penalty)| (Rect { x, y, w, h }, x_penalty + y_penalty))
+        });
         self.write_cheapest(places, cost_max, text, style.with_halo())
     }
 

@@ -2,7 +2,8 @@
 //!
 //! It is made in four passes. [`graph`] lists what is drawn, without heights. [`placement`] puts
 //! each event as high as it can go, and routes the arrows around the marks. [`labels`] finds room
-//! for the words. [`repair`] pushes events down where some had none, and repeats the last two.
+//! for the words. [`repair`] pushes events down where a label found no room, and then repeats
+//! placement and labels.
 
 mod columns;
 mod draw;
@@ -69,7 +70,7 @@ pub struct Paper {
     pub(crate) height_max_mm: f32,
     /// Whether the steps have only their numbers, although there is a caption.
     pub(crate) omits_sentences: bool,
-    /// Whether it is laid out here, and not along an axis.
+    /// Whether each step is a row, as this module lays it out. Otherwise the figure has a time axis.
     pub(crate) has_rows_of_steps: bool,
     pub(crate) style: Style,
     /// How far the repair has pushed events down.
@@ -125,6 +126,7 @@ impl<'a> VerticalLayout<'a> {
         for clock in content.marks.iter_mut().flat_map(|mark| &mut mark.clock) {
             clock.size = clock.size.min(labels::CLOCK_FONT);
         }
+
         let has_sentences = has_caption
             && !paper.omits_sentences
             && !view.omitted.sentences
@@ -134,6 +136,7 @@ impl<'a> VerticalLayout<'a> {
         if paper.style.is_dense {
             join_chips(&mut content.marks, columns.pitch);
         }
+
         let rows = rows::divide(&content, &paper.story, &columns);
         let graph = Graph::new(&content, &columns, &rows, paper);
         VerticalLayout {
@@ -157,26 +160,29 @@ impl<'a> VerticalLayout<'a> {
     }
 }
 
-/// Writes the chips of one handler into one, as far as it has room between the neighbouring lanes.
+/// Joins the consecutive chips of one step into one, such as "a, b", as long as that fits between
+/// the neighbouring lanes.
 fn join_chips(marks: &mut Vec<Mark>, width_max: f32) {
     marks.dedup_by(|next, mark| {
-        let (Some(text), Some(more)) = (&mark.chip, &next.chip) else {
+        let Some(joined) = joined_chip(mark, next, width_max) else {
             return false;
         };
-        let joined = format!("{text}, {more}");
-        let is_plain =
-            |mark: &Mark| mark.bar.is_none() && mark.clock.is_none() && mark.note.is_none();
-        let may_join = next.step == mark.step
-            && next.lane == mark.lane
-            && is_plain(mark)
-            && is_plain(next)
-            && chip_width(&joined) <= width_max;
-        if may_join {
-            mark.chip = Some(joined);
-            mark.hue = Hue::Black;
-            mark.shared.push(next.id);
-            mark.shared.append(&mut next.shared);
-        }
-        may_join
+        mark.chip = Some(joined);
+        mark.hue = Hue::Black;
+        mark.shared.push(next.id);
+        mark.shared.append(&mut next.shared);
+        true
     });
+}
+
+/// The text of one chip for two marks. `None` if they must stay apart.
+fn joined_chip(mark: &Mark, next: &Mark, width_max: f32) -> Option<String> {
+    let joined = format!("{}, {}", mark.chip.as_ref()?, next.chip.as_ref()?);
+    let is_plain = |mark: &Mark| mark.bar.is_none() && mark.clock.is_none() && mark.note.is_none();
+    let may_join = next.step == mark.step
+        && next.lane == mark.lane
+        && is_plain(mark)
+        && is_plain(next)
+        && chip_width(&joined) <= width_max;
+    may_join.then_some(joined)
 }

@@ -2,6 +2,7 @@
 
 use crate::content::{Content, Mark};
 use crate::index::{BandStart, changes_status};
+use crate::lanes::Lane;
 use crate::overview::bands::drawn_bands;
 use crate::{DiagramIndex, DiagramView, visible_records};
 use lightcone_engine::Run;
@@ -102,7 +103,7 @@ impl Content<'_> {
             .filter(|flight| !flight.link)
         {
             if let Some(message) = flight.message
-                && self.hides(message).is_none()
+                && self.shows_message(message)
                 && !self.index.excludes(flight.origin)
                 && !arrows
                     .iter()
@@ -207,7 +208,7 @@ impl Content<'_> {
         let members = mark
             .bar
             .as_ref()?
-            .0
+            .lanes
             .iter()
             .map(|&lane| &self.lanes.all[lane]);
         let names = Vec::from_iter(members.clone().map(|lane| lane.name.as_str()));
@@ -233,36 +234,39 @@ impl Content<'_> {
     fn band_notes(&self, lane: usize) -> Vec<TranscriptNote> {
         let starts = drawn_bands(self, lane);
         let lane = &self.lanes.all[lane];
-        let records = &self.records;
         let time = |start: &BandStart| self.trace.record(start.record).at_us;
         let fold =
             |start: &BandStart| Some(self.view.overview.as_ref()?.fold_at(start.record)?.first);
         // Of the bands in one instant or one folded column, only the last has room for a word.
         let crowds =
-            starts.chunk_by(|a, b| time(a) == time(b) || fold(a).is_some() && fold(a) == fold(b));
-        let note = |start: &BandStart| {
-            // A crash or a pause has a mark too.
-            let band = start
-                .band
-                .as_ref()
-                .filter(|band| band.shape != BandShape::Dashed)?;
-            let starts_idle =
-                band.hue == Hue::Grey && (time(start) == 0 || start.record < records.start);
-            if starts_idle || lane.is_thin || start.record >= records.end {
-                return None;
-            }
-            let state = self.words.apply(band.wordings.first()?);
-            let track = lane.track.as_ref().filter(|track| !track.label.is_empty());
-            let text = track.map_or_else(
-                || state.clone(),
-                |track| format!("{}: {state}", track.label),
-            );
-            Some(TranscriptNote {
-                id: start.record,
-                lanes: vec![lane.node],
-                text,
-            })
+            starts.chunk_by(|a, b| time(a) == time(b) || (fold(a).is_some() && fold(a) == fold(b)));
+        crowds
+            .filter_map(|crowd| self.band_note(lane, crowd.last()?))
+            .collect()
+    }
+
+    fn band_note(&self, lane: &Lane, start: &BandStart) -> Option<TranscriptNote> {
+        let band = start.band.as_ref()?;
+        // A crash or a pause has a mark too.
+        if band.shape == BandShape::Dashed {
+            return None;
+        }
+        let is_initial =
+            self.trace.record(start.record).at_us == 0 || start.record < self.records.start;
+        let starts_idle = band.hue == Hue::Grey && is_initial;
+        if starts_idle || lane.is_thin || start.record >= self.records.end {
+            return None;
+        }
+
+        let state = self.words.apply(band.wordings.first()?);
+        let text = match &lane.track {
+            Some(track) if !track.label.is_empty() => format!("{}: {state}", track.label),
+            _ => state,
         };
-        crowds.filter_map(|crowd| note(crowd.last()?)).collect()
+        Some(TranscriptNote {
+            id: start.record,
+            lanes: vec![lane.node],
+            text,
+        })
     }
 }

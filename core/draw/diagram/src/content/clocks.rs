@@ -22,6 +22,7 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
     if view.labels == ClockLabels::None && !has_names {
         return;
     }
+
     let is_featured = index.hints.run.features_clocks && view.folded && !view.numbers_events;
     let has_room = run.names().len() <= LARGE_ENTRIES_MAX;
     let fits_largest = run.names().len() <= LARGEST_ENTRIES_MAX
@@ -33,6 +34,7 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
     } else {
         CLOCK_FONT
     };
+
     for mark in marks.iter_mut().filter(|mark| mark.bar.is_none()) {
         let record = run.trace().record(mark.id);
         // Deliveries and replies do not tick, but they may change the protocol's own clock.
@@ -49,16 +51,16 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
         if !(record.kind.ticks() || changes_own(&mark.id)) {
             continue;
         }
+
         let is_named_by_user = run.event_name(mark.id).is_some();
-        let name = match view.numbers_events {
-            true => display_event_name(run, mark.id),
-            false if view.named.binary_search(&mark.id).is_ok() => {
-                drawn_event_name(run, index, mark.id)
-            }
-            false => index
-                .drawn_name(mark.id)
-                .map(String::from)
-                .filter(|_| is_featured || is_named_by_user),
+        let name = if view.numbers_events {
+            display_event_name(run, mark.id)
+        } else if view.named.binary_search(&mark.id).is_ok() {
+            drawn_event_name(run, index, mark.id)
+        } else if is_featured || is_named_by_user {
+            index.drawn_name(mark.id).map(String::from)
+        } else {
+            None
         };
         let mut clock = Clock {
             name: name.unwrap_or_default(),
@@ -66,20 +68,14 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
             size,
             ..Clock::default()
         };
-        let shared = mark
-            .shared
-            .iter()
-            .copied()
-            .find(changes_own)
-            .filter(|_| run.protocol_clock(mark.id).is_none());
-        write_timestamp(
-            run,
-            view,
-            shared.unwrap_or(mark.id),
-            is_featured,
-            &mut clock,
-        );
-        mark.clock = Some(clock).filter(|clock| clock.width() > 0.0);
+
+        // If the event has no protocol clock, show that of a record which shares its mark.
+        let timed_record = match mark.shared.iter().copied().find(changes_own) {
+            Some(shared) if run.protocol_clock(mark.id).is_none() => shared,
+            _ => mark.id,
+        };
+        write_timestamp(run, view, timed_record, is_featured, &mut clock);
+        mark.clock = (clock.width() > 0.0).then_some(clock);
     }
 }
 
@@ -92,11 +88,14 @@ fn write_timestamp(
 ) {
     let is_comparable = run.scenario().lab.spec().own_clock.is_none();
     // Finding the protocol's clock may mean searching the past.
-    let protocol_clock = (is_comparable || view.labels == ClockLabels::Own)
-        .then(|| run.protocol_clock(id))
-        .flatten();
+    let protocol_clock = if is_comparable || view.labels == ClockLabels::Own {
+        run.protocol_clock(id)
+    } else {
+        None
+    };
     let lamport = run.trace().record(id).lamport;
     let vector = run.observer_clock(id).unwrap_or_default();
+
     let text = match (view.labels, &protocol_clock) {
         (ClockLabels::None, _) | (ClockLabels::Own, None) => return,
         _ if view.veil.is_some_and(|from| id >= from) => {
@@ -107,6 +106,7 @@ fn write_timestamp(
         (ClockLabels::Vector, _) => format_vector(&vector),
         (ClockLabels::Both, _) => format!("{lamport} {}", format_vector(&vector)),
     };
+
     match protocol_clock {
         Some((_, after)) if is_comparable && after != vector => {
             clock.is_wrong = true;
@@ -115,15 +115,9 @@ fn write_timestamp(
                 .push((format!("{} ≠ {text}", format_vector(&after)), false));
         }
         Some((before, after)) if marks_changes && view.labels == ClockLabels::Vector => {
-            clock.runs = mark_changes(
-                &before,
-                &after,
-                if clock.size == LARGE_SIZES[1] {
-                    ", "
-                } else {
-                    ","
-                },
-            );
+            let is_largest = clock.size == LARGE_SIZES[1];
+            let separator = if is_largest { ", " } else { "," };
+            clock.runs = mark_changes(&before, &after, separator);
         }
         _ => clock.runs.push((text, false)),
     }

@@ -188,7 +188,7 @@ impl Content<'_> {
                 && drop_reason(record) == DropReason::Loss
                 && record
                     .message_id()
-                    .is_some_and(|message| self.hides(message).is_some())
+                    .is_some_and(|message| !self.shows_message(message))
                 && !self.index.excludes(id)
         };
         let count = (first..end).filter(is_undrawn_loss).count() as u64;

@@ -6,21 +6,26 @@ use crate::geometry::{centre, distance};
 use crate::marks::{arrowhead, cross, point_before_end};
 use crate::scene::{ArrowHitbox, LabelHitbox, Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
-use lightcone_trace::hints::Stroke;
+use lightcone_trace::hints::{Hue, Stroke};
 
 /// An arrow belongs to the round before it if it starts at most this far after that round's end.
-/// Lost ones reach further, since they are usually retries.
-const ROUND_GAP_PX: [f32; 2] = [30.0, 140.0];
+const ROUND_GAP_PX: f32 = 30.0;
+/// The gap is larger for lost messages, since they are usually retries.
+const LOST_ROUND_GAP_PX: f32 = 140.0;
+/// The number of latest rounds that an arrow may join.
+const ROUNDS_SEARCHED: usize = 24;
 /// A longer round gets another label.
 const ROUND_LENGTH_PX: f32 = 380.0;
 /// With more rounds than this on a screen, labels would only add to the clutter.
 const ROUNDS_MAX: usize = 160;
 /// The number of a round's arrows that its label tries.
 const ARROWS_TRIED: usize = 8;
-/// A label takes a shorter wording rather than a place that costs more than the first, and is left
-/// out above the second.
+/// A label tries a shorter wording if its best place costs this much.
 const CLEAR_COST: f32 = 0.85;
+/// A label is left out if its best place costs this much.
 const CROWDED_COST: f32 = 2.9;
+/// The number of gaps between lanes in which a label looks for a place.
+const GAPS_TRIED: usize = 8;
 /// The line of a lost message.
 const LOST_WIDTH: f32 = 1.1;
 const LOST_ALPHA: f32 = 0.65;
@@ -87,17 +92,22 @@ impl ArrowLine {
     }
 }
 
-/// Where a path, or the extension of its nearer end, has a height, and its slope dx/dy there.
+/// The x at which a path reaches the height `y`, and its slope dx/dy there. If the path ends before
+/// that height, its nearest piece is extended.
 fn crossing(path: &[Point], y: f32) -> (f32, f32) {
-    let beside = |piece: &&[Point]| {
+    // This is zero for a piece that spans `y`, and grows with the distance from it.
+    let distance_to_y = |piece: &&[Point]| {
         (y - piece[0].1).abs() + (y - piece[1].1).abs() - (piece[1].1 - piece[0].1).abs()
     };
-    let rising = path.windows(2).filter(|piece| piece[0].1 != piece[1].1);
-    let piece = rising
-        .min_by(|a, b| beside(a).total_cmp(&beside(b)))
+    let sloped = path.windows(2).filter(|piece| piece[0].1 != piece[1].1);
+    let piece = sloped
+        .min_by(|a, b| distance_to_y(a).total_cmp(&distance_to_y(b)))
         .unwrap_or(path);
-    let slope = (piece[1].0 - piece[0].0) / (piece[1].1 - piece[0].1);
-    (piece[0].0 + slope * (y - piece[0].1), slope)
+
+    let (start_x, start_y) = piece[0];
+    let (end_x, end_y) = piece[1];
+    let slope = (end_x - start_x) / (end_y - start_y);
+    (start_x + slope * (y - start_y), slope)
 }
 
 /// Fits a whole number of dashes between two points, so that the pattern continues after them.
@@ -116,6 +126,72 @@ pub(crate) struct Round {
     to: f32,
 }
 
+/// Adds the arrow at position `i` to a recent round of its kind, or else to a new one. Returns the
+/// position of that round.
+fn join_round(rounds: &mut Vec<Round>, lines: &[ArrowLine], i: usize) -> usize {
+    let line = &lines[i];
+    let (from_x, _) = line.hitbox.from;
+    let (to_x, _) = line.hitbox.to;
+    let gap_max = match line.end {
+        ArrowEnd::Lost => LOST_ROUND_GAP_PX,
+        ArrowEnd::Head(_) => ROUND_GAP_PX,
+    };
+    let accepts_line = |round: &Round| {
+        let first = &lines[round.arrows[0]];
+        from_x <= round.to + gap_max
+            && from_x <= round.from + ROUND_LENGTH_PX
+            && first.ink == line.ink
+            && first.wordings == line.wordings
+    };
+
+    let first_recent = rounds.len().saturating_sub(ROUNDS_SEARCHED);
+    let Some(found) = rounds[first_recent..].iter().rposition(accepts_line) else {
+        rounds.push(Round {
+            arrows: vec![i],
+            from: from_x,
+            to: to_x,
+        });
+        return rounds.len() - 1;
+    };
+
+    let round = &mut rounds[first_recent + found];
+    round.to = round.to.max(to_x);
+    let position = if line.is_minor() {
+        round.arrows.len()
+    } else {
+        0
+    };
+    round.arrows.insert(position, i);
+    first_recent + found
+}
+
+/// The style of a round's label, which follows the round's first arrow.
+fn label_style(first: &ArrowLine) -> Font {
+    let is_faint = first.stroke == Stroke::Faint;
+    let ink = if first.ink == ColourRole::ink(Hue::Grey) {
+        ColourRole::Muted
+    } else {
+        first.ink
+    };
+    Font {
+        size: if is_faint { SMALL_FONT } else { LABEL_FONT },
+        bold: !is_faint,
+        ink,
+        alpha: first.alpha.max(0.6),
+        halo: true,
+        ..Font::PLAIN
+    }
+}
+
+/// A wording of a round's label, at a place beside one of its arrows.
+#[derive(Clone, Copy)]
+struct LabelChoice<'a> {
+    cost: f32,
+    rect: Rect,
+    text: &'a str,
+    line: &'a ArrowLine,
+}
+
 impl Painter {
     /// Highlights a piece of the causal path between two selected events.
     pub(crate) fn underlay_path(&mut self, ends: [Point; 2]) {
@@ -126,43 +202,24 @@ impl Painter {
     pub(crate) fn draw_arrows(&mut self, lines: &[ArrowLine]) -> Vec<Round> {
         let mut rounds: Vec<Round> = Vec::new();
         for (i, line) in lines.iter().enumerate() {
-            let ArrowHitbox { from, to, .. } = line.hitbox;
-            let is_same = |round: &Round| {
-                let first = &lines[round.arrows[0]];
-                from.0 <= round.to + ROUND_GAP_PX[usize::from(line.end == ArrowEnd::Lost)]
-                    && from.0 <= round.from + ROUND_LENGTH_PX
-                    && first.ink == line.ink
-                    && first.wordings == line.wordings
-            };
-            let recent = rounds.len().saturating_sub(24);
-            let round = rounds[recent..]
-                .iter()
-                .rposition(is_same)
-                .map_or(rounds.len(), |found| recent + found);
-            if round == rounds.len() {
-                rounds.push(Round {
-                    arrows: Vec::new(),
-                    from: from.0,
-                    to: to.0,
-                });
-            }
-            let Round {
-                arrows, to: end, ..
-            } = &mut rounds[round];
-            *end = end.max(to.0);
-            arrows.insert(if line.is_minor() { arrows.len() } else { 0 }, i);
+            let round = join_round(&mut rounds, lines, i);
             let cost = if line.is_minor() { 0.55 } else { 1.0 };
             for piece in line.path().windows(2) {
                 self.placer.add_line(piece[0], piece[1], cost, round);
             }
         }
+
         for is_minor in [true, false] {
-            lines
-                .iter()
-                .filter(|line| line.is_minor() == is_minor)
-                .for_each(|line| self.draw_arrow(line));
+            for line in lines.iter().filter(|line| line.is_minor() == is_minor) {
+                self.draw_arrow(line);
+            }
         }
         rounds
+    }
+
+    /// How far the arrow of a message from a lane to itself rises above that lane.
+    fn detour_height(&self) -> f32 {
+        (self.lane_spacing * 0.36).min(22.0)
     }
 
     pub fn draw_arrow(&mut self, line: &ArrowLine) {
@@ -180,6 +237,7 @@ impl Painter {
             ArrowEnd::Head(_) => (width, alpha),
         };
         let dash = dash.or((line.end == ArrowEnd::Lost).then_some(LOST_DASH));
+
         self.owner = Some(ShapeOwner::Arrow(self.scene.arrows.len()));
         for &bend in &line.bends {
             // The last piece is straight, so that the head lines up with it.
@@ -194,15 +252,15 @@ impl Painter {
                 from = bend;
             }
         }
+
         // A message from a lane to itself would vanish in the lane, so it takes a detour.
         if line.bends.is_empty() && (from.1 - to.1).abs() < 1.0 {
-            let top = (
-                f32::midpoint(from.0, to.0),
-                from.1 - (self.lane_spacing * 0.36).min(22.0),
-            );
+            let top = (f32::midpoint(from.0, to.0), from.1 - self.detour_height());
             self.line([from, top], width, dash, ink, alpha);
             from = top;
         }
+
+        // Draw the last piece, and keep labels off its cross or head.
         match line.end {
             ArrowEnd::Lost => {
                 self.line(
@@ -212,9 +270,9 @@ impl Painter {
                     ink,
                     line.alpha * LOST_ALPHA,
                 );
-                cross(to, 3.6, 1.7)
-                    .into_iter()
-                    .for_each(|stroke| self.add(stroke, ink, line.alpha));
+                for stroke in cross(to, 3.6, 1.7) {
+                    self.add(stroke, ink, line.alpha);
+                }
                 self.placer.reserve(Rect::around(to, 9.0, 9.0));
             }
             ArrowEnd::Head(distance) => {
@@ -222,16 +280,14 @@ impl Painter {
                 let tip = point_before_end(from, to, distance);
                 let base = point_before_end(from, tip, head * 0.8);
                 self.line([from, base], width, dash, ink, alpha);
-                self.add(
-                    arrowhead(from, tip, head.min((tip.0 - from.0).hypot(tip.1 - from.1))),
-                    ink,
-                    alpha,
-                );
+                let length = (tip.0 - from.0).hypot(tip.1 - from.1);
+                self.add(arrowhead(from, tip, head.min(length)), ink, alpha);
                 let middle = point_before_end(from, tip, head * 0.55);
-                let half = head * 1.15;
-                self.placer.reserve(Rect::around(middle, half, half));
+                let side = head * 1.15;
+                self.placer.reserve(Rect::around(middle, side, side));
             }
         }
+
         self.owner = None;
         self.scene.arrows.push(line.hitbox);
     }
@@ -251,33 +307,33 @@ impl Painter {
         if wanted.len() > self.per_screen(ROUNDS_MAX) {
             return;
         }
+
         for is_faint in [false, true] {
-            for &i in wanted
-                .iter()
-                .filter(|&&i| (lines[rounds[i].arrows[0]].stroke == Stroke::Faint) == is_faint)
-            {
-                self.scene.named.0 += u32::from(self.label_round(lines, &rounds[i], i));
+            for &i in &wanted {
+                let first = &lines[rounds[i].arrows[0]];
+                if (first.stroke == Stroke::Faint) != is_faint {
+                    continue;
+                }
+                let style = label_style(first);
+                if let Some(choice) = self.choose_label(lines, &rounds[i], i, style) {
+                    self.write_arrow_label(choice, style);
+                    self.scene.named.0 += 1;
+                }
             }
         }
     }
 
-    fn label_round(&mut self, lines: &[ArrowLine], round: &Round, number: usize) -> bool {
+    /// The cheapest wording and place for the label of the round at position `number`. `None` if
+    /// every place is too crowded.
+    fn choose_label<'a>(
+        &self,
+        lines: &'a [ArrowLine],
+        round: &Round,
+        number: usize,
+        style: Font,
+    ) -> Option<LabelChoice<'a>> {
         let first = &lines[round.arrows[0]];
         let is_faint = first.stroke == Stroke::Faint;
-        let ink = if first.ink == ColourRole::ink(lightcone_trace::hints::Hue::Grey) {
-            ColourRole::Muted
-        } else {
-            first.ink
-        };
-        let style = Font {
-            size: if is_faint { SMALL_FONT } else { LABEL_FONT },
-            bold: !is_faint,
-            ink,
-            alpha: first.alpha.max(0.6),
-            halo: true,
-            ..Font::PLAIN
-        };
-        let mut best: Option<(f32, Rect, &String, &ArrowLine)> = None;
         // The slowest message of a round is usually the one that matters.
         let duration = |line: &ArrowLine| line.hitbox.to.0 - line.hitbox.from.0;
         let longest = round
@@ -285,51 +341,68 @@ impl Painter {
             .iter()
             .map(|&i| duration(&lines[i]))
             .fold(1.0, f32::max);
+
+        let mut best: Option<LabelChoice> = None;
         for (shortening, text) in first.wordings.iter().enumerate() {
-            let size = self.text_size(text, style);
             // Where no label fits between two bands, that of a strong arrow may lie on them.
+            let size = self.text_size(text, style);
             let is_cramped = self.lane_spacing - 2.0 * self.band_half() < size.h;
-            let discount = match is_cramped && !is_faint && !self.is_vertical() {
-                true => BAND_COST - CLEAR_COST,
-                false => 0.0,
+            let discount = if is_cramped && !is_faint && !self.is_vertical() {
+                BAND_COST - CLEAR_COST
+            } else {
+                0.0
             };
+
             for line in round.arrows.iter().take(ARROWS_TRIED).map(|&i| &lines[i]) {
                 let short_arrow_penalty = 0.25 * (1.0 - duration(line) / longest);
-                let penalty = short_arrow_penalty - discount
-                    + shortening as f32 * 0.45
-                    + if line.is_minor() && !first.is_minor() {
-                        0.3
-                    } else {
-                        0.0
-                    };
-                // A label right beside another round's arrow could be read as that one's.
-                let ambiguity_penalty = |rect: &Rect| {
-                    0.2 * self
-                        .placer
-                        .crossings(&rect.padded(12.0, 7.0), Some(number))
-                        .min(3.0)
-                };
+                let wording_penalty = shortening as f32 * 0.45;
+                let is_weaker = line.is_minor() && !first.is_minor();
+                let weak_arrow_penalty = if is_weaker { 0.3 } else { 0.0 };
+                let penalty = short_arrow_penalty - discount + wording_penalty + weak_arrow_penalty;
+
                 for (rect, place_penalty) in self.places_beside(line, size) {
-                    let limit = best.map_or(CROWDED_COST, |(cost, ..)| cost);
-                    // The slowest test comes last.
-                    let cost = self
+                    let limit = best.map_or(CROWDED_COST, |best| best.cost);
+                    let Some(cost) = self
                         .placer
                         .cost_below(&rect, place_penalty + penalty, limit)
-                        .map(|cost| cost + ambiguity_penalty(&rect));
-                    if let Some(cost) = cost.filter(|cost| *cost < limit) {
-                        best = Some((cost, rect, text, line));
+                    else {
+                        continue;
+                    };
+                    // The slowest test comes last.
+                    let cost = cost + self.ambiguity_penalty(rect, number);
+                    if cost < limit {
+                        best = Some(LabelChoice {
+                            cost,
+                            rect,
+                            text,
+                            line,
+                        });
                     }
                 }
             }
-            if best.is_some_and(|(cost, ..)| cost < CLEAR_COST) {
+
+            if best.is_some_and(|best| best.cost < CLEAR_COST) {
                 break;
             }
         }
-        let Some((_, rect, text, line)) = best else {
-            return false;
-        };
+        best
+    }
+
+    /// The penalty for arrows of other rounds near a label, which could be read as theirs.
+    fn ambiguity_penalty(&self, label: Rect, round: usize) -> f32 {
+        let nearby = self.placer.crossings(&label.padded(12.0, 7.0), Some(round));
+        0.2 * nearby.min(3.0)
+    }
+
+    fn write_arrow_label(&mut self, choice: LabelChoice, style: Font) {
+        let LabelChoice {
+            rect, text, line, ..
+        } = choice;
+
+        // Later labels must not cover this one, and prefer to keep some distance.
         self.placer.reserve(rect.padded(4.0, 0.5));
         self.placer.add_area(rect.padded(14.0, 8.0), 0.2);
+
         let (x, y) = centre(rect);
         let ends = if self.is_vertical() {
             ((x, rect.y), (x, rect.y + rect.h))
@@ -341,8 +414,7 @@ impl Painter {
             line: ends,
             half: style.size * 0.6,
         });
-        self.write(rect, text.clone(), style);
-        true
+        self.write(rect, text.into(), style);
     }
 
     /// The places to the left and right of an arrow, in each gap between lanes that it crosses,
@@ -350,61 +422,42 @@ impl Painter {
     fn places_beside(&self, line: &ArrowLine, size: Size) -> Vec<(Rect, f32)> {
         let ArrowHitbox { from, to, .. } = line.hitbox;
         let Size { w, h } = size;
-        let (top, bottom) = (from.1.min(to.1), from.1.max(to.1));
+        let rect_at = |x: f32, y: f32| Rect { x, y, w, h };
+        let top = from.1.min(to.1);
+        let bottom = from.1.max(to.1);
+
+        // An arrow from a lane to itself crosses no gap. Its label goes above or after its detour.
         if bottom - top < 1.0 {
-            let above: Point = (
-                f32::midpoint(from.0, to.0),
-                top - (self.lane_spacing * 0.36).min(22.0) - h / 2.0 - 2.0,
-            );
-            return vec![
-                (Rect::around(above, w, h), 0.0),
-                (
-                    Rect {
-                        x: to.0 + 4.0,
-                        y: above.1 + 2.0,
-                        w,
-                        h,
-                    },
-                    0.2,
-                ),
-            ];
+            let y = top - self.detour_height() - h / 2.0 - 2.0;
+            let above = Rect::around((f32::midpoint(from.0, to.0), y), w, h);
+            let after = rect_at(to.0 + 4.0, y + 2.0);
+            return vec![(above, 0.0), (after, 0.2)];
         }
+
         let path = line.path();
-        let mut places = Vec::new();
-        for gap in self
+        let crossed_gaps = self
             .lane_ys
             .windows(2)
-            .filter(|gap| gap[1] > top + 4.0 && gap[0] < bottom - 4.0)
-            .take(8)
-        {
+            .filter(|gap| gap[1] > top + 4.0 && gap[0] < bottom - 4.0);
+        let mut places = Vec::new();
+        for gap in crossed_gaps.take(GAPS_TRIED) {
             let middle = f32::midpoint(gap[0], gap[1]);
             let reach = ((gap[1] - gap[0] - h) / 2.0 - 5.0).max(0.0);
             for share in [0.0, -0.25, 0.25, -0.5, 0.5, -0.75, 0.75, -1.0, 1.0_f32] {
                 let y = middle + share * reach;
-                if (top - h / 2.0..=bottom + h / 2.0).contains(&y) {
-                    let (x, slope) = crossing(&path, y);
-                    let clearance = 5.0 + slope.abs() * h / 2.0;
-                    let penalty =
-                        share.abs() * 0.12 + 0.25 * ((y - top) / (bottom - top) - 0.5).abs();
-                    places.push((
-                        Rect {
-                            x: x - clearance - w,
-                            y: y - h / 2.0,
-                            w,
-                            h,
-                        },
-                        penalty,
-                    ));
-                    places.push((
-                        Rect {
-                            x: x + clearance,
-                            y: y - h / 2.0,
-                            w,
-                            h,
-                        },
-                        penalty + 0.02,
-                    ));
+                if !(top - h / 2.0..=bottom + h / 2.0).contains(&y) {
+                    continue;
                 }
+
+                // A slanted arrow needs more distance, or it would touch a corner of the label.
+                let (x, slope) = crossing(&path, y);
+                let clearance = 5.0 + slope.abs() * h / 2.0;
+
+                // Prefer the middle of the gap, the middle of the arrow, and then the left side.
+                let along_arrow = (y - top) / (bottom - top);
+                let penalty = share.abs() * 0.12 + 0.25 * (along_arrow - 0.5).abs();
+                places.push((rect_at(x - clearance - w, y - h / 2.0), penalty));
+                places.push((rect_at(x + clearance, y - h / 2.0), penalty + 0.02));
             }
         }
         places

@@ -21,6 +21,8 @@ const LANE_COST: f32 = 3.0;
 const WIDE_PX: f32 = 110.0;
 /// With more bands without a word on a screen, words beside them could not be told apart.
 const NARROW_BANDS_MAX: usize = 40;
+/// The number of latest words in idle bands that a new word may line up with.
+const ALIGNED_WORDS_MAX: usize = 16;
 
 /// A stretch of a lane in one state.
 #[derive(Clone, Debug)]
@@ -71,7 +73,7 @@ impl BandSpan {
 
 impl Painter {
     pub(crate) fn draw_lane(&mut self, y: f32, from: f32, to: f32, alpha: f32) {
-        // Its ends stay behind the round corners of bands.
+        // Shorten the line, so that its ends stay behind the round corners of bands.
         self.line(
             [(from + 1.0, y), (to - 1.0, y)],
             1.5,
@@ -154,54 +156,60 @@ impl Painter {
     pub(crate) fn label_band(&mut self, span: &BandSpan) {
         let rect = self.band_rect(span);
         if rect.h >= SMALL_FONT + 1.0 {
-            // A word without a crossing is better than a longer one with a crossing, unless it is
-            // only a letter.
-            let is_word =
-                |text: &&String| text.chars().count() > 3 || span.hint.wordings.len() == 1;
-            let clear = span
-                .hint
-                .wordings
-                .iter()
-                .filter(is_word)
-                .map(|text| (text, 0.9));
-            let crossed = span.hint.wordings.iter().map(|text| (text, FORBIDDEN));
-            let is_written = clear
-                .chain(crossed)
-                .any(|(text, cost_max)| self.write_in_band(span, rect, text, cost_max));
+            let is_written = self.write_best_wording(span, rect);
             if !is_written && (span.hint.hue != Hue::Grey || rect.w >= WIDE_PX) {
                 self.narrow_bands.push(span.clone());
             }
         }
-        self.placer.add_area(
-            rect,
-            if span.is_solid() {
-                FORBIDDEN
-            } else {
-                BAND_COST
-            },
-        );
+
+        let cost = if span.is_solid() {
+            FORBIDDEN
+        } else {
+            BAND_COST
+        };
+        self.placer.add_area(rect, cost);
+
         if let Some(footnote) = &span.hint.footnote {
-            // Without room, the last word says the most: "memory" of "data from memory".
-            let wordings = [
-                footnote.as_str(),
-                footnote.split_once(' ').map_or("", |(_, rest)| rest),
-            ];
-            let _ = wordings.into_iter().any(|text| {
-                let Size { w, h } = self.text_size(text, Font::MUTED);
-                let place = Rect {
-                    x: rect.x + (rect.w - w) / 2.0,
-                    y: rect.y + rect.h + 4.0,
-                    w,
-                    h,
-                };
-                let place = self
-                    .placer
-                    .place(&mut std::iter::once((place, 0.0)), 1.0)
-                    .filter(|_| !text.is_empty());
-                place
-                    .inspect(|place| self.write(*place, text.into(), Font::MUTED))
-                    .is_some()
-            });
+            self.write_footnote(rect, footnote);
+        }
+    }
+
+    /// Returns whether any wording fitted into the band.
+    fn write_best_wording(&mut self, span: &BandSpan, band: Rect) -> bool {
+        let wordings = &span.hint.wordings;
+
+        // A word without a crossing is better than a longer one with a crossing, unless it is
+        // only an abbreviation.
+        let is_word = |text: &&String| text.chars().count() > 3 || wordings.len() == 1;
+        let clear = wordings.iter().filter(is_word).map(|text| (text, 0.9));
+        let crossed = wordings.iter().map(|text| (text, FORBIDDEN));
+        for (text, cost_max) in clear.chain(crossed) {
+            if self.write_in_band(span, band, text, cost_max) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Writes a text under a band. If there is no room, it drops the first word: "data from memory"
+    /// becomes "from memory".
+    fn write_footnote(&mut self, band: Rect, footnote: &str) {
+        let shortened = footnote.split_once(' ').map_or("", |(_, rest)| rest);
+        for text in [footnote, shortened] {
+            let Size { w, h } = self.text_size(text, Font::MUTED);
+            let below = Rect {
+                x: band.x + (band.w - w) / 2.0,
+                y: band.y + band.h + 4.0,
+                w,
+                h,
+            };
+            let place = self.placer.place(&mut std::iter::once((below, 0.0)), 1.0);
+            if let Some(place) = place
+                && !text.is_empty()
+            {
+                self.write(place, text.into(), Font::MUTED);
+                return;
+            }
         }
     }
 
@@ -227,93 +235,29 @@ impl Painter {
         }
     }
 
+    /// Writes one wording into a band. Returns whether a place cost less than `cost_max`.
     fn write_in_band(&mut self, span: &BandSpan, band: Rect, text: &str, cost_max: f32) -> bool {
-        let is_idle = span.hint.hue == Hue::Grey;
-        let is_letter =
-            text.chars().count() == 1 && text.chars().all(char::is_alphabetic) && band.h >= 20.0;
+        let is_letter = is_large_letter(text, band);
         let style = span.word_style(band.h, is_letter);
-        let w = style.width(text);
-        let bounds = self.placer.bounds;
-        let left = band.x.max(bounds.x) + 2.0;
-        let right = band.right().min(bounds.right()) - w - 2.0;
-        if right < left {
-            return false;
-        }
-        let at = |x: f32| Rect {
-            x,
-            y: span.y - style.size / 2.0,
-            w,
-            h: style.size,
-        };
-        let place = if span.is_solid() {
-            Some((at(f32::midpoint(left, right)), 0.0))
-        } else {
-            let first = (left + 6.0).min(f32::midpoint(left, right));
-            let step = ((right - left) / 80.0).max(2.0);
-            let xs = (0..)
-                .map(|i| first + i as f32 * step)
-                .take_while(|x| *x <= right);
-            // The lane itself costs the same everywhere, so it does not count.
-            // The words of lanes that end up idle line up at the right edge, out of the way of the
-            // story.
-            let is_tail = is_idle
-                && self.track_spacing.is_none()
-                && band.x > bounds.x + 12.0
-                && band.right() > bounds.right() - 12.0
-                && !is_letter;
-            let is_above = |(word, x): &&(String, f32)| {
-                word == text
-                    && (first..=right).contains(x)
-                    && !is_letter
-                    && self.track_spacing.is_none()
-            };
-            let above = self
-                .idle_words
-                .iter()
-                .rev()
-                .take(16)
-                .find(is_above)
-                .map(|(_, x)| *x);
-            let preferred_x = above.unwrap_or(if is_tail { right - 6.0 } else { first });
-            // A letter has no shorter wording, so in a narrow band it squeezes between the marks.
-            let margin = if is_letter && !self.is_vertical() && band.w < w + 2.0 * MARK_SPACING {
-                0.0
-            } else {
-                3.5
-            };
-            let cheapest = |xs: &mut dyn Iterator<Item = f32>| {
-                let places = xs.map(|x| {
-                    (
-                        at(x).padded(margin, 0.0),
-                        (x - preferred_x).abs() * 0.000_3 - LANE_COST,
-                    )
-                });
-                self.placer.cheapest(
-                    &mut places.filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST),
-                    cost_max,
-                )
-            };
-            // This runs in every frame, and the preferred place is usually free.
-            let preferred = || std::iter::once(preferred_x.max(first));
-            cheapest(&mut preferred())
-                .filter(|(rect, _)| self.placer.crossings(rect, None) == 0.0)
-                .or_else(|| cheapest(&mut xs.chain(preferred())))
-        };
-        let Some((rect, cost)) = place else {
+        let Some((rect, cost)) = self.place_in_band(span, band, text, style, cost_max) else {
             return false;
         };
+
+        // Paint over the arrows that cross the word, so that it stays readable.
         if cost > 0.3 && self.placer.crossings(&rect, None) > 0.0 {
             self.add(Shape::Fill(rect), span.fill(), 1.0);
         }
         self.placer.reserve(rect);
-        if is_idle {
-            self.idle_words
-                .push((text.into(), rect.x + (rect.w - w) / 2.0));
+        if span.hint.hue == Hue::Grey {
+            let x = rect.x + (rect.w - style.width(text)) / 2.0;
+            self.idle_words.push((text.into(), x));
         }
+
         if is_letter {
             self.write(rect, text.into(), style);
             return true;
         }
+
         // With time downwards, a word runs along its band.
         let middle = rect.x + rect.w / 2.0;
         let offset = style.size * 0.35;
@@ -329,4 +273,90 @@ impl Painter {
         self.add(word, style.ink, 1.0);
         true
     }
+
+    /// The best place for a word in the visible part of a band, and its cost.
+    fn place_in_band(
+        &self,
+        span: &BandSpan,
+        band: Rect,
+        text: &str,
+        style: Font,
+        cost_max: f32,
+    ) -> Option<(Rect, f32)> {
+        // The word's left edge can be anywhere from `left` to `right`.
+        let w = style.width(text);
+        let bounds = self.placer.bounds;
+        let left = band.x.max(bounds.x) + 2.0;
+        let right = band.right().min(bounds.right()) - w - 2.0;
+        if right < left {
+            return None;
+        }
+        let rect_at = |x: f32| Rect {
+            x,
+            y: span.y - style.size / 2.0,
+            w,
+            h: style.size,
+        };
+        if span.is_solid() {
+            return Some((rect_at(f32::midpoint(left, right)), 0.0));
+        }
+
+        let is_letter = is_large_letter(text, band);
+        let first = (left + 6.0).min(f32::midpoint(left, right));
+        let preferred_x = if is_letter || self.track_spacing.is_some() {
+            first
+        } else {
+            self.aligned_x(span, band, text, first, right)
+        };
+        // A letter has no shorter wording, so in a narrow band it squeezes between the marks.
+        let is_squeezed = is_letter && !self.is_vertical() && band.w < w + 2.0 * MARK_SPACING;
+        let margin = if is_squeezed { 0.0 } else { 3.5 };
+        // The lane itself costs the same everywhere, so it does not count.
+        let place_at = |x: f32| {
+            let penalty = (x - preferred_x).abs() * 0.000_3 - LANE_COST;
+            (rect_at(x).padded(margin, 0.0), penalty)
+        };
+        let cheapest = |xs: &mut dyn Iterator<Item = f32>| {
+            let mut uncovered = xs
+                .map(place_at)
+                .filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST);
+            self.placer.cheapest(&mut uncovered, cost_max)
+        };
+
+        // This runs in every frame, and the preferred place is usually free, so try it alone first.
+        let preferred = || std::iter::once(preferred_x.max(first));
+        if let Some((rect, cost)) = cheapest(&mut preferred())
+            && self.placer.crossings(&rect, None) == 0.0
+        {
+            return Some((rect, cost));
+        }
+
+        let step = ((right - left) / 80.0).max(2.0);
+        let xs = (0..)
+            .map(|i| first + i as f32 * step)
+            .take_while(|x| *x <= right);
+        cheapest(&mut xs.chain(preferred()))
+    }
+
+    /// Where a word should start, from `first` to `last`, to line up with those of other lanes.
+    fn aligned_x(&self, span: &BandSpan, band: Rect, text: &str, first: f32, last: f32) -> f32 {
+        for (word, x) in self.idle_words.iter().rev().take(ALIGNED_WORDS_MAX) {
+            if word == text && (first..=last).contains(x) {
+                return *x;
+            }
+        }
+
+        // The words of lanes that end up idle line up at the right edge, out of the way of the
+        // story.
+        let bounds = self.placer.bounds;
+        let ends_up_idle = span.hint.hue == Hue::Grey
+            && band.x > bounds.x + 12.0
+            && band.right() > bounds.right() - 12.0;
+        if ends_up_idle { last - 6.0 } else { first }
+    }
+}
+
+/// Whether a wording is a single letter in a band that is high enough for [`LETTER_FONT`].
+fn is_large_letter(text: &str, band: Rect) -> bool {
+    text.chars().count() == 1 && text.chars().all(char::is_alphabetic) && band.h >= 20.0
 }

@@ -7,24 +7,28 @@ use crate::theme::ColourRole;
 const HANDLE_RADIUS: f32 = 6.5;
 const LINE_WIDTH: f32 = 2.4;
 
-/// Where a cut crosses a lane: as near to `wanted_x` as the marks that it separates allow. Each of
-/// those has its position, and whether it is inside.
+/// Where a cut crosses a lane: as near to `wanted_x` as the marks that it separates allow. `marks`
+/// yields the position of each mark on the lane, and whether that mark is inside the cut.
 pub(crate) fn cut_position(
     wanted_x: f32,
     marks: impl Iterator<Item = (f32, bool)>,
     clearance: f32,
 ) -> f32 {
-    let mut inside = f32::MIN;
-    let mut outside = f32::MAX;
+    let mut last_inside = f32::MIN;
+    let mut first_outside = f32::MAX;
     for (x, is_inside) in marks {
         if is_inside {
-            inside = inside.max(x);
+            last_inside = last_inside.max(x);
         } else {
-            outside = outside.min(x);
+            first_outside = first_outside.min(x);
         }
     }
-    let clearance = clearance.min((outside - inside) / 2.0).max(0.0);
-    wanted_x.max(inside + clearance).min(outside - clearance)
+
+    // Between two marks that are too close for the clearance, the cut passes in the middle.
+    let clearance = clearance.min((first_outside - last_inside) / 2.0).max(0.0);
+    wanted_x
+        .max(last_inside + clearance)
+        .min(first_outside - clearance)
 }
 
 impl Painter {
@@ -45,6 +49,8 @@ impl Painter {
         } else {
             ColourRole::Bad
         };
+
+        // Extend the line straight from the outer lanes to the edges of the plot.
         let mut points = vec![(first.0, self.plot.y)];
         points.extend(crossings);
         points.push((last.0, self.plot.bottom()));
@@ -62,6 +68,8 @@ impl Painter {
                 self.line(ends, LINE_WIDTH, Some((7.0, 4.0)), ink, 0.9);
             }
         }
+
+        // A process without a lane has its handle off the screen.
         for (node, &at) in handles.iter().enumerate().filter(|(_, at)| at.1 > 0.0) {
             self.add(
                 Shape::Ring {

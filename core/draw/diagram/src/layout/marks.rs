@@ -14,6 +14,8 @@ const CHIP_PX: f32 = 21.0;
 const PILE_SHARE_MAX: f32 = 0.6;
 /// The number of places that a clock tries on each side of its mark.
 const SIDE_PLACES: u32 = 6;
+/// The number of later marks among which a chip looks for the next plain one.
+const LOOKAHEAD_MARKS: usize = 64;
 
 pub(crate) fn chip_width(text: &str) -> f32 {
     (Font::PLAIN.bold().width(text) + 11.0).max(CHIP_PX)
@@ -78,12 +80,12 @@ impl Emphasis {
 impl Painter {
     /// The area that a mark covers.
     pub(crate) fn spot_rect(&self, spot: &MarkSpot) -> Rect {
-        let radius = self.mark_radius()
-            * if spot.kind == RecordKind::Crash {
-                1.5
-            } else {
-                1.25
-            };
+        let scale = if spot.kind == RecordKind::Crash {
+            1.5
+        } else {
+            1.25
+        };
+        let radius = self.mark_radius() * scale;
         let chip = spot.chip.as_deref().map(|text| {
             self.upright(
                 chip_width(text),
@@ -101,10 +103,10 @@ impl Painter {
     /// `spots` are in the order of their events.
     pub(crate) fn arrange_marks(&mut self, spots: &mut [MarkSpot]) {
         let mut by_lane = vec![Vec::new(); self.lane_ys.len()];
-        spots
-            .iter()
-            .enumerate()
-            .for_each(|(i, spot)| by_lane[spot.lane].push(i));
+        for (i, spot) in spots.iter().enumerate() {
+            by_lane[spot.lane].push(i);
+        }
+
         for lane in &by_lane {
             let had_chips: Vec<usize> = lane
                 .iter()
@@ -112,19 +114,27 @@ impl Painter {
                 .filter(|&i| spots[i].chip.is_some())
                 .collect();
             self.arrange_chips(spots, lane);
-            // A chip beside the plain mark of a later delivery would seem to follow it.
-            for pair in had_chips.windows(2).rev() {
-                if spots[pair[1]].chip.is_none() && spots[pair[1]].x < spots[pair[0]].at.0 {
-                    (spots[pair[0]].chip, spots[pair[0]].at.0) = (None, spots[pair[0]].x);
+
+            // A chip that has moved past the plain mark of a later delivery would seem to follow
+            // it, so it becomes a plain mark too.
+            for &[earlier, later] in had_chips.array_windows().rev() {
+                if spots[later].chip.is_none() && spots[later].x < spots[earlier].at.0 {
+                    spots[earlier].chip = None;
+                    spots[earlier].at.0 = spots[earlier].x;
                 }
             }
+
             if self.piles_marks {
                 self.pile_up(spots, lane);
             }
         }
+
+        // Keep labels off the marks.
         for spot in spots {
             self.placer.reserve(self.spot_rect(spot));
-            spot.pin = if spot.chip.is_some() { spot.pin } else { None };
+            if spot.chip.is_none() {
+                spot.pin = None;
+            }
             if let Some(pin) = spot.pin {
                 self.placer
                     .reserve(Rect::around(pin, MARK_SPACING, MARK_SPACING));
@@ -134,51 +144,67 @@ impl Painter {
 
     /// A chip without room before the next mark loses its text, and becomes an ordinary mark.
     fn arrange_chips(&self, spots: &mut [MarkSpot], lane: &[usize]) {
+        // The right edges of the marks so far, and of the last two clocks. Two clocks in a row may
+        // overlap along the axis, because one can go above the lane and one below.
         let mut edge = f32::MIN;
-        let mut clock_edges = [f32::MIN; 2];
-        let end = self.placer.bounds.right();
-        // With time downwards, a chip lies across its lane, in the way of the next arrowhead.
-        let clearance = MARK_SPACING / 2.0 - 0.6 + if self.is_vertical() { 5.0 } else { 0.0 };
+        let mut last_clock_edge = f32::MIN;
+        let mut second_last_clock_edge = f32::MIN;
         for (n, &i) in lane.iter().enumerate() {
-            let mut half = MARK_SPACING / 2.0;
-            edge = spots[i].pin.map_or(edge, |(x, _)| edge.max(x + half));
+            let mut half_width = MARK_SPACING / 2.0;
+            if let Some((pin_x, _)) = spots[i].pin {
+                edge = edge.max(pin_x + half_width);
+            }
+
             if spots[i].chip.is_some() {
-                let next = lane[n + 1..]
-                    .iter()
-                    .take(64)
-                    .map(|&next| &spots[next])
-                    .find(|next| next.chip.is_none() && next.x > spots[i].x);
-                let limit =
-                    next.map_or(f32::MAX, |next| next.x - clearance)
-                        .min(if spots[i].x < end {
-                            end + 4.0
-                        } else {
-                            f32::MAX
-                        });
-                let reach = (self.spot_rect(&spots[i]).w + CHIP_GAP) / 2.0;
+                let spot = &spots[i];
+                let rect = self.spot_rect(spot);
+                let reach = (rect.w + CHIP_GAP) / 2.0;
                 let breadth = if self.is_vertical() {
-                    self.spot_rect(&spots[i]).h + CHIP_GAP
+                    rect.h + CHIP_GAP
                 } else {
                     0.0
                 };
-                let centre = spots[i]
+                let centre = spot
                     .x
                     .max(edge + reach)
-                    .max(clock_edges[0] + spots[i].clock_px / 2.0);
-                if centre + reach <= limit && self.lane_spacing >= 17.0_f32.max(breadth) {
+                    .max(second_last_clock_edge + spot.clock_px / 2.0);
+                let fits_along = centre + reach <= self.chip_limit(spot.x, spots, &lane[n + 1..]);
+                let fits_across = self.lane_spacing >= 17.0_f32.max(breadth);
+                if fits_along && fits_across {
                     spots[i].at.0 = centre;
-                    half = reach;
+                    half_width = reach;
                 } else {
                     spots[i].chip = None;
                 }
             }
-            edge = edge.max(spots[i].at.0 + half);
-            if spots[i].clock_px > 0.0 {
-                clock_edges = [clock_edges[1], spots[i].at.0 + spots[i].clock_px / 2.0];
+
+            let spot = &spots[i];
+            edge = edge.max(spot.at.0 + half_width);
+            if spot.clock_px > 0.0 {
+                second_last_clock_edge = last_clock_edge;
+                last_clock_edge = spot.at.0 + spot.clock_px / 2.0;
             }
         }
     }
 
+    /// Where the chip of an event at `x` must end: before the next plain mark among the `later` ones
+    /// of its lane, and within the picture if the event is.
+    fn chip_limit(&self, x: f32, spots: &[MarkSpot], later: &[usize]) -> f32 {
+        // With time downwards, a chip lies across its lane, in the way of the next arrowhead.
+        let clearance = MARK_SPACING / 2.0 - 0.6 + if self.is_vertical() { 5.0 } else { 0.0 };
+        let next = later
+            .iter()
+            .take(LOOKAHEAD_MARKS)
+            .map(|&next| &spots[next])
+            .find(|next| next.chip.is_none() && next.x > x);
+        let mark_limit = next.map_or(f32::MAX, |next| next.x - clearance);
+
+        let end = self.placer.bounds.right();
+        let picture_limit = if x < end { end + 4.0 } else { f32::MAX };
+        mark_limit.min(picture_limit)
+    }
+
+    /// Spreads marks that would overlap across their lane. Of a chip, only the pin moves.
     fn pile_up(&self, spots: &mut [MarkSpot], lane: &[usize]) {
         let distance = self.mark_radius() * 2.2;
         let marks: Vec<usize> = lane
@@ -187,41 +213,46 @@ impl Painter {
             .filter(|&i| spots[i].chip.is_none() || spots[i].pin.is_some())
             .collect();
         let xs: Vec<f32> = marks.iter().map(|&i| spots[i].x).collect();
+
         let mut first = 0;
-        for pile in xs.chunk_by(|a, b| b - a < distance) {
-            // The position of the last mark on each level. A mark takes the first level on which it
-            // touches none.
-            let mut levels: Vec<f32> = Vec::new();
-            let mut choose_level = |&x: &f32| {
-                let level = levels
-                    .iter()
-                    .position(|last| x - last >= distance)
-                    .unwrap_or(levels.len());
-                levels.resize(levels.len().max(level + 1), x);
-                levels[level] = x;
-                level as f32
-            };
-            let chosen: Vec<f32> = pile.iter().map(&mut choose_level).collect();
-            let depth = (levels.len() - 1) as f32;
+        for pile_xs in xs.chunk_by(|a, b| b - a < distance) {
+            let pile = &marks[first..][..pile_xs.len()];
+            first += pile.len();
+
+            // A mark takes the first level on which it touches no other.
+            let mut last_x_by_level: Vec<f32> = Vec::new();
+            let mut levels = Vec::new();
+            for &x in pile_xs {
+                let free = last_x_by_level.iter().position(|last| x - last >= distance);
+                let level = free.unwrap_or(last_x_by_level.len());
+                match free {
+                    Some(level) => last_x_by_level[level] = x,
+                    None => last_x_by_level.push(x),
+                }
+                levels.push(level as f32);
+            }
+            let depth = (last_x_by_level.len() - 1) as f32;
+
             // A clock at the side of its mark must be nearer to it than to the next level.
-            let clock_px = marks[first..][..pile.len()]
-                .iter()
-                .map(|&i| spots[i].clock_px)
-                .fold(0.0, f32::max);
-            let for_clocks = if depth > 1.0 {
+            let clock_px = pile.iter().map(|&i| spots[i].clock_px).fold(0.0, f32::max);
+            let step_for_clocks = if depth > 1.0 {
                 clock_px / 2.0 + distance
             } else {
                 clock_px.min(distance + 4.0)
             };
             let step = (distance + 2.0)
-                .max(for_clocks)
+                .max(step_for_clocks)
                 .min(self.lane_spacing * PILE_SHARE_MAX / depth.max(1.0));
-            for (&i, level) in marks[first..].iter().zip(chosen) {
-                let MarkSpot { at, pin, chip, .. } = &mut spots[i];
-                pin.as_mut().filter(|_| chip.is_some()).unwrap_or(at).1 +=
-                    (level - depth / 2.0) * step;
+
+            // Centre the pile on the lane.
+            for (&i, level) in pile.iter().zip(levels) {
+                let spot = &mut spots[i];
+                let (_, y) = match &mut spot.pin {
+                    Some(pin) if spot.chip.is_some() => pin,
+                    _ => &mut spot.at,
+                };
+                *y += (level - depth / 2.0) * step;
             }
-            first += pile.len();
         }
     }
 
@@ -252,15 +283,16 @@ impl Painter {
                 Font::PLAIN.bold().in_ink(ColourRole::Paper),
             );
         }
+
         let r = self.mark_radius();
-        let alpha = spot.alpha
-            * if spot.is_faint {
-                FAINT_ALPHA + 0.1
-            } else {
-                1.0
-            };
+        let fading = if spot.is_faint {
+            FAINT_ALPHA + 0.1
+        } else {
+            1.0
+        };
+        let alpha = spot.alpha * fading;
         if alpha < 1.0 && matches!(spot.kind, RecordKind::Send | RecordKind::Receive) {
-            // Otherwise the lane would show through.
+            // Cover the lane, which would show through a translucent mark.
             self.add(Shape::Disc { at: spot.at, r }, ColourRole::Paper, 1.0);
         }
         for (shape, ink) in mark_shapes(spot.kind, spot.at, r) {
@@ -268,9 +300,10 @@ impl Painter {
         }
     }
 
-    /// Draws a closed round across some lanes, with a ring on each. Returns its area.
+    /// Draws a closed round across some lanes, with a dash on each. Returns its area.
     pub(crate) fn draw_bar(&mut self, x: f32, lanes: &[usize], hue: Hue) -> Rect {
-        let (top, bottom) = (self.lane_ys[lanes[0]], self.lane_ys[lanes[lanes.len() - 1]]);
+        let top = self.lane_ys[lanes[0]];
+        let bottom = self.lane_ys[lanes[lanes.len() - 1]];
         let rect = Rect {
             x,
             y: top,
@@ -339,15 +372,12 @@ impl Painter {
     pub(crate) fn draw_number(&mut self, at: Point, r: f32, number: usize, ink: ColourRole) {
         let text = number.to_string();
         let pill = Rect::around(at, Font::SMALL.bold().width(&text) + 5.0, 2.0 * r);
-        self.add(
-            if text.len() > 2 {
-                rounded_rect(pill, r)
-            } else {
-                Shape::Disc { at, r }
-            },
-            ink,
-            1.0,
-        );
+        let background = if text.len() > 2 {
+            rounded_rect(pill, r)
+        } else {
+            Shape::Disc { at, r }
+        };
+        self.add(background, ink, 1.0);
         self.write(
             Rect::around(at, 1.0, 1.0),
             text,
@@ -368,9 +398,12 @@ impl Painter {
         next_x: f32,
     ) -> bool {
         let Size { w, h } = self.upright(clock.width(), clock.size);
+        let rect_at = |x: f32, y: f32| Rect { x, y, w, h };
         let mark = self.spot_rect(spot);
         let (x, y) = spot.at;
         let bounds = self.placer.bounds;
+
+        // The best places are just above and below the mark, and clear of the lane's band.
         let off_lane = (y - self.lane_ys[spot.lane]).abs();
         let offset = (mark.h / 2.0 + 1.5).max(self.band_half() + 1.0 - off_lane);
         let centred = (x - w / 2.0).min(bounds.right() - w - 0.1).max(bounds.x);
@@ -387,38 +420,23 @@ impl Painter {
             .into_iter()
             .filter(|&(left, _)| left <= centred || left + w + 5.0 <= next_x);
         let rows = [(y - offset - h, 0.0), (y + offset, 0.05)];
-        let around = xs.flat_map(|(x, a)| rows.map(|(y, b)| (Rect { x, y, w, h }, a + b)));
+        let around = xs.flat_map(|(x, x_penalty)| {
+            rows.map(|(y, y_penalty)| (rect_at(x, y), x_penalty + y_penalty))
+        });
+
         // A mark inside a pile has room only at its sides, where an arrowhead or a chip may be in
         // the way.
-        let sides = (0..SIDE_PLACES)
-            .map(|i| 2.0 + 5.0 * i as f32)
-            .flat_map(|gap| {
-                let lefts = [mark.x + mark.w + gap, mark.x - w - gap];
-                lefts.map(|x| {
-                    (
-                        Rect {
-                            x,
-                            y: y - h / 2.0,
-                            w,
-                            h,
-                        },
-                        6.0 + gap * 0.3,
-                    )
-                })
-            });
-        // On a crowded lane, the outer rows are still free.
-        let outer = [y - offset - 2.0 * h - 1.0, y + offset + h + 1.0].map(|y| {
-            (
-                Rect {
-                    x: centred,
-                    y,
-                    w,
-                    h,
-                },
-                8.0,
-            )
+        let gaps = (0..SIDE_PLACES).map(|i| 2.0 + 5.0 * i as f32);
+        let sides = gaps.flat_map(|gap| {
+            let lefts = [mark.x + mark.w + gap, mark.x - w - gap];
+            lefts.map(|x| (rect_at(x, y - h / 2.0), 6.0 + gap * 0.3))
         });
-        let is_own = |rect: &Rect| {
+
+        // On a crowded lane, the outer rows are still free.
+        let outer_rows = [y - offset - 2.0 * h - 1.0, y + offset + h + 1.0];
+        let outer = outer_rows.map(|y| (rect_at(centred, y), 8.0));
+
+        let is_nearest_to_own_mark = |rect: &Rect| {
             let distance = |at: &Point| (at.0 - rect.x - w / 2.0).hypot(at.1 - rect.y - h / 2.0);
             neighbours
                 .iter()
@@ -427,7 +445,7 @@ impl Painter {
         let mut places = around
             .chain(sides)
             .chain(outer)
-            .filter(|(rect, _)| is_own(rect));
+            .filter(|(rect, _)| is_nearest_to_own_mark(rect));
         let Some(rect) = self.placer.place(&mut places, FORBIDDEN) else {
             return false;
         };
@@ -443,13 +461,14 @@ impl Painter {
             alpha,
             ..Font::MUTED
         };
+
         if !clock.name.is_empty() {
             let is_alone = clock.runs.is_empty();
             let mut style = muted.sized(clock.name_size()).bold_if(is_alone);
             if is_alone || clock.is_named_by_user {
                 style.ink = ColourRole::Text;
             }
-            // On the same baseline as the timestamp.
+            // Lower the name to the baseline of the timestamp.
             let lowered = (clock.size - style.size) * 0.35;
             let mut rect = rect;
             if self.is_vertical() {
@@ -459,6 +478,7 @@ impl Painter {
             }
             self.write_indented(rect, Some(0.0), clock.name.clone(), style);
         }
+
         let mut indent = clock.indent();
         for (text, bold) in &clock.runs {
             let mut style = muted.sized(clock.size).bold_if(*bold);

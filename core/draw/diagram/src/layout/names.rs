@@ -6,7 +6,8 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 
 /// The widest name, in pixels and as a share of the picture.
-const NAME_MAX: (f32, f32) = (200.0, 0.27);
+const NAME_PX_MAX: f32 = 200.0;
+const NAME_SHARE_MAX: f32 = 0.27;
 /// The room before a name and after it.
 pub(crate) const NAME_MARGIN: f32 = 6.0;
 pub(crate) const NAME_GAP: f32 = 14.0;
@@ -22,7 +23,7 @@ pub struct NameColumn {
 
 impl NameColumn {
     pub fn new(names: &[&str], picture_width: f32) -> NameColumn {
-        let short = shorten_names(names, NAME_MAX.0.min(picture_width * NAME_MAX.1));
+        let short = shorten_names(names, NAME_PX_MAX.min(picture_width * NAME_SHARE_MAX));
         let widest = short
             .values()
             .map(|name| Font::NAME.width(name))
@@ -45,9 +46,12 @@ fn shorten_names<'a>(names: &[&'a str], available_px: f32) -> BTreeMap<&'a str, 
         .iter()
         .map(|name| (*name, cut(name, available_px)))
         .collect();
-    // Drop the words that they share, and then the letters.
+
+    // Where short names collide, drop the words that they start with, so that "lock-node1" becomes
+    // "…node1". The last pass also drops the shared letters of a word.
     for keeps_words in [true, true, false] {
         for group in collisions(&short) {
+            // The group is sorted, so all its names share the prefix of the first and the last.
             let first = group[0];
             let last = group[group.len() - 1];
             let shared = first
@@ -67,6 +71,8 @@ fn shorten_names<'a>(names: &[&'a str], available_px: f32) -> BTreeMap<&'a str, 
             }
         }
     }
+
+    // Number the names that still collide.
     for (name, number) in collisions(&short).concat().into_iter().zip(1..) {
         let suffix = format!(" #{number}");
         short.insert(
@@ -80,9 +86,9 @@ fn shorten_names<'a>(names: &[&'a str], available_px: f32) -> BTreeMap<&'a str, 
 /// The sorted groups of names that have the same short form.
 fn collisions<'a>(short: &BTreeMap<&'a str, String>) -> Vec<Vec<&'a str>> {
     let mut groups: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    short
-        .iter()
-        .for_each(|(name, short)| groups.entry(short).or_default().push(name));
+    for (name, short_name) in short {
+        groups.entry(short_name).or_default().push(name);
+    }
     groups
         .into_values()
         .filter(|group| group.len() > 1)

@@ -1,5 +1,5 @@
-//! Finds a way for an arrow that touches no foreign mark: a straight line, a curve, or a detour
-//! between two lanes.
+//! Finds a way for an arrow that touches no marks except those at its ends: a straight line, a
+//! curve, or a detour between two lanes.
 //!
 //! Here x runs across the lanes, and y with time.
 
@@ -10,7 +10,7 @@ use crate::scene::Point;
 pub(crate) const CLEARANCE: f32 = 3.0;
 /// The price of touching a mark, in the pixels along the axis that avoiding it is worth.
 pub(crate) const COLLISION_COST: f32 = 200.0;
-/// The same for a curve and for a detour.
+/// The prices of a curve and of a detour, in the same unit.
 const CURVE_PRICE: f32 = 14.0;
 const DETOUR_PRICE: f32 = 34.0;
 /// The control points of cubic curves, as shares of an arrow's width and height. Some leave from
@@ -48,6 +48,7 @@ impl Router<'_> {
     /// The cheapest path with its cost. It includes both ends.
     pub(crate) fn route(&self, from: Point, to: Point) -> (f32, Vec<Point>) {
         let mut best = (f32::MAX, Vec::new());
+        // A path costs at least its price, so it is built and tested only if it could win.
         let mut consider = |price: f32, path: &dyn Fn() -> Vec<Point>| {
             if price < best.0 {
                 let path = path();
@@ -58,6 +59,7 @@ impl Router<'_> {
             }
         };
 
+        // A message to the sender's own lane needs a loop to be visible.
         if (to.0 - from.0).abs() < 1.0 {
             for width in LOOP_WIDTHS {
                 consider(0.0, &|| {
@@ -66,6 +68,8 @@ impl Router<'_> {
             }
             return best;
         }
+
+        // Try the straight line, then curves, and then detours if there is room for two bends.
         consider(0.0, &|| vec![from, to]);
         for (rank, shares) in CURVES.into_iter().enumerate() {
             let [first, second] = shares.map(|share| between(from, to, share));

@@ -7,7 +7,7 @@ use super::placement::Placement;
 use super::rows::Paragraph;
 use super::{Body, VerticalLayout};
 use crate::Orientation;
-use crate::content::{DrawnSymbols, Mark};
+use crate::content::{DrawnSymbols, Mark, MarkBar};
 use crate::layout::{ArrowLine, Font, MarkSpot, Painter};
 use crate::legend::DiagramNote;
 use crate::marks::{outline_points, rounded_rect};
@@ -74,7 +74,7 @@ impl VerticalLayout<'_> {
         let step = story.step_at(violation).map(|step| &story.steps[step]);
         let is_cited =
             step.is_some_and(|step| Some(step.first) == row.event && step.cites(violation));
-        row.event == Some(violation) || is_cited && !row.is_authored
+        row.event == Some(violation) || (is_cited && !row.is_authored)
     }
 }
 
@@ -363,7 +363,11 @@ impl<'a> Artist<'a> {
 
     /// A closed round, with a dot for each process that took part. The large one decided it.
     fn draw_bar(&mut self, mark: &Mark, y: f32) {
-        let Some((members, hue)) = &mark.bar else {
+        let Some(MarkBar {
+            lanes: members,
+            hue,
+        }) = &mark.bar
+        else {
             return;
         };
         let xs = &self.layout.columns.xs;

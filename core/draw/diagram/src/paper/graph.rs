@@ -257,8 +257,8 @@ impl GraphBuilder<'_> {
         let emphasis = self.content.emphasis(&self.offending, &represents);
         let ring = if emphasis.has_ring() { 5.0 } else { 0.0 };
         let mut lanes = mark.lane..mark.lane + 1;
-        let shape = if let Some((members, _)) = &mark.bar {
-            lanes = members[0]..members[members.len() - 1] + 1;
+        let shape = if let Some(bar) = &mark.bar {
+            lanes = bar.lanes[0]..bar.lanes[bar.lanes.len() - 1] + 1;
             self.across(&lanes, BAR_OVERHANG, BAR_HEIGHT)
                 .padded(0.0, ring)
         } else if let Some(text) = &mark.chip {
@@ -605,7 +605,7 @@ impl GraphBuilder<'_> {
         let mut found = None;
         for (position, mark) in (first..).zip(handler) {
             let is_on_lane = match &mark.bar {
-                Some((members, _)) => members.contains(&lane),
+                Some(bar) => bar.lanes.contains(&lane),
                 None => mark.lane == lane,
             };
             if is_on_lane && (found.is_none() || mark.id <= id) {

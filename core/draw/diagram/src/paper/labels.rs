@@ -505,31 +505,39 @@ impl Labeller<'_> {
             .map_or(f32::MAX, |next| self.placement.ys[next]);
         // Beside an inner track, a tag would belong to its neighbour just as well.
         let tracks = content.lanes.tracks_around(band.lane);
+        let starts_at_node = band.span[0].is_some();
+        // A side is 0 on the band, 1 to its right, and -1 to its left.
         let sides = [
             (0.0, true),
-            (1.0, band.lane + 1 == tracks.end && band.span[0].is_some()),
-            (-1.0, band.lane == tracks.start && band.span[0].is_some()),
+            (1.0, band.lane + 1 == tracks.end && starts_at_node),
+            (-1.0, band.lane == tracks.start && starts_at_node),
         ];
+
         for (side, _) in sides.into_iter().filter(|(_, is_allowed)| *is_allowed) {
+            let is_on_band = side == 0.0;
             let mut centre_x = x + side * (width / 2.0 + BAND_WIDTH / 2.0 + 2.0);
             let mut y = top;
-            if side == 0.0 {
+            if is_on_band {
                 centre_x = x
                     .min(columns.lanes_right - width / 2.0)
                     .max(width / 2.0 + 0.6);
                 y += below_mark;
             }
+
+            // Always try the first place, and then lower ones while the tag stays on its band.
             let first_y = y;
-            while y == first_y || y + height / 2.0 <= bottom && y <= first_y + delay_max {
+            let may_move_to = |y: f32| y + height / 2.0 <= bottom && y <= first_y + delay_max;
+            while y == first_y || may_move_to(y) {
                 let area =
                     Footprint::rotated((centre_x, y + height / 2.0), (1.0, 0.0), width, height);
-                let own_lanes = f32::from(side == 0.0);
-                let reach = if side == 0.0 { -2.0 } else { 0.0 };
+                let own_lanes = f32::from(is_on_band);
+                let reach = if is_on_band { -2.0 } else { 0.0 };
                 let mut surroundings = area.padded(reach, 0.0);
                 surroundings.centre.0 += side * SIDE_TAG_CLEARANCE;
                 let covered = (self.lanes_under(&surroundings) - own_lanes).max(0.0);
                 // A tag that touches two lanes from the side belongs to neither.
-                if covered == 0.0 || side == 0.0 && y + height <= bottom + 2.0 {
+                let is_within_band = is_on_band && y + height <= bottom + 2.0;
+                if covered == 0.0 || is_within_band {
                     let price = 3.0 * side.abs()
                         + LATE_TAG * (y - first_y)
                         + TAG_AFTER_MARK * f32::from(y + height > next_mark_y)
@@ -666,8 +674,10 @@ impl Labeller<'_> {
                 continue;
             };
             let mark = &content.marks[mark];
-            if let (Some((_, hue)), Some(plan)) = (&mark.bar, &content.view.overview) {
-                self.place_name_of_bar(position, &plan.bars[&mark.id].name, *hue);
+            if let Some(bar) = &mark.bar
+                && let Some(plan) = &content.view.overview
+            {
+                self.place_name_of_bar(position, &plan.bars[&mark.id].name, bar.hue);
                 continue;
             }
             // Where a sentence stands beside the mark, only one without an arrow needs a callout.

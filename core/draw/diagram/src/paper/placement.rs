@@ -324,9 +324,9 @@ impl<'a> Placer<'a> {
         let node = &graph.nodes[position];
         match node.kind {
             NodeKind::Fold(_) => Vec::new(),
-            NodeKind::Mark(mark) if let Some((members, _)) = &content.marks[mark].bar => {
+            NodeKind::Mark(mark) if let Some(bar) = &content.marks[mark].bar => {
                 let dot = |&lane: &usize| Footprint::disc((columns.xs[lane], y), node.half().1);
-                members.iter().map(dot).collect()
+                bar.lanes.iter().map(dot).collect()
             }
             _ => node.footprint(y).into_iter().collect(),
         }

@@ -189,7 +189,7 @@ impl<'a> Collector<'a> {
                 bar: mark
                     .bar
                     .as_ref()
-                    .map(|(lanes, _)| [lanes[0], lanes[lanes.len() - 1]]),
+                    .map(|bar| [bar.lanes[0], bar.lanes[bar.lanes.len() - 1]]),
                 clock_px: mark
                     .clock
                     .as_ref()

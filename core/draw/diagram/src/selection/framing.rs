@@ -303,7 +303,7 @@ pub(super) fn idle_lanes(content: &Content) -> Vec<NodeId> {
         content.mark_of(flight.origin).is_some()
             && flight
                 .message
-                .is_some_and(|message| content.hides(message).is_none())
+                .is_some_and(|message| content.shows_message(message))
     });
     let targets = in_flight.filter_map(|flight| content.lanes.of_node(flight.to));
     let bars = content.marks.iter().flat_map(|mark| &mark.bar);
@@ -311,7 +311,7 @@ pub(super) fn idle_lanes(content: &Content) -> Vec<NodeId> {
         .marks
         .iter()
         .map(|mark| mark.lane)
-        .chain(bars.flat_map(|(members, _)| members.iter().copied()))
+        .chain(bars.flat_map(|bar| bar.lanes.iter().copied()))
         .chain(ends)
         .chain(targets)
         .for_each(|lane| is_active[lane] = true);

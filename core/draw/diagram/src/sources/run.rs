@@ -34,7 +34,7 @@ use projection::Projection;
 
 /// The width of the times beside the lanes when time runs downwards.
 pub(crate) const VERTICAL_RULER_WIDTH: f32 = 76.0;
-/// The further height of an overview's headings.
+/// The extra height for an overview's headings.
 const HEADINGS_HEIGHT: f32 = 16.0;
 /// The largest distance between two tracks of a lane.
 const TRACK_SPACING: f32 = 23.0;
@@ -48,7 +48,7 @@ const OFF_SCREEN: f32 = -1_000.0;
 /// readers cannot zoom in.
 const MARKS_MAX: usize = 3_000;
 pub(crate) const EXPORT_MARKS_MAX: usize = 50_000;
-/// Among more arrows, curves would only add to the clutter.
+/// With more arrows than this, all stay straight, since curves would only add to the clutter.
 pub(crate) const ROUTED_ARROWS_MAX: usize = 120;
 
 /// The height of a diagram whose lanes are `spacing` pixels apart.
@@ -93,7 +93,8 @@ pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Fram
     }
 }
 
-/// The screen never has such a view, so this stays out of the page's first download.
+/// Lays out a view whose steps are rows. The screen never has one, so this stays out of the
+/// page's first download.
 #[split_point("teaching")]
 fn lay_out_down_the_page(
     run: &Run,
@@ -120,9 +121,11 @@ pub(crate) fn lay_out_along_axis(
         let draw = |row: u8| RunRow::new(run, index, view, frame, row, row_height).draw();
         sheet::stack(&mut (0..rows).map(draw))
     };
+
     let mut scene = draw_rows(view.height);
     if view.footer {
-        // Only now is it known what the footer says, and so how much of the height it takes.
+        // The footer's text, and so its height, depends on what is drawn. Measure it with the first
+        // scene, and draw the rows again in the height that it leaves.
         add_footer_of_view(&mut scene, run, view);
         scene = draw_rows(2.0 * view.height - scene.height);
         add_footer_of_view(&mut scene, run, view);
@@ -192,6 +195,8 @@ impl<'a> RunRow<'a> {
         let trace = run.trace();
         let lanes = Lanes::of(run, index, view);
         let is_vertical = view.orientation == Orientation::Down;
+
+        // The plot is what the names, the ruler and the headings leave.
         let (breadth, top) = if is_vertical {
             (view.width, VERTICAL_RULER_WIDTH)
         } else {
@@ -209,6 +214,8 @@ impl<'a> RunRow<'a> {
             w: (axis_length(&lanes, view) - footer_px).max(1.0),
             h: (breadth - top - 2.0).max(1.0),
         };
+
+        // The axis decides which records fall into this row.
         let is_wrapped = view.rows > 1 && !is_vertical;
         let projection = Projection::new(
             trace,
@@ -219,6 +226,8 @@ impl<'a> RunRow<'a> {
             is_wrapped.then_some(row),
         );
         let content = Content::select(run, index, view, projection.records(), marks_max(view));
+
+        // Spread the lanes over the plot. A process with several tracks is located at their middle.
         let track_spacing = track_spacing(&lanes, plot.h);
         let strips: Vec<Strip> = lanes.all.iter().map(strip_of).collect();
         let (lane_ys, lane_spacing) = fit_lanes(
@@ -230,11 +239,12 @@ impl<'a> RunRow<'a> {
         let middle =
             |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
         let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
-        let lanes = (0..run.names().len()).map(y_of).collect();
+        let process_ys = (0..run.names().len()).map(y_of).collect();
+
         let size = (view.width, height);
         let mut painter = Painter::new(size, plot, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
         painter.scene = Scene {
-            lanes,
+            lanes: process_ys,
             clip: Some(Rect {
                 x: plot.x - 8.0,
                 y: 0.0,
@@ -248,6 +258,7 @@ impl<'a> RunRow<'a> {
         };
         painter.track_spacing = track_spacing;
         painter.piles_marks = !view.folded || projection.scale.is_none();
+
         let is_last_row = !is_wrapped || row + 1 == view.rows;
         RunRow {
             run,
@@ -268,6 +279,8 @@ impl<'a> RunRow<'a> {
         }
     }
 
+    /// The order matters twice: later shapes cover earlier ones, and earlier labels get the better
+    /// places.
     fn draw(mut self) -> Scene {
         if self.painter.is_vertical() && self.painter.track_spacing.is_some() {
             // The names of the tracks reach up to the plot.
@@ -277,48 +290,22 @@ impl<'a> RunRow<'a> {
                 ..self.plot
             });
         }
+
         self.draw_ruler();
         self.draw_partitions();
         self.draw_lanes();
         self.draw_cursor();
         self.backdrop_len = self.painter.scene.items.len();
+
         if self.content.is_dense {
             self.draw_density();
             self.label_partitions();
             self.draw_hinted_cuts();
             self.label_bands();
         } else {
-            self.place_marks();
-            let lines = self.arrow_lines();
-            self.highlight(&lines);
-            let rounds = self.painter.draw_arrows(&lines);
-            self.draw_solid_bands();
-            self.locate_boots();
-            self.draw_marks();
-            self.draw_messages_in_transit(&lines);
-            self.label_partitions();
-            self.reserve_step_lines();
-            self.draw_hinted_cuts();
-            if self.view.footer {
-                self.draw_cut();
-            }
-            // Those that can move least choose their places first.
-            if self.projection.scale.is_some() {
-                self.label_bands();
-                self.draw_clocks();
-            } else {
-                // A linear axis has made no room for either, and a word can be shortened.
-                self.draw_clocks();
-                self.label_bands();
-            }
-            self.draw_selection_letters();
-            let shown_callouts = self.draw_steps();
-            self.painter.label_narrow_bands();
-            self.painter.label_arrows(&lines, &rounds);
-            self.label_bars();
-            self.draw_notes(&shown_callouts);
-            self.describe_symbols(&lines);
+            self.draw_events();
         }
+
         self.write_note();
         // On screen, the cut's handles lie on top.
         if !self.view.footer || self.content.is_dense {
@@ -326,6 +313,44 @@ impl<'a> RunRow<'a> {
         }
         self.draw_lane_names();
         self.painter.finish()
+    }
+
+    /// Draws the arrows and marks, and then their labels.
+    fn draw_events(&mut self) {
+        // Arrows end at marks, so the marks need their places first, although they lie on top.
+        self.place_marks();
+        let lines = self.arrow_lines();
+        self.highlight(&lines);
+        let rounds = self.painter.draw_arrows(&lines);
+        self.draw_solid_bands();
+        self.locate_boots();
+        self.draw_marks();
+        self.draw_messages_in_transit(&lines);
+
+        self.label_partitions();
+        self.reserve_step_lines();
+        self.draw_hinted_cuts();
+        if self.view.footer {
+            self.draw_cut();
+        }
+
+        // The labels that can move least choose their places first.
+        if self.projection.scale.is_some() {
+            self.label_bands();
+            self.draw_clocks();
+        } else {
+            // A linear axis has made no room for either, and a word can be shortened.
+            self.draw_clocks();
+            self.label_bands();
+        }
+        self.draw_selection_letters();
+        let shown_callouts = self.draw_steps();
+        self.painter.label_narrow_bands();
+        self.painter.label_arrows(&lines, &rounds);
+        self.label_bars();
+        self.draw_notes(&shown_callouts);
+
+        self.describe_symbols(&lines);
     }
 
     fn is_in_row(&self, x: f32) -> bool {
@@ -342,13 +367,11 @@ impl<'a> RunRow<'a> {
 
     /// Where a record is drawn, or would be. `None` if it has no lane.
     fn point_of(&self, id: RecordId) -> Option<Point> {
-        let marked = self.spot_of(id).map(|spot| spot.at);
-        marked.or_else(|| {
-            Some((
-                self.projection.x_of(id),
-                self.lane_y(self.content.lanes.of_node(self.trace.record(id).node)?),
-            ))
-        })
+        if let Some(spot) = self.spot_of(id) {
+            return Some(spot.at);
+        }
+        let lane = self.content.lanes.of_node(self.trace.record(id).node)?;
+        Some((self.projection.x_of(id), self.lane_y(lane)))
     }
 
     /// The position of the current time. `None` in an export of the whole run.
@@ -360,10 +383,14 @@ impl<'a> RunRow<'a> {
 
 /// The distance between the tracks of a lane. `None` if no lane has several.
 fn track_spacing(lanes: &Lanes, room: f32) -> Option<f32> {
-    // Tracks need the height of a letter before lanes get room between them.
+    if lanes.count() >= lanes.all.len() {
+        return None;
+    }
+
+    // Tracks need the height of a letter before lanes get room between them. `gap` is that room, as
+    // a multiple of the distance between tracks.
     let spacing = |gap: f32| room / (lanes.all.len() as f32 + gap * lanes.count() as f32);
-    (lanes.count() < lanes.all.len())
-        .then(|| spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
+    Some(spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
 }
 
 fn strip_of(lane: &Lane) -> Strip {

@@ -19,23 +19,29 @@ const NOTE_COST_MAX: f32 = 2.3;
 const CALLOUT_COST_MAX: f32 = 0.9;
 /// A note on a track may cover its lane and its band.
 const INLINE_COST_MAX: f32 = 7.5;
+/// If a note wider than this finds no room, it is shortened to `SHORT_NOTE_CHARS`.
+const LONG_NOTE_PX: f32 = 90.0;
+const SHORT_NOTE_CHARS: usize = 12;
 
 impl RunRow<'_> {
     pub(super) fn place_marks(&mut self) {
-        let spot = |mark: &Mark| {
-            let at = (self.projection.x_of(mark.id), self.lane_y(mark.lane));
-            let extent = |clock: &Clock| self.painter.upright(clock.width(), clock.size + 4.0).w;
-            MarkSpot {
-                alpha: self.content.alpha_of(mark.id),
-                is_faint: mark.is_faint,
-                chip: mark.chip.clone(),
-                pin: (mark.chip.is_some() && self.view.axis == Axis::Time).then_some(at),
-                clock_px: mark.clock.as_ref().map_or(0.0, |clock| extent(clock) + 7.0),
-                ..MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue))
-            }
-        };
-        self.spots = self.content.marks.iter().map(spot).collect();
+        let marks = self.content.marks.iter();
+        self.spots = marks.map(|mark| self.new_spot(mark)).collect();
         self.painter.arrange_marks(&mut self.spots);
+    }
+
+    /// A mark on its lane, before the painter has moved it out of the way of others.
+    fn new_spot(&self, mark: &Mark) -> MarkSpot {
+        let at = (self.projection.x_of(mark.id), self.lane_y(mark.lane));
+        let extent = |clock: &Clock| self.painter.upright(clock.width(), clock.size + 4.0).w;
+        MarkSpot {
+            alpha: self.content.alpha_of(mark.id),
+            is_faint: mark.is_faint,
+            chip: mark.chip.clone(),
+            pin: (mark.chip.is_some() && self.view.axis == Axis::Time).then_some(at),
+            clock_px: mark.clock.as_ref().map_or(0.0, |clock| extent(clock) + 7.0),
+            ..MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue))
+        }
     }
 
     /// Whether a box on the lane stands for a mark.
@@ -53,18 +59,18 @@ impl RunRow<'_> {
             let id = mark.id;
             let shared = &mark.shared;
             let position = spot.pin.unwrap_or((spot.x, spot.at.1));
+
             // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
-            for owner in shared
+            let pinned = shared
                 .iter()
                 .copied()
-                .filter(|id| self.content.is_pinned(*id))
-                .chain([id])
-            {
+                .filter(|id| self.content.is_pinned(*id));
+            for owner in pinned.chain([id]) {
                 self.painter.owner = Some(ShapeOwner::Event(owner));
-                if let Some((lanes, hue)) = mark.bar.as_ref()
+                if let Some(bar) = &mark.bar
                     && owner == id
                 {
-                    let area = self.painter.draw_bar(spot.at.0, lanes, *hue);
+                    let area = self.painter.draw_bar(spot.at.0, &bar.lanes, bar.hue);
                     self.painter.scene.ballots.push((area, id));
                 }
                 let is_bar = mark.bar.is_some() && spot.chip.is_none();
@@ -77,6 +83,7 @@ impl RunRow<'_> {
             let emphasis = self.emphasis(&|other| other == id || shared.contains(&other));
             self.painter.draw_rings(spot, emphasis);
             self.painter.owner = None;
+
             if spot.chip.is_some() {
                 let area = self.painter.spot_rect(spot);
                 self.painter.scene.ballots.push((area, id));
@@ -113,6 +120,7 @@ impl RunRow<'_> {
         let mut clocked: Vec<usize> = (0..self.spots.len())
             .filter(|&i| self.spots[i].clock_px > 0.0 && self.is_in_row(self.spots[i].x))
             .collect();
+
         let needed_px: f32 = clocked.iter().map(|&i| self.spots[i].clock_px).sum();
         // Searching for places that cannot exist would only slow down a long run.
         if needed_px > 4.0 * self.plot.w * self.painter.lane_ys.len() as f32 {
@@ -120,6 +128,7 @@ impl RunRow<'_> {
             clocked.retain(|&i| self.run.event_name(self.content.marks[i].id).is_some());
             self.painter.scene.clockless += (count - clocked.len()) as u32;
         }
+
         for (n, &i) in clocked.iter().enumerate() {
             let spot = &self.spots[i];
             let clock = self.content.marks[i].clock.as_ref();
@@ -132,6 +141,8 @@ impl RunRow<'_> {
                 .take_while(is_near)
                 .chain(after.iter().take_while(is_near));
             let neighbours: Vec<Point> = near.map(|other| other.at).collect();
+
+            // Leave room for the next clock on the same lane.
             let later = clocked[n + 1..]
                 .iter()
                 .map(|&next| &self.spots[next])
@@ -140,20 +151,20 @@ impl RunRow<'_> {
             let next_x = later
                 .map(|next| next.at.0 - next.clock_px / 2.0)
                 .fold(f32::MAX, f32::min);
+
             let is_drawn = clock
                 .is_some_and(|clock| self.painter.draw_clock(spot, clock, &neighbours, next_x));
             self.painter.scene.clockless += u32::from(!is_drawn);
-            if let Some(clock) = clock.filter(|clock| clock.is_named_by_user && !is_drawn) {
+            if !is_drawn
+                && let Some(clock) = clock
+                && clock.is_named_by_user
+            {
                 // The name alone may still fit.
-                self.painter.draw_clock(
-                    spot,
-                    &Clock {
-                        runs: Vec::new(),
-                        ..clock.clone()
-                    },
-                    &neighbours,
-                    next_x,
-                );
+                let name = Clock {
+                    runs: Vec::new(),
+                    ..clock.clone()
+                };
+                self.painter.draw_clock(spot, &name, &neighbours, next_x);
             }
         }
     }
@@ -165,9 +176,8 @@ impl RunRow<'_> {
             return;
         }
         for (id, letter) in self.view.chosen.into_iter().zip(["a", "b"]) {
-            if let Some(at) = id
-                .and_then(|id| Some(self.spot_of(id)?.at))
-                .filter(|at| self.is_in_row(at.0))
+            if let Some(at) = id.and_then(|id| Some(self.spot_of(id)?.at))
+                && self.is_in_row(at.0)
             {
                 self.painter
                     .write_beside(at, letter, Font::NAME.in_ink(ColourRole::Accent), 10.0);
@@ -193,37 +203,33 @@ impl RunRow<'_> {
                     ..Font::MUTED
                 };
                 let Size { w, h } = self.painter.text_size(note, style);
-                // Above or below a track, the note would seem to belong to the next one.
+                let (x, y) = spot.at;
+
+                // Above or below a track, the note would seem to belong to the next one, so try the
+                // track itself first.
                 let is_on_track = self.painter.track_spacing.is_some()
                     && self.content.lanes.all[mark.lane].track.is_some();
-                let inline = [9.0, 28.0].into_iter().filter(|_| is_on_track).map(|dx| {
-                    (
-                        Rect {
-                            x: spot.at.0 + dx,
-                            y: spot.at.1 - h / 2.0,
-                            w,
-                            h,
-                        },
-                        0.0,
-                    )
-                });
-                if self
-                    .painter
-                    .write_cheapest(inline, INLINE_COST_MAX, note, style)
-                {
-                    continue;
+                if is_on_track {
+                    let y = y - h / 2.0;
+                    let inline = [x + 9.0, x + 28.0].map(|x| (Rect { x, y, w, h }, 0.0));
+                    if self
+                        .painter
+                        .write_cheapest(inline, INLINE_COST_MAX, note, style)
+                    {
+                        continue;
+                    }
                 }
-                let _ = self
+
+                let is_written = self
                     .painter
-                    .write_beside(spot.at, note, style, NOTE_COST_MAX)
-                    || w > 90.0
-                        && self.painter.write_beside(
-                            spot.at,
-                            &shorten(note, 12),
-                            style,
-                            NOTE_COST_MAX,
-                        );
+                    .write_beside(spot.at, note, style, NOTE_COST_MAX);
+                if !is_written && w > LONG_NOTE_PX {
+                    let short = shorten(note, SHORT_NOTE_CHARS);
+                    self.painter
+                        .write_beside(spot.at, &short, style, NOTE_COST_MAX);
+                }
             }
+
             // In a closed step, only a mark without an arrow needs its callout.
             let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
                 && self.trace.record(mark.id).code == 0;

@@ -11,7 +11,8 @@ use crate::{DiagramView, Orientation};
 use lightcone_base::sort::sort_by_key;
 
 /// The widest column of names, in pixels and as a share of the picture.
-const COLUMN_MAX: (f32, f32) = (190.0, 0.34);
+const COLUMN_PX_MAX: f32 = 190.0;
+const COLUMN_SHARE_MAX: f32 = 0.34;
 /// The room for the chevron that opens or closes a group.
 const CHEVRON_PX: f32 = 12.0;
 const SUBJECT_PX_MAX: f32 = 60.0;
@@ -24,6 +25,7 @@ fn has_chevron(lane: &Lane, view: &DiagramView) -> bool {
         && view.orientation == Orientation::Right
 }
 
+/// The width of the column with the names of tracks.
 fn subjects_extent(lanes: &Lanes) -> f32 {
     let labels = lanes
         .all
@@ -48,12 +50,9 @@ pub(super) fn names_extent(lanes: &Lanes, view: &DiagramView) -> f32 {
         };
         (Font::NAME.width(&lane.name) + chevron).max(Font::SMALL.width(&lane.subtitle))
     };
-    (lanes.all.iter().map(width).fold(0.0, f32::max)
-        + subjects_extent(lanes)
-        + NAME_MARGIN
-        + NAME_GAP)
-        .min(view.width * COLUMN_MAX.1)
-        .min(COLUMN_MAX.0)
+    let widest = lanes.all.iter().map(width).fold(0.0, f32::max);
+    let needed = widest + subjects_extent(lanes) + NAME_MARGIN + NAME_GAP;
+    needed.min(view.width * COLUMN_SHARE_MAX).min(COLUMN_PX_MAX)
 }
 
 impl RunRow<'_> {
@@ -110,6 +109,7 @@ impl RunRow<'_> {
         } else {
             spacing
         };
+
         // With very many lanes, small names are better than names on top of each other.
         let room = breadth + y - self.lane_y(number);
         let size = if lane.is_thin { SMALL_FONT } else { NAME_FONT }.min(room.max(7.0));
@@ -119,11 +119,13 @@ impl RunRow<'_> {
                 .marks
                 .iter()
                 .any(|mark| tracks.contains(&mark.lane) && mark.id < self.frame.position);
-        let style = Font::NAME.sized(size).in_ink(if lane.is_thin || is_idle {
+        let ink = if lane.is_thin || is_idle {
             ColourRole::Muted
         } else {
             ColourRole::Text
-        });
+        };
+        let style = Font::NAME.sized(size).in_ink(ink);
+
         let available_px = if is_vertical {
             breadth - 6.0
         } else {
@@ -140,6 +142,8 @@ impl RunRow<'_> {
             let subtitle = Font::SMALL.truncate(&lane.subtitle, available_px);
             self.painter.write_name(y, 8.0, subtitle, Font::MUTED);
         }
+
+        // The chevron points right for a closed group, and down for an open one.
         if has_chevron(lane, self.view) {
             let (x, y) = (NAME_MARGIN + name_width + 8.0, y + offset);
             let points = if lane.is_group {
@@ -150,6 +154,7 @@ impl RunRow<'_> {
             self.painter
                 .add_unclipped(Shape::Path { points, width: 1.6 }, ColourRole::Text, 1.0);
         }
+
         let rect = self
             .painter
             .name_area(y, breadth)

@@ -27,6 +27,10 @@ const STILL_GAP: f32 = 0.35;
 const DOT_RADIUS: f32 = 3.6;
 /// The side of the square around a cross that other arrows should stay out of.
 const CROSS_ROOM: f32 = 14.0;
+/// The lengths of a dash and a gap for a link-layer frame, a duplicate, and a message that waits.
+const FRAME_DASH: (f32, f32) = (1.5, 3.0);
+const DUPLICATE_DASH: (f32, f32) = (7.0, 3.0);
+const WAITING_DASH: (f32, f32) = (4.0, 3.0);
 
 impl RunRow<'_> {
     /// The arrows in view, from left to right.
@@ -34,6 +38,8 @@ impl RunRow<'_> {
         let mut arrows = Vec::from_iter(&self.content.arrows);
         arrows.sort_by_cached_key(|drawn| drawn.arrow.origin);
         let mut lines = Vec::from_iter(arrows.into_iter().map(|drawn| self.finished_line(drawn)));
+
+        // Add the messages whose ends are not known yet.
         let unfinished =
             self.frame.in_flight.iter().filter(|flight| {
                 self.is_flight_shown(flight) && known_line(&lines, flight).is_none()
@@ -45,6 +51,7 @@ impl RunRow<'_> {
         if self.is_finished_figure() {
             self.add_waiting_lines(&mut lines);
         }
+
         lines.retain(|line| {
             line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot.right() + 8.0
         });
@@ -55,8 +62,8 @@ impl RunRow<'_> {
         lines
     }
 
-    /// A run that plays on screen is laid out for each frame, and has no time for this. One whose
-    /// messages are all held moves only when the user acts.
+    /// Routing is too slow for a run that plays on screen, which is laid out for each frame. A run
+    /// whose messages are all held moves only when the user acts.
     fn is_still_enough_to_route(&self) -> bool {
         self.view.now_us.is_none() || self.run.scenario().setup.is_always_holding()
     }
@@ -72,6 +79,8 @@ impl RunRow<'_> {
             if flights.any(|flight| flight.message == Some(message.id)) {
                 continue;
             }
+
+            // The arrow stops just short of the receiver's band.
             let [sender, receiver] = message.lanes;
             let (from, _) = self.end_point(message.send, sender, receiver);
             let way = self.lane_y(receiver) - from.1;
@@ -89,7 +98,7 @@ impl RunRow<'_> {
                 ..ArrowHitbox::default()
             };
             lines.push(ArrowLine {
-                dash: Some((4.0, 3.0)),
+                dash: Some(WAITING_DASH),
                 ..self.styled_line(hitbox, message.hint, ArrowEnd::Head(0.0))
             });
         }
@@ -107,7 +116,7 @@ impl RunRow<'_> {
                 marks.insert(Footprint::disc(spot.at, 0.42 * area.w), Some(spot.at));
             }
         }
-        let transposed = |(x, y): Point| (y, x);
+
         for line in lines {
             let ArrowHitbox { from, to, .. } = line.hitbox;
             // The painter gives a message to the sender's own lane its detour.
@@ -115,21 +124,8 @@ impl RunRow<'_> {
             if (from.1 - to.1).abs() < 1.0 || is_growing {
                 continue;
             }
-            let count_touched = |path: &[Point]| {
-                let is_touching = |piece: &&[Point]| {
-                    let corridor = Footprint::of_segment(
-                        transposed(piece[0]),
-                        transposed(piece[1]),
-                        CLEARANCE,
-                    );
-                    marks.any_overlapping(&corridor, |mark, at| match at {
-                        Some(at) => at != from && at != to,
-                        // A chip at the end of the arrow cannot be avoided.
-                        None => mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
-                    })
-                };
-                usize::from(path.windows(2).any(|piece| is_touching(&piece)))
-            };
+
+            let count_touched = |path: &[Point]| usize::from(touches_mark(&marks, path, from, to));
             let router = Router {
                 lane_spacing: self.painter.lane_spacing,
                 height_price: 1.0,
@@ -144,7 +140,7 @@ impl RunRow<'_> {
         }
     }
 
-    /// A cross on another message's arrow would make that message look lost.
+    /// Moves the crosses of lost messages off other arrows, which would otherwise look lost too.
     fn move_crosses_off_arrows(&self, lines: &mut [ArrowLine]) {
         let (lost, others): (Vec<_>, Vec<_>) = lines
             .iter_mut()
@@ -152,11 +148,14 @@ impl RunRow<'_> {
         if lost.is_empty() {
             return;
         }
+
         let mut placer = LabelPlacer::new(self.painter.placer.bounds);
         for line in others {
             placer.add_line(line.hitbox.from, line.hitbox.to, 1.0, 0);
         }
-        // On the other axes, the position says exactly when the message was lost.
+
+        // Only the story axis lets a cross move in time. On the others, its position says exactly
+        // when the message was lost.
         let shifts: &[f32] = match self.view.axis {
             Axis::Story => &[0.0, 7.0, -7.0, 14.0, -14.0],
             _ => &[0.0],
@@ -167,10 +166,8 @@ impl RunRow<'_> {
             let reach = if self.painter.lane_ys.contains(&to.1) {
                 self.painter.band_half()
             } else {
-                0.3 * self
-                    .painter
-                    .track_spacing
-                    .unwrap_or(self.painter.lane_spacing)
+                let spacing = self.painter.track_spacing;
+                0.3 * spacing.unwrap_or(self.painter.lane_spacing)
             };
             let place = |dx: f32, dy: f32| {
                 let room = Rect::around((to.0 + dx, to.1 + dy), CROSS_ROOM, CROSS_ROOM);
@@ -189,9 +186,9 @@ impl RunRow<'_> {
     }
 
     fn is_flight_shown(&self, flight: &InFlightFrame) -> bool {
-        let is_listed = match flight.message.filter(|_| !flight.link) {
-            Some(message) => self.content.hides(message).is_none(),
-            None => !self.view.hidden.contains(&LINK_LAYER),
+        let is_listed = match flight.message {
+            Some(message) if !flight.link => self.content.shows_message(message),
+            _ => !self.view.hidden.contains(&LINK_LAYER),
         };
         // The page lists held messages beside the diagram. The user's own are part of the picture
         // too.
@@ -205,31 +202,26 @@ impl RunRow<'_> {
             && !self.index.excludes(flight.origin)
     }
 
-    /// The end of an arrow at a record: its mark, or the edge of the box that stands for it.
+    /// The end of an arrow at a record: its mark, or the edge of the box that stands for it. Also
+    /// returns how far before that point an arrowhead must stop.
     fn end_point(&self, id: RecordId, lane: usize, other_lane: usize) -> (Point, f32) {
         let spot = self.spot_of(id).map(|spot| spot.at);
         let (x, y) = spot.unwrap_or((self.projection.x_of(id), self.lane_y(lane)));
         if self.is_in_box(x, lane) {
             let y = self.lane_y(lane);
-            return (
-                (
-                    x,
-                    y + self
-                        .painter
-                        .band_half()
-                        .copysign(self.lane_y(other_lane) - y),
-                ),
-                0.0,
-            );
+            let to_edge = self
+                .painter
+                .band_half()
+                .copysign(self.lane_y(other_lane) - y);
+            return ((x, y + to_edge), 0.0);
         }
-        (
-            (x, y),
-            if spot.is_some() {
-                self.painter.mark_radius() + 0.8
-            } else {
-                0.0
-            },
-        )
+
+        let head_gap = if spot.is_some() {
+            self.painter.mark_radius() + 0.8
+        } else {
+            0.0
+        };
+        ((x, y), head_gap)
     }
 
     fn finished_line(&self, drawn: &Transmission) -> ArrowLine {
@@ -253,18 +245,21 @@ impl RunRow<'_> {
             in_flight: false,
             link: arrow.link,
         };
+
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
         if !line.wordings.is_empty() {
             line.wordings = self.content.wordings_of(drawn);
         }
+        if end != ArrowEnd::Lost {
+            line.alpha = line.alpha.min(self.content.alpha_of(arrow.end));
+        }
+
+        // Fade an arrow that touches a thin lane, or has neither end in the picture.
         let is_thin = drawn
             .lanes
             .iter()
             .any(|&lane| self.content.lanes.all[lane].is_thin);
         let is_passing = from.0 < self.plot.x && to.0 > self.plot.right() && self.view.rows <= 1;
-        if end != ArrowEnd::Lost {
-            line.alpha = line.alpha.min(self.content.alpha_of(arrow.end));
-        }
         if (is_thin || is_passing) && !self.is_evidence(&hitbox) {
             line.alpha = line.alpha.min(MINOR_ALPHA);
             line.wordings = Vec::new();
@@ -281,7 +276,7 @@ impl RunRow<'_> {
         } else {
             self.content.alpha_of(hitbox.origin)
         };
-        let is_backwards = !hitbox.link && self.view.crosses_cut_backwards(hitbox.message);
+
         let is_labelled = !hitbox.link
             && alpha >= 1.0
             && self.content.arrows.len() <= self.painter.per_screen(LABELLED_ARROWS_MAX);
@@ -291,38 +286,42 @@ impl RunRow<'_> {
                 .content
                 .message_wordings(hitbox.message, hitbox.copy, hint);
         }
+
+        // A message that makes the cut inconsistent, or that is delayed, stands out.
+        let is_backwards = !hitbox.link && self.view.crosses_cut_backwards(hitbox.message);
         let is_delayed = !hitbox.link
             && self
                 .index
                 .delayed()
                 .contains(&(hitbox.message, hitbox.copy));
         let is_heavy = is_backwards || is_delayed;
+        let is_opaque = is_backwards || self.is_evidence(&hitbox);
+        let ink = if is_backwards {
+            ColourRole::Bad
+        } else {
+            ColourRole::ink(hint.hue)
+        };
+        let stroke = if is_heavy {
+            Stroke::Strong
+        } else if !hitbox.link && self.content.is_in_tail(hitbox.message) {
+            Stroke::Faint
+        } else {
+            hint.stroke
+        };
+        let dash = if hitbox.link {
+            Some(FRAME_DASH)
+        } else {
+            (hitbox.copy > 1).then_some(DUPLICATE_DASH)
+        };
+
         ArrowLine {
             hitbox,
             bends: Vec::new(),
             end,
-            ink: if is_backwards {
-                ColourRole::Bad
-            } else {
-                ColourRole::ink(hint.hue)
-            },
-            stroke: if is_heavy {
-                Stroke::Strong
-            } else if !hitbox.link && self.content.is_in_tail(hitbox.message) {
-                Stroke::Faint
-            } else {
-                hint.stroke
-            },
-            alpha: if is_backwards || self.is_evidence(&hitbox) {
-                1.0
-            } else {
-                alpha
-            },
-            dash: if hitbox.link {
-                Some((1.5, 3.0))
-            } else {
-                (hitbox.copy > 1).then_some((7.0, 3.0))
-            },
+            ink,
+            stroke,
+            alpha: if is_opaque { 1.0 } else { alpha },
+            dash,
             is_heavy,
             wordings,
         }
@@ -338,7 +337,10 @@ impl RunRow<'_> {
         if reason == DropReason::Crashed || sender == receiver {
             return (x, self.lane_y(receiver));
         }
-        let towards = |lane: usize| {
+
+        // Walk from the sender towards the receiver, and stop in the gap before the first lane that
+        // the message cannot reach.
+        let next_lane = |lane: usize| {
             if sender < receiver {
                 lane + 1
             } else {
@@ -346,7 +348,7 @@ impl RunRow<'_> {
             }
         };
         let mut route = std::iter::successors(Some(sender), |&lane| {
-            Some(towards(lane)).filter(|&next| next != receiver)
+            Some(next_lane(lane)).filter(|&next| next != receiver)
         });
         let partition = self.index.changes().iter().copied().rfind(|&change| {
             change < id && self.trace.record(change).kind == RecordKind::Partition
@@ -354,16 +356,14 @@ impl RunRow<'_> {
         let is_blocked = |lane: usize| {
             reason == DropReason::Partition
                 && partition.is_some_and(|cut| {
-                    self.side_of(cut, towards(lane)) != self.side_of(cut, sender)
+                    self.side_of(cut, next_lane(lane)) != self.side_of(cut, sender)
                 })
         };
         let last = route
-            .find(|&lane| is_blocked(lane) || towards(lane) == receiver)
+            .find(|&lane| is_blocked(lane) || next_lane(lane) == receiver)
             .unwrap_or(sender);
-        (
-            x,
-            f32::midpoint(self.lane_y(last), self.lane_y(towards(last))),
-        )
+        let y = f32::midpoint(self.lane_y(last), self.lane_y(next_lane(last)));
+        (x, y)
     }
 
     /// A message in transit whose end is not known yet.
@@ -371,26 +371,31 @@ impl RunRow<'_> {
         let sender = self.content.lanes.of_node(flight.from)?;
         let receiver = self.content.lanes.of_node(flight.to)?;
         let (from, _) = self.end_point(flight.origin, sender, receiver);
-        let now_us = self
+
+        // Along the axis, the arrow reaches the current time. Only a held message can be in transit
+        // beyond its planned arrival.
+        let cursor_us = self
             .view
             .now_us
             .or(self.view.seen_us)
             .unwrap_or(self.frame.at_us.max(self.run.scenario().until_us))
             .max(flight.sent_us);
-        let is_held = self.run.scenario().setup.is_holding_at(now_us);
-        let now_us = if is_held {
-            now_us
+        let is_held = self.run.scenario().setup.is_holding_at(cursor_us);
+        let tip_us = if is_held {
+            cursor_us
         } else {
-            now_us.min(flight.arrive_us.max(flight.sent_us))
+            cursor_us.min(flight.arrive_us.max(flight.sent_us))
         };
         // A slide in motion has a cursor, but hides it.
         let is_still =
             self.view.now_us.is_none() && self.view.seen_us.is_some() && !self.view.hides_cursor;
         let x = self
             .x_of_now()
-            .unwrap_or_else(|| self.projection.x_of_time(now_us as f64))
+            .unwrap_or_else(|| self.projection.x_of_time(tip_us as f64))
             .max(from.0 + if is_still { STILL_LENGTH_MIN } else { 0.5 });
-        let fraction = (now_us - flight.sent_us) as f32
+
+        // Across the lanes, it covers a fraction of the way to the receiver.
+        let progress = (tip_us - flight.sent_us) as f32
             / (flight.arrive_us.max(flight.sent_us + 1) - flight.sent_us) as f32;
         let way = self.lane_y(receiver) - from.1;
         let fraction = if is_still {
@@ -398,27 +403,24 @@ impl RunRow<'_> {
         } else if is_held {
             HELD_FRACTION
         } else {
-            fraction.clamp(0.03, 0.93)
+            progress.clamp(0.03, 0.93)
         };
         let to = (x, from.1 + way * fraction);
+
         let frame_hint = MessageHint::new(Hue::Grey).faint();
-        let hint = flight
-            .message
-            .filter(|_| !flight.link)
-            .and_then(|message| self.index.hints.message(message));
-        let line = self.styled_line(
+        let hint = match flight.message {
+            Some(message) if !flight.link => self.index.hints.message(message),
+            _ => None,
+        };
+        let mut line = self.styled_line(
             in_transit(flight, from, to),
             hint.map_or(&frame_hint, |hint| hint),
             ArrowEnd::Head(0.0),
         );
-        Some(ArrowLine {
-            dash: if is_held && !is_still {
-                Some((4.0, 3.0))
-            } else {
-                line.dash
-            },
-            ..line
-        })
+        if is_held && !is_still {
+            line.dash = Some(WAITING_DASH);
+        }
+        Some(line)
     }
 
     /// Puts a dot on each arrow whose message is in transit at the cursor.
@@ -431,17 +433,15 @@ impl RunRow<'_> {
             let ArrowHitbox { from, to, .. } = line.hitbox;
             let fraction = ((x - from.0) / (to.0 - from.0).max(0.01)).clamp(0.02, 0.97);
             let at = point_on_path(&line.path(), lerp(from, to, fraction).0, |point| point.0);
+            let fading = if line.stroke == Stroke::Faint {
+                0.6
+            } else {
+                1.0
+            };
+            let dot = Shape::Disc { at, r: DOT_RADIUS };
+
             self.painter.owner = Some(ShapeOwner::Arrow(self.painter.scene.arrows.len()));
-            self.painter.add(
-                Shape::Disc { at, r: DOT_RADIUS },
-                line.ink,
-                line.alpha
-                    * if line.stroke == Stroke::Faint {
-                        0.6
-                    } else {
-                        1.0
-                    },
-            );
+            self.painter.add(dot, line.ink, line.alpha * fading);
             self.painter.owner = None;
             self.painter.scene.arrows.push(in_transit(flight, from, at));
         }
@@ -474,6 +474,29 @@ impl RunRow<'_> {
             self.painter.underlay_path([pair[0], pair[1]]);
         }
     }
+}
+
+/// Converts between the painter's coordinates and the router's, in which time runs along y.
+fn transposed((x, y): Point) -> Point {
+    (y, x)
+}
+
+/// Whether one of the router's paths comes too close to a mark other than those at the arrow's ends.
+/// A round mark is stored with its centre, and a chip with `None`.
+fn touches_mark(
+    marks: &FootprintIndex<Option<Point>>,
+    path: &[Point],
+    from: Point,
+    to: Point,
+) -> bool {
+    path.windows(2).any(|piece| {
+        let corridor = Footprint::of_segment(transposed(piece[0]), transposed(piece[1]), CLEARANCE);
+        marks.any_overlapping(&corridor, |mark, at| match at {
+            Some(at) => at != from && at != to,
+            // A chip at the end of the arrow cannot be avoided.
+            None => mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
+        })
+    })
 }
 
 /// The finished arrow of a message that is in transit at the cursor, if the run is known beyond the

@@ -204,15 +204,16 @@ impl RunRow<'_> {
     /// The step that belongs in the heading of a mark's column: that of its request, or of the
     /// reply to it.
     pub(super) fn step_in_heading(&self, mark: usize) -> Option<usize> {
-        let mark = self
-            .content
-            .marks
-            .get(mark)
-            .filter(|mark| mark.column.is_some() && self.view.excerpt.numbered)?;
+        let mark = self.content.marks.get(mark)?;
+        if mark.column.is_none() || !self.view.excerpt.numbered {
+            return None;
+        }
+
         let is_request = |id| id == mark.step.start;
         self.view.excerpt.events.iter().position(|event| {
             let record = self.trace.record(event.id);
-            is_request(event.id) || record.kind == RecordKind::Reply && is_request(record.cause)
+            let is_reply = record.kind == RecordKind::Reply && is_request(record.cause);
+            is_request(event.id) || is_reply
         })
     }
 

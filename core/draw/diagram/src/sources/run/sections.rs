@@ -11,7 +11,8 @@ use lightcone_trace::hints::Hue;
 /// How far a step's heading and frame start before its first record.
 pub(super) const OVERHANG: f32 = 11.0;
 /// The middle of the heading, and of the time under it.
-const LINE_YS: [f32; 2] = [13.0, 28.0];
+const HEADING_Y: f32 = 13.0;
+const TIME_Y: f32 = 28.0;
 /// The middles of two rows of headings.
 const STAGGERED_YS: [f32; 2] = [11.0, 30.0];
 const CLOSE: &str = "Close";
@@ -28,22 +29,26 @@ impl RunRow<'_> {
             let next = self.section_edge(plan, i + 1);
             let last = self.projection.x_of_planned(section.last).unwrap_or(next);
             let bottom = self.plot.bottom() - 3.0;
+
+            // A heading may reach up to the next one in its row. That whole area reacts to clicks.
             let rows = plan.heading_rows(self.view);
             let heading_end = self.section_edge(plan, i + rows);
             let left = (x - OVERHANG).max(0.0);
             let row_height = self.plot.y / rows as f32;
-            let target = Rect {
+            let click_area = Rect {
                 x: left,
                 y: row_height * (i % rows) as f32,
                 w: heading_end - left,
                 h: row_height,
             };
+
             if section.is_open {
-                // Steps may overlap in time, but a frame ends where the next one starts.
-                let closed = plan.sections[i + 1..]
+                // Steps may overlap in time, but a frame ends where the next frame starts.
+                let closed_count = plan.sections[i + 1..]
                     .iter()
                     .position(|later| later.is_open);
-                let limit = closed.map_or(f32::MAX, |count| self.section_edge(plan, i + 1 + count));
+                let limit =
+                    closed_count.map_or(f32::MAX, |count| self.section_edge(plan, i + 1 + count));
                 let right = (next - 1.0).max(last + OVERHANG).min(limit - 1.0);
                 // Staggered headings reach over their neighbours.
                 let top = if rows > 1 { self.plot.y } else { 1.0 };
@@ -59,6 +64,7 @@ impl RunRow<'_> {
                     rect: column,
                 });
             }
+
             if self.is_in_row(x) {
                 let staggered_y = (rows > 1).then_some(STAGGERED_YS[i % rows]);
                 // Zoomed out, a long run has room for only some of its numbers.
@@ -68,10 +74,10 @@ impl RunRow<'_> {
                 }
                 self.locate_section(section, x);
             }
-            if target.w > 0.0 {
+            if click_area.w > 0.0 {
                 self.painter.scene.folds.push(GapHitbox {
                     from_us: i as u64,
-                    rect: target,
+                    rect: click_area,
                 });
             }
         }
@@ -91,13 +97,13 @@ impl RunRow<'_> {
             return;
         };
         for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
-            if let Some((lanes, _)) = mark.bar.as_ref()
+            if let Some(bar) = &mark.bar
                 && self.is_in_row(spot.x)
                 && let Some(caption) = plan.bars[&mark.id].caption
             {
                 let caption = &self.content.words.label(caption);
                 let size = self.painter.text_size(caption, Font::MUTED);
-                let y = self.lane_y(lanes[lanes.len() - 1])
+                let y = self.lane_y(bar.lanes[bar.lanes.len() - 1])
                     + self.painter.band_half()
                     + 3.0
                     + size.h / 2.0;
@@ -108,6 +114,7 @@ impl RunRow<'_> {
         }
     }
 
+    /// The part of a column that is in or near the plot. `None` if the column is out of view.
     fn clipped_column(&self, left: f32, right: f32, top: f32, bottom: f32) -> Option<Rect> {
         let is_visible = left < self.plot.right() && right > self.plot.x + OVERHANG;
         let left = left.max(self.plot.x - 20.0);
@@ -128,8 +135,9 @@ impl RunRow<'_> {
         }
     }
 
+    /// Draws a step's number, heading and time between `x` and `end`, as far as they fit.
     fn draw_heading(&mut self, section: &Section, x: f32, end: f32, staggered_y: Option<f32>) {
-        let y = staggered_y.unwrap_or(LINE_YS[0]);
+        let y = staggered_y.unwrap_or(HEADING_Y);
         let steps = &self.view.excerpt;
         let step = if steps.numbered {
             steps
@@ -142,6 +150,8 @@ impl RunRow<'_> {
         if let Some(step) = step {
             self.draw_number((x, y), step);
         }
+
+        // With time downwards, only the time stands beside the number.
         if self.painter.is_vertical() {
             let fits =
                 Font::SMALL.width(&section.time) < self.plot.y - heading_indent(true) && end > x;
@@ -157,6 +167,8 @@ impl RunRow<'_> {
             }
             return;
         }
+
+        // Take the longest wording that fits. The view may replace a step's own wordings.
         let left = x - OVERHANG + heading_indent(step.is_some());
         let mut replaced = self.view.headings.iter();
         let wordings = match replaced.find(|heading| heading.id == section.first) {
@@ -168,6 +180,7 @@ impl RunRow<'_> {
             .map(|text| self.content.words.label(text))
             .find(|text| left + Font::SMALL.bold().width(text) + HEADING_GAP < end + 0.5);
         let Some(heading) = &heading else { return };
+
         let mut write = |x: f32, y: f32, text: &str, style: Font| {
             if x + style.width(text) < end {
                 let shape = style.shape((x, y + SMALL_FONT * 0.35), text.into());
@@ -175,16 +188,18 @@ impl RunRow<'_> {
             }
         };
         write(left, y, heading, Font::SMALL.bold());
+
+        // Staggered headings take both lines, which leaves none for the time.
         if staggered_y.is_some() {
             return;
         }
-        write(left, LINE_YS[1], &section.time, Font::MUTED);
-        let close = end - Font::SMALL.width(CLOSE) - OVERHANG;
+        write(left, TIME_Y, &section.time, Font::MUTED);
+        let close_x = end - Font::SMALL.width(CLOSE) - OVERHANG;
         if section.is_open
             && self.view.now_us.is_some()
-            && close > left + Font::SMALL.bold().width(heading) + OVERHANG
+            && close_x > left + Font::SMALL.bold().width(heading) + OVERHANG
         {
-            write(close, y, CLOSE, Font::SMALL.in_ink(ColourRole::Accent));
+            write(close_x, y, CLOSE, Font::SMALL.in_ink(ColourRole::Accent));
         }
     }
 }

@@ -16,7 +16,8 @@ const SHIFTS: [f32; 11] = [
     0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0,
 ];
 const LEADER_PX: f32 = 20.0;
-/// A violation's label should rather cross two arrows than seem to belong to another violation.
+/// The penalty for a label that seems to belong to another violation. It is worse than crossing
+/// two arrows.
 const CONFUSION_COST: f32 = 2.5;
 
 /// Where a step's number goes.
@@ -68,7 +69,9 @@ impl RunRow<'_> {
                 self.draw_number(centre, number.step);
             }
         }
+
         self.draw_violations();
+
         let mut written = Vec::new();
         for PlacedNumber { centre, mark, .. } in numbers {
             if let Some(mark) = mark
@@ -92,7 +95,7 @@ impl RunRow<'_> {
             if in_columns.contains(&step) || self.is_identified_otherwise(event) {
                 continue;
             }
-            if let Some(at) = self.locate_step(event.id)
+            if let Some(at) = self.mark_step(event.id)
                 && self.view.excerpt.numbered
                 && !self.starts_section(event.id)
                 && let Some(centre) = self.place_number(at)
@@ -125,7 +128,7 @@ impl RunRow<'_> {
         self.starts_section(event.id) && self.trace.record(event.id).kind != RecordKind::Violation
     }
 
-    /// A narrow figure has no room for the rule's name.
+    /// The longest label that fits. A narrow figure has no room for the rule's name.
     fn violation_label(&self, rule: &'static str, verdict: &str) -> String {
         let name = self.run.scenario().lab.spec().plain_name(rule);
         let fits = |text: &String| {
@@ -151,7 +154,7 @@ impl RunRow<'_> {
             let x = if self.view.excerpt.has(violation.id) {
                 self.projection.x_of(violation.id)
             } else if n == 0
-                && let Some((x, _)) = self.locate_step(violation.id)
+                && let Some((x, _)) = self.mark_step(violation.id)
             {
                 x
             } else {
@@ -166,6 +169,7 @@ impl RunRow<'_> {
             let text = self.violation_label(rule, "violated in the end");
             labels.push((self.plot.right(), text));
         }
+
         labels.retain(|(x, _)| self.is_in_row(*x));
         let lines = Vec::from_iter(labels.iter().map(|(x, _)| *x));
         let mut previous = None;
@@ -174,9 +178,11 @@ impl RunRow<'_> {
         }
     }
 
-    /// Where a step is, if it is in this row. One that has no mark on a lane gets a line across the
-    /// lanes.
-    fn locate_step(&mut self, id: RecordId) -> Option<Point> {
+    /// Makes sure that a step is visible, and returns where it is. `None` if it is not in this row.
+    ///
+    /// A step without a mark gets a ring if it is a loss, an anchor if it concerns one place, and
+    /// otherwise a line across the lanes.
+    fn mark_step(&mut self, id: RecordId) -> Option<Point> {
         if !self.content.records.contains(&id) {
             return None;
         }
@@ -188,6 +194,7 @@ impl RunRow<'_> {
         if !self.is_in_row(x) {
             return None;
         }
+
         let cross = self
             .painter
             .scene
@@ -195,7 +202,8 @@ impl RunRow<'_> {
             .iter()
             .find(|arrow| arrow.end == Some(id))
             .map(|arrow| arrow.to);
-        let (top, bottom) = (self.plot.y + 2.0, self.plot.bottom() - 6.0);
+        let top = self.plot.y + 2.0;
+        let bottom = self.plot.bottom() - 6.0;
         // A request that is refused, or has to wait, concerns only its process.
         let requester = match self.run.action_of(id) {
             Some(Action::Request(request)) => self.content.lanes.of_node(request.node),
@@ -209,6 +217,7 @@ impl RunRow<'_> {
         let at = cross
             .or(local)
             .unwrap_or((x, self.painter.lane_ys.first().copied().unwrap_or(top)));
+
         self.painter.owner = Some(ShapeOwner::Event(id));
         match cross {
             Some(at) => self.painter.add(
@@ -230,24 +239,24 @@ impl RunRow<'_> {
                 };
                 self.painter
                     .line([(x, top), (x, bottom)], 1.2, Some((6.0, 3.0)), ink, 1.0);
+                // Move the new line behind all arrows, marks and text.
                 self.painter.scene.items[self.backdrop_len..].rotate_right(1);
             }
         }
         self.painter.owner = None;
         self.painter
             .add_hitbox(id, (x, at.1), cross.is_some() || kind.ticks());
+
         // A violation's number goes to the event that completes it.
-        let culprit = self
-            .view
-            .lit
-            .iter()
-            .copied()
-            .filter(|&highlighted| highlighted < id && kind == RecordKind::Violation)
-            .max();
-        let culprit = culprit
-            .and_then(|highlighted| self.spot_of(highlighted))
-            .filter(|spot| (spot.x - x).abs() < 1.0);
-        Some(culprit.map_or(at, |spot| spot.at))
+        let earlier_lit = self.view.lit.iter().copied().filter(|&lit| lit < id);
+        if kind == RecordKind::Violation
+            && let Some(culprit) = earlier_lit.max()
+            && let Some(spot) = self.spot_of(culprit)
+            && (spot.x - x).abs() < 1.0
+        {
+            return Some(spot.at);
+        }
+        Some(at)
     }
 
     /// Returns the centre of a number. A caption refers to it, so if there is no room beside its
@@ -255,6 +264,40 @@ impl RunRow<'_> {
     fn place_number(&mut self, at: Point) -> Option<Point> {
         let side = 2.0 * NUMBER_RADIUS;
         let offset = self.painter.band_half() + NUMBER_RADIUS + 3.0;
+        let beside = self.number_places_beside(at, offset);
+        let grid = (-30..=30).map(|i| 4.0 * i as f32);
+        let place_at = |dx: f32, dy: f32| {
+            let rect = Rect::around((at.0 + dx, at.1 + dy), side, side);
+            (rect, 0.1 * dx.hypot(dy))
+        };
+        let mut further = grid
+            .clone()
+            .flat_map(|dx| grid.clone().map(move |dy| place_at(dx, dy)));
+        let placer = &mut self.painter.placer;
+        let place = placer
+            .place(&mut beside.into_iter(), FORBIDDEN)
+            .or_else(|| placer.place(&mut further, FORBIDDEN))?;
+        let centre = centre(place);
+
+        // Join the number to its event with a line if it could be mistaken for another's.
+        let is_far = (centre.0 - at.0).abs() > LEADER_PX || (centre.1 - at.1).abs() > offset + 1.0;
+        let is_nearer_to_other_mark = self.spots.iter().any(|spot| {
+            spot.at != at
+                && spot.at.1 == at.1
+                && (spot.at.0 - centre.0).abs() < (at.0 - centre.0).abs()
+        });
+        if is_far || is_nearer_to_other_mark {
+            let end = point_before_end(centre, at, self.painter.mark_radius() + 2.0);
+            self.painter
+                .line([centre, end], 1.0, None, ColourRole::Text, 0.8);
+        }
+        Some(centre)
+    }
+
+    /// The places for a number in two rows on each side of its event's lane, with their penalties.
+    /// The inner rows are `offset` pixels from the event.
+    fn number_places_beside(&self, at: Point, offset: f32) -> Vec<(Rect, f32)> {
+        // Prefer the side above the lane, except on the lowest of several lanes.
         let is_lowest = matches!(self.painter.lane_ys[..], [_, .., last] if at.1 >= last - 1.0);
         let outwards = if is_lowest { 1.0 } else { -1.0 };
         let rows = [
@@ -263,57 +306,19 @@ impl RunRow<'_> {
             (1.9 * outwards, 1.6),
             (-1.9 * outwards, 1.65),
         ];
-        let around = |shift: f32| {
-            rows.map(|(row, cost)| {
+
+        let side = 2.0 * NUMBER_RADIUS;
+        let mut places = Vec::new();
+        for shift in SHIFTS {
+            for (row, row_penalty) in rows {
                 let rect = Rect::around((at.0 + shift, at.1 + row * offset), side, side);
                 // The room beside arrows belongs to their labels.
-                (
-                    rect,
-                    cost + shift.abs() * 0.02
-                        + 0.12
-                            * self
-                                .painter
-                                .placer
-                                .crossings(&rect.padded(12.0, 4.0), None)
-                                .min(3.0),
-                )
-            })
-        };
-        let places: Vec<(Rect, f32)> = SHIFTS.into_iter().flat_map(around).collect();
-        let grid = (-30..=30).map(|i| 4.0 * i as f32);
-        let mut further = grid.clone().flat_map(|dx| {
-            let place = move |dy| {
-                (
-                    Rect::around((at.0 + dx, at.1 + dy), side, side),
-                    0.1 * dx.hypot(dy),
-                )
-            };
-            grid.clone().map(place)
-        });
-        let placer = &mut self.painter.placer;
-        let beside = placer.place(&mut places.into_iter(), FORBIDDEN);
-        let centre = centre(beside.or_else(|| placer.place(&mut further, FORBIDDEN))?);
-        let is_between_marks = self.spots.iter().any(|spot| {
-            spot.at != at
-                && spot.at.1 == at.1
-                && (spot.at.0 - centre.0).abs() < (at.0 - centre.0).abs()
-        });
-        if (centre.0 - at.0).abs() > LEADER_PX
-            || (centre.1 - at.1).abs() > offset + 1.0
-            || is_between_marks
-        {
-            self.painter.line(
-                [
-                    centre,
-                    point_before_end(centre, at, self.painter.mark_radius() + 2.0),
-                ],
-                1.0,
-                None,
-                ColourRole::Text,
-                0.8,
-            );
+                let nearby = self.painter.placer.crossings(&rect.padded(12.0, 4.0), None);
+                let penalty = row_penalty + shift.abs() * 0.02 + 0.12 * nearby.min(3.0);
+                places.push((rect, penalty));
+            }
         }
-        Some(centre)
+        places
     }
 
     /// Draws the number of the step at a position in the list. The step that the cursor has reached
@@ -341,17 +346,9 @@ impl RunRow<'_> {
         let style = Font::SMALL.bold().with_halo();
         let Size { w, h } = self.painter.text_size(text, style);
         let gap = NUMBER_RADIUS + 5.0;
-        let places = [(number.0 + gap, 0.0), (number.0 - gap - w, 0.1)].map(|(x, cost)| {
-            (
-                Rect {
-                    x,
-                    y: number.1 - h / 2.0,
-                    w,
-                    h,
-                },
-                cost,
-            )
-        });
+        let y = number.1 - h / 2.0;
+        let xs = [(number.0 + gap, 0.0), (number.0 - gap - w, 0.1)];
+        let places = xs.map(|(x, penalty)| (Rect { x, y, w, h }, penalty));
         self.painter.write_cheapest(places, 1.2, text, style)
     }
 
@@ -375,6 +372,9 @@ impl RunRow<'_> {
             (x - 60.0 - w, 0.9),
             (x - 140.0 - w, 1.5),
         ];
+
+        // A label is confusing if another violation's line lies between it and its own, or if it
+        // stands to the left of the previous label.
         let xs = xs.map(|(left, cost)| {
             let left = left.min(plot.right() - w).max(plot.x);
             let reach = left.min(x)..(left + w).max(x);
@@ -384,6 +384,8 @@ impl RunRow<'_> {
             let confusion = f32::from(passes_line) + 2.0 * f32::from(is_swapped);
             (left, cost + CONFUSION_COST * confusion)
         });
+
+        // Try every height, with a slight preference for the top.
         let rows = (0..(plot.h / 4.0) as u32).map(|row| 4.0 * row as f32);
         let mut places = rows.flat_map(|dy| {
             let y = plot.y + dy;
