@@ -69,21 +69,45 @@ struct OperationBar {
     y: f32,
 }
 
+/// A text at a position: the top of a row for names and headings, and x for labels on the axis.
+#[derive(Clone, Debug)]
+struct Label {
+    at: f32,
+    text: String,
+}
+
+/// The stretch of the axis during which a fault lasts.
+#[derive(Clone, Debug)]
+struct FaultSpan {
+    from: f32,
+    to: f32,
+    /// Its line in the header, counted from 0.
+    line: usize,
+    label: String,
+}
+
+/// Where an operation takes effect.
+#[derive(Clone, Debug)]
+struct LinearizationPoint {
+    at: Point,
+    /// The operation's place in the order, counted from 1.
+    number: usize,
+}
+
 /// The geometry of a chart, computed once. Visible parts are laid out on demand.
 #[derive(Clone, Debug, Default)]
 pub struct HistoryGeometry {
     bars: Vec<OperationBar>,
-    /// The top and the text of each row's name, and of each key's heading.
-    lanes: Vec<(f32, String)>,
-    headings: Vec<(f32, String)>,
-    /// Per order: the position and number of each point.
-    linearization_points: Vec<Vec<(Point, usize)>>,
-    /// Time labels: x and text.
-    time_labels: Vec<(f32, String)>,
-    /// Start x, end x, line and label of each fault.
-    faults: Vec<(f32, f32, usize, String)>,
-    /// Position and label of the end of the longest valid prefix.
-    violation: Option<(f32, String)>,
+    /// The name of each row.
+    lanes: Vec<Label>,
+    /// The heading of each key.
+    headings: Vec<Label>,
+    /// One list for each judgement.
+    linearization_points: Vec<Vec<LinearizationPoint>>,
+    time_labels: Vec<Label>,
+    faults: Vec<FaultSpan>,
+    /// The end of the longest valid prefix.
+    violation: Option<Label>,
     /// Size of the scrolling area.
     width: f32,
     height: f32,
@@ -103,74 +127,27 @@ impl HistoryGeometry {
     /// Positions the operations, with one group of rows per judgement.
     pub fn new(history: &History, judgements: &[CheckResult]) -> HistoryGeometry {
         let mut geometry = HistoryGeometry::default();
+        let has_headings = judgements.len() > 1;
+
+        // The axis stretches to fit the labels, so the bars get their labels first.
         for judgement in judgements {
-            let placed: BTreeSet<usize> = judgement.order.iter().copied().collect();
-            let shared_rows = shares_rows(history, &judgement.operations);
-            for &n in &judgement.operations {
-                let mut operation = history.operations[n].clone();
-                if judgements.len() > 1 {
-                    // The heading already shows the key.
-                    operation.key = None;
-                }
-                let prefix = if shared_rows {
-                    format!("{}: ", operation.process)
-                } else {
-                    String::new()
-                };
-                let role = if judgement.breaks.contains(&n) {
-                    ViolationRole::Unplaceable
-                } else if judgement.against.contains(&n) {
-                    ViolationRole::Conflicting
-                } else {
-                    ViolationRole::Uninvolved
-                };
-                let label = prefix + &operation_label(&operation);
-                geometry.bars.push(OperationBar {
-                    operation: n,
-                    label: Font::SMALL.bold().truncate(&label, LABEL_WIDTH_MAX),
-                    role,
-                    is_update: !operation.call.only_reads(),
-                    reached: judgement.verdict != Verdict::No
-                        || placed.contains(&n)
-                        || role != ViolationRole::Uninvolved,
-                    from: 0.0,
-                    to: 0.0,
-                    tail: None,
-                    y: 0.0,
-                });
-            }
+            add_unplaced_bars(&mut geometry.bars, history, judgement, has_headings);
         }
         let axis = HistoryAxis::new(history, judgements, &geometry.bars);
         for bar in &mut geometry.bars {
             (bar.from, bar.to) = axis.ranges[&bar.operation];
         }
         geometry.width = axis.width;
-        let mut first = 0;
-        let mut y = 0.0;
+
+        let mut first_bar = 0;
         for judgement in judgements {
-            let bars = &mut geometry.bars[first..first + judgement.operations.len()];
-            first += bars.len();
-            if judgements.len() > 1 {
-                let key = judgement.part.as_deref().unwrap_or("no key");
-                let verdict = match judgement.verdict {
-                    Verdict::Yes => "",
-                    Verdict::No => " fails the check",
-                    Verdict::Unknown => " is undecided",
-                };
-                geometry.headings.push((y, format!("{key}{verdict}")));
-                y += KEY_ROW_PX;
+            if has_headings {
+                geometry.add_heading(judgement);
             }
-            for (name, top) in assign_rows(history, bars, axis.width) {
-                geometry.lanes.push((y + top, name));
-            }
-            let rows = bars.iter().map(|bar| bar.y + ROW_PX).fold(0.0, f32::max);
-            bars.iter_mut().for_each(|bar| bar.y += y);
-            y += rows;
-            geometry
-                .linearization_points
-                .push(linearization_points(judgement, bars, &axis));
+            geometry.add_rows(history, judgement, first_bar, &axis);
+            first_bar += judgement.operations.len();
         }
-        geometry.height = y;
+
         geometry.time_labels = time_labels(history, &geometry.bars);
         geometry.faults = pack_faults(history, &axis);
         geometry.violation = judgements
@@ -179,28 +156,61 @@ impl HistoryGeometry {
         geometry
     }
 
+    /// Adds a line with a judgement's key at the bottom of the chart.
+    fn add_heading(&mut self, judgement: &CheckResult) {
+        let key = judgement.part.as_deref().unwrap_or("no key");
+        let verdict = match judgement.verdict {
+            Verdict::Yes => "",
+            Verdict::No => " fails the check",
+            Verdict::Unknown => " is undecided",
+        };
+        self.headings.push(Label {
+            at: self.height,
+            text: format!("{key}{verdict}"),
+        });
+        self.height += KEY_ROW_PX;
+    }
+
+    /// Puts a judgement's bars, which start at `first_bar`, into rows at the bottom of the chart.
+    fn add_rows(
+        &mut self,
+        history: &History,
+        judgement: &CheckResult,
+        first_bar: usize,
+        axis: &HistoryAxis,
+    ) {
+        let bars = &mut self.bars[first_bar..first_bar + judgement.operations.len()];
+        let group_top = self.height;
+
+        // `assign_rows` measures from the top of the group.
+        for (text, top) in assign_rows(history, bars, axis.width) {
+            let at = group_top + top;
+            self.lanes.push(Label { at, text });
+        }
+        self.height += bars.iter().map(|bar| bar.y + ROW_PX).fold(0.0, f32::max);
+        for bar in bars.iter_mut() {
+            bar.y += group_top;
+        }
+
+        let points = linearization_points(judgement, bars, axis);
+        self.linearization_points.push(points);
+    }
+
     /// Height of the header above the rows.
     fn header_height(&self) -> f32 {
-        let lines = self
-            .faults
-            .iter()
-            .map(|(_, _, line, _)| line + 1)
-            .max()
-            .unwrap_or(0);
-        RULER_HEIGHT
-            + lines as f32 * FAULT_ROW_PX
-            + if self.violation.is_some() {
-                VIOLATION_ROW_PX
-            } else {
-                0.0
-            }
+        let fault_lines = self.faults.iter().map(|fault| fault.line + 1).max();
+        let faults_px = fault_lines.unwrap_or(0) as f32 * FAULT_ROW_PX;
+        let violation_px = if self.violation.is_some() {
+            VIOLATION_ROW_PX
+        } else {
+            0.0
+        };
+        RULER_HEIGHT + faults_px + violation_px
     }
 
     fn names(&self, width: f32) -> NameColumn {
-        NameColumn::new(
-            &Vec::from_iter(self.lanes.iter().map(|(_, name)| name.as_str())),
-            width,
-        )
+        let names = Vec::from_iter(self.lanes.iter().map(|name| name.text.as_str()));
+        NameColumn::new(&names, width)
     }
 
     /// The least size of the whole chart in pixels, for a viewport of the given width. It fills a
@@ -242,12 +252,60 @@ impl OperationBar {
     }
 }
 
+/// Adds a bar with a label and a role, but without a position, for each of a judgement's operations.
+fn add_unplaced_bars(
+    bars: &mut Vec<OperationBar>,
+    history: &History,
+    judgement: &CheckResult,
+    has_heading: bool,
+) {
+    let placed: BTreeSet<usize> = judgement.order.iter().copied().collect();
+    let shared_rows = shares_rows(history, &judgement.operations);
+    for &n in &judgement.operations {
+        let mut operation = history.operations[n].clone();
+        if has_heading {
+            // The heading already shows the key.
+            operation.key = None;
+        }
+        // The name of a shared row does not tell whose operation this is.
+        let prefix = if shared_rows {
+            format!("{}: ", operation.process)
+        } else {
+            String::new()
+        };
+        let label = prefix + &operation_label(&operation);
+
+        let role = if judgement.breaks.contains(&n) {
+            ViolationRole::Unplaceable
+        } else if judgement.against.contains(&n) {
+            ViolationRole::Conflicting
+        } else {
+            ViolationRole::Uninvolved
+        };
+        let reached = judgement.verdict != Verdict::No
+            || placed.contains(&n)
+            || role != ViolationRole::Uninvolved;
+
+        bars.push(OperationBar {
+            operation: n,
+            label: Font::SMALL.bold().truncate(&label, LABEL_WIDTH_MAX),
+            role,
+            is_update: !operation.call.only_reads(),
+            reached,
+            from: 0.0,
+            to: 0.0,
+            tail: None,
+            y: 0.0,
+        });
+    }
+}
+
 /// Where the operations of an order took effect.
 fn linearization_points(
     judgement: &CheckResult,
     bars: &[OperationBar],
     axis: &HistoryAxis,
-) -> Vec<(Point, usize)> {
+) -> Vec<LinearizationPoint> {
     if judgement.consistency == Consistency::Causal {
         return Vec::new();
     }
@@ -257,7 +315,11 @@ fn linearization_points(
             Consistency::Linearizable => *axis.linearization_xs.get(n)?,
             _ => f32::midpoint(bar.from, bar.to),
         };
-        Some(((x, bar.y + BAR_TOP_PX + BAR_PX / 2.0), place + 1))
+        let at = (x, bar.y + BAR_TOP_PX + BAR_PX / 2.0);
+        Some(LinearizationPoint {
+            at,
+            number: place + 1,
+        })
     };
     judgement
         .order
@@ -268,20 +330,20 @@ fn linearization_points(
 }
 
 /// Position and label of the first violation.
-fn violation_marker(judgement: &CheckResult, bars: &[OperationBar]) -> Option<(f32, String)> {
+fn violation_marker(judgement: &CheckResult, bars: &[OperationBar]) -> Option<Label> {
     if judgement.verdict != Verdict::No || judgement.consistency == Consistency::Sequential {
         return None;
     }
     let broken = judgement.breaks.first()?;
     let bar = bars.iter().find(|bar| bar.operation == *broken)?;
-    Some((
-        bar.to,
-        format!("{} up to here", judgement.consistency.adjective()),
-    ))
+    Some(Label {
+        at: bar.to,
+        text: format!("{} up to here", judgement.consistency.adjective()),
+    })
 }
 
 /// Labels for as many call times as fit.
-fn time_labels(history: &History, bars: &[OperationBar]) -> Vec<(f32, String)> {
+fn time_labels(history: &History, bars: &[OperationBar]) -> Vec<Label> {
     let mut calls: Vec<(f32, u64)> = bars
         .iter()
         .filter_map(|bar| Some((bar.from, history.operations[bar.operation].invoked.at_us?)))
@@ -290,12 +352,15 @@ fn time_labels(history: &History, bars: &[OperationBar]) -> Vec<(f32, String)> {
     calls.dedup_by(|next, kept| next.0 - kept.0 < TICK_DISTANCE_PX);
     calls
         .into_iter()
-        .map(|(x, at_us)| (x, format!("{} ms", millis_text(at_us))))
+        .map(|(x, at_us)| Label {
+            at: x,
+            text: format!("{} ms", millis_text(at_us)),
+        })
         .collect()
 }
 
 /// Packs the faults into as few lines as possible.
-fn pack_faults(history: &History, axis: &HistoryAxis) -> Vec<(f32, f32, usize, String)> {
+fn pack_faults(history: &History, axis: &HistoryAxis) -> Vec<FaultSpan> {
     let mut ends: Vec<f32> = Vec::new();
     let mut placed = Vec::new();
     for fault in &history.faults {
@@ -309,7 +374,12 @@ fn pack_faults(history: &History, axis: &HistoryAxis) -> Vec<(f32, f32, usize, S
             ends.push(to);
         }
         ends[line] = to;
-        placed.push((from, to, line, fault.words.clone()));
+        placed.push(FaultSpan {
+            from,
+            to,
+            line,
+            label: fault.words.clone(),
+        });
     }
     placed
 }

@@ -1,8 +1,9 @@
 //! Draws the part of a history that is in a viewport, or in one row of a figure.
 
 use super::{
-    BAR_PX, BAR_TOP_PX, FAULT_ROW_PX, HistoryGeometry, HistoryViewport, KEY_ROW_PX, OperationBar,
-    POINT_RADIUS_PX, ROW_PX, VIOLATION_ROW_PX, ViolationRole,
+    BAR_PX, BAR_TOP_PX, FAULT_ROW_PX, FaultSpan, HistoryGeometry, HistoryViewport, KEY_ROW_PX,
+    Label, LinearizationPoint, OperationBar, POINT_RADIUS_PX, ROW_PX, VIOLATION_ROW_PX,
+    ViolationRole,
 };
 use crate::geometry::centre;
 use crate::layout::{
@@ -114,7 +115,7 @@ impl<'a> Window<'a> {
 
     pub(super) fn draw(&self) -> Scene {
         let lanes = self.geometry.lanes.iter();
-        let lane_ys = lanes.map(|(top, _)| self.lane_y(*top)).collect();
+        let lane_ys = lanes.map(|lane| self.lane_y(lane.at)).collect();
         let bounds = self.plot.padded(2.0, 0.0);
         let mut painter = Painter::new(self.viewport.size, self.plot, bounds, lane_ys, ROW_PX);
         // The faults stand between the ruler and the lanes.
@@ -148,12 +149,19 @@ impl<'a> Window<'a> {
 
     /// Draws the times and the faults.
     fn draw_header(&self, painter: &mut Painter) {
-        for (at, label) in &self.geometry.time_labels {
-            if painter.is_in_row(self.x(*at)) {
-                painter.draw_tick(self.x(*at), label.clone(), TICK_GAP);
+        for time in &self.geometry.time_labels {
+            if painter.is_in_row(self.x(time.at)) {
+                painter.draw_tick(self.x(time.at), time.text.clone(), TICK_GAP);
             }
         }
-        for (from, to, line, label) in &self.geometry.faults {
+
+        for FaultSpan {
+            from,
+            to,
+            line,
+            label,
+        } in &self.geometry.faults
+        {
             let x = self.x(*from).max(self.plot.x);
             let y = RULER_HEIGHT + *line as f32 * FAULT_ROW_PX;
             let w = self.x(*to).min(self.plot.right()) - x;
@@ -178,18 +186,20 @@ impl<'a> Window<'a> {
 
     fn draw_lanes(&self, painter: &mut Painter) {
         let is_visible = |y: f32| self.plot.contains((self.plot.x, y));
-        for (n, (top, _)) in self.geometry.lanes.iter().enumerate() {
-            let y = self.lane_y(*top);
+        for (n, lane) in self.geometry.lanes.iter().enumerate() {
+            let y = self.lane_y(lane.at);
             if is_visible(y) {
                 painter.draw_named_lane(&self.names, n, y, self.plot.right());
             }
         }
         painter.finish_background();
         // A long heading reaches into the plot, and must lie above the grid.
-        for (top, heading) in &self.geometry.headings {
-            let y = self.y(top + KEY_ROW_PX / 2.0);
+        for heading in &self.geometry.headings {
+            let y = self.y(heading.at + KEY_ROW_PX / 2.0);
             if is_visible(y) {
-                let text = Font::PLAIN.bold().truncate(heading, self.plot.right());
+                let text = Font::PLAIN
+                    .bold()
+                    .truncate(&heading.text, self.plot.right());
                 painter.write_name(y, 0.0, text, Font::PLAIN.bold().in_ink(ColourRole::Muted));
             }
         }
@@ -258,14 +268,14 @@ impl<'a> Window<'a> {
         for order in &self.geometry.linearization_points {
             for [from, to] in order
                 .windows(2)
-                .map(|pair| [place(pair[0].0), place(pair[1].0)])
+                .map(|pair| [place(pair[0].at), place(pair[1].at)])
             {
                 if from.0.max(to.0) > self.plot.x && from.0.min(to.0) < self.plot.right() {
                     painter.line([from, to], 1.3, None, ColourRole::Text, 0.55);
                     painter.placer.add_line(from, to, 1.0, 0);
                 }
             }
-            for &(at, number) in order {
+            for &LinearizationPoint { at, number } in order {
                 if self.plot.contains(place(at)) {
                     painter.draw_number(place(at), POINT_RADIUS_PX, number, ColourRole::Text);
                 }
@@ -274,7 +284,7 @@ impl<'a> Window<'a> {
     }
 
     fn draw_violation(&self, painter: &mut Painter) {
-        let Some((at, label)) = &self.geometry.violation else {
+        let Some(Label { at, text: label }) = &self.geometry.violation else {
             return;
         };
         let x = self.x(*at);

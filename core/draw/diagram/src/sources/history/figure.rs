@@ -13,6 +13,8 @@ const OPERATIONS_MAX: usize = 120;
 const OPERATIONS_MIN: usize = 8;
 /// A row may end this share of its length early, to cut fewer operations.
 const SLACK_SHARE: f32 = 0.3;
+/// Cutting a label or a number is as bad as cutting this many bars.
+const CUT_TEXT_COST: usize = 4;
 
 /// The options of a figure of a history.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -34,18 +36,18 @@ impl HistoryFigure {
             loop {
                 let (shown, omitted) = trim_judgements(history, judgements, count);
                 let geometry = HistoryGeometry::new(history, &shown);
-                let natural = geometry.extent(sheet.width);
-                let width = if natural.0 <= sheet.width_max {
-                    natural.0.max(sheet.width)
+                let (natural_width, natural_height) = geometry.extent(sheet.width);
+                let width = if natural_width <= sheet.width_max {
+                    natural_width.max(sheet.width)
                 } else {
                     sheet.width
                 };
                 let breaks =
                     geometry.row_breaks(width - geometry.names(width).width - RIGHT_MARGIN);
-                if breaks.len() == 2
-                    || (breaks.len() - 1) as f32 * natural.1 <= sheet.height_max
-                    || count <= OPERATIONS_MIN
-                {
+
+                let rows = breaks.len() - 1;
+                let fits = rows == 1 || rows as f32 * natural_height <= sheet.height_max;
+                if fits || count <= OPERATIONS_MIN {
                     let mut scene = geometry.draw_rows(Sheet { width, ..sheet }, &breaks);
                     if omitted > 0 {
                         scene
@@ -66,29 +68,25 @@ impl HistoryFigure {
 }
 
 impl HistoryGeometry {
+    /// How much a row that ends at `x` would cut, in bars.
+    fn break_cost(&self, x: f32) -> usize {
+        let mut cost = 0;
+        for bar in &self.bars {
+            if (bar.from - 2.0..bar.to + 2.0).contains(&x) {
+                let cuts_label = x < bar.from + bar.label_width();
+                cost += if cuts_label { CUT_TEXT_COST } else { 1 };
+            }
+        }
+        for point in self.linearization_points.iter().flatten() {
+            if (point.at.0 - x).abs() < POINT_RADIUS_PX {
+                cost += CUT_TEXT_COST;
+            }
+        }
+        cost
+    }
+
     /// The positions on the axis at which rows start or end.
     fn row_breaks(&self, length: f32) -> Vec<f32> {
-        // Cutting a label or a number is worse than cutting a bar.
-        let cost = |x: &f32| {
-            let cut = self
-                .bars
-                .iter()
-                .filter(|bar| (bar.from - 2.0..bar.to + 2.0).contains(x));
-            let points = self
-                .linearization_points
-                .iter()
-                .flatten()
-                .filter(|(at, _)| (at.0 - x).abs() < POINT_RADIUS_PX);
-            cut.map(|bar| {
-                if *x < bar.from + bar.label_width() {
-                    4
-                } else {
-                    1
-                }
-            })
-            .sum::<usize>()
-                + 4 * points.count()
-        };
         let mut breaks = vec![0.0];
         let mut start = 0.0;
         let length = length.max(100.0);
@@ -103,7 +101,7 @@ impl HistoryGeometry {
                 .map(|back| start + length - back as f32);
             start = candidates
                 .filter(|x| *x < end - 2.0 * POINT_RADIUS_PX)
-                .min_by_key(cost)
+                .min_by_key(|&x| self.break_cost(x))
                 .unwrap_or(start + length);
             breaks.push(start);
         }

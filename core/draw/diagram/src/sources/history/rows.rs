@@ -51,9 +51,11 @@ pub(super) fn assign_rows(
             .position(|row| row.processes.last() == Some(process) && free(row));
         let is_new = || !rows.iter().any(|row| row.processes.contains(process));
         let reusable_row = || {
-            rows.iter()
-                .position(|row| row.open && free(row))
-                .filter(|_| shared_rows && is_new())
+            if !shared_rows {
+                return None;
+            }
+            let row = rows.iter().position(|row| row.open && free(row))?;
+            is_new().then_some(row)
         };
         let at = own.or_else(reusable_row).unwrap_or_else(|| {
             rows.push(Row::default());
@@ -67,6 +69,7 @@ pub(super) fn assign_rows(
         row.open = operation.returned.is_none();
         row.bars.push(n);
     }
+
     // Natural order (2 before 10), which also keeps a process's rows together.
     rows.sort_by_key(|row| (row.processes[0].len(), Rc::clone(&row.processes[0])));
     let mut labels: Vec<(String, f32)> = Vec::new();
@@ -82,16 +85,16 @@ pub(super) fn assign_rows(
             let open = history.operations[bar.operation].returned.is_none();
             bar.tail = open.then(|| next.min(bar.to + 3.0 * TAIL_PX).max(bar.to));
         }
+
+        // Only the first of a process's rows shows its name.
         let is_repeat = place > 0 && rows[place - 1].processes == row.processes;
         let names: Vec<&str> = row.processes.iter().map(|name| &**name).collect();
-        labels.push((
-            if is_repeat {
-                String::new()
-            } else {
-                names.join(", ")
-            },
-            top,
-        ));
+        let label = if is_repeat {
+            String::new()
+        } else {
+            names.join(", ")
+        };
+        labels.push((label, top));
     }
     labels
 }

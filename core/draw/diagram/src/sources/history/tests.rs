@@ -59,7 +59,9 @@ fn points_ascend_within_their_bars_and_labels_do_not_overlap() {
             "seed {seed}"
         );
         let mut last = f32::MIN;
-        for ((x, y), number) in &geometry.linearization_points[0] {
+        for point in &geometry.linearization_points[0] {
+            let (x, y) = &point.at;
+            let number = point.number;
             let bar = geometry
                 .bars
                 .iter()

@@ -22,6 +22,8 @@ pub fn trim_judgements(
     if all <= max_operations {
         return (judgements.to_vec(), 0);
     }
+
+    // End shortly after the violation, if there is one.
     let mut worst = worst.clone();
     let broken = worst
         .breaks
@@ -29,16 +31,17 @@ pub fn trim_judgements(
         .filter_map(|n| history.operations[*n].returned)
         .map(|mark| mark.place)
         .max();
-    let end = match broken.filter(|_| worst.verdict == Verdict::No) {
-        Some(place) => {
+    let end = match broken {
+        Some(place) if worst.verdict == Verdict::No => {
             worst
                 .operations
                 .partition_point(|n| history.operations[*n].invoked.place < place)
                 + OPERATIONS_AFTER_VIOLATION
         }
-        None => max_operations,
+        _ => max_operations,
     };
     worst.operations.truncate(end);
+
     let first = worst.operations.len().saturating_sub(max_operations);
     // Always keep the operations involved in the violation, however old.
     let kept = worst
