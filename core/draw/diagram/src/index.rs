@@ -229,6 +229,7 @@ impl DiagramIndex {
     /// Indexes the records added since the last call.
     pub fn update(&mut self, run: &Run) {
         let trace = run.trace();
+        // Start again if the trace no longer has the indexed records.
         if !trace.has_kept(self.indexed_records, self.revision) {
             let compressed_axis = self.compressed_axis.cleared();
             let filter = self.filter.take();
@@ -239,6 +240,7 @@ impl DiagramIndex {
             };
         }
         self.revision = trace.revision();
+
         let mut band_changes = trace.bands.iter_from(self.indexed_band_changes).peekable();
         for id in self.indexed_records..trace.len() {
             let record = trace.record(id);
@@ -258,32 +260,43 @@ impl DiagramIndex {
             }
             self.holds.add_record(run, id, record);
             self.update_foreground(trace, id, band_change.is_some());
-            match record.kind {
-                kind if changes_status(kind)
-                    || matches!(kind, RecordKind::Partition | RecordKind::Heal) =>
-                {
-                    self.status_changes.push(id);
-                    self.landmarks.push(id);
-                }
-                RecordKind::Request | RecordKind::Act => self.landmarks.push(id),
-                RecordKind::Network => {
-                    self.landmarks.push(id);
-                    if let Some(Action::Network(change)) = run.action_of(id)
-                        && let Some(delay) = change.delay
-                    {
-                        self.delay_changes.push((id, delay.mean_us()));
-                    }
-                }
-                RecordKind::Send => self.register_message_kind(run.message_kind(record.message)),
-                RecordKind::Link => self.register_message_kind(LINK_LAYER),
-                RecordKind::Violation => {
-                    self.violations.push(id);
-                    self.landmarks.push(id);
-                }
-                _ => {}
-            }
+            self.list_by_kind(run, id, record);
         }
         self.indexed_records = trace.len();
+
+        self.add_band_changes(run);
+    }
+
+    /// Adds a record to the lists that its kind belongs in.
+    fn list_by_kind(&mut self, run: &Run, id: RecordId, record: &Record) {
+        match record.kind {
+            kind if changes_status(kind)
+                || matches!(kind, RecordKind::Partition | RecordKind::Heal) =>
+            {
+                self.status_changes.push(id);
+                self.landmarks.push(id);
+            }
+            RecordKind::Request | RecordKind::Act => self.landmarks.push(id),
+            RecordKind::Network => {
+                self.landmarks.push(id);
+                if let Some(Action::Network(change)) = run.action_of(id)
+                    && let Some(delay) = change.delay
+                {
+                    self.delay_changes.push((id, delay.mean_us()));
+                }
+            }
+            RecordKind::Send => self.register_message_kind(run.message_kind(record.message)),
+            RecordKind::Link => self.register_message_kind(LINK_LAYER),
+            RecordKind::Violation => {
+                self.violations.push(id);
+                self.landmarks.push(id);
+            }
+            _ => {}
+        }
+    }
+
+    fn add_band_changes(&mut self, run: &Run) {
+        let trace = run.trace();
         self.bands.resize(trace.width(), Vec::new());
         for change in trace.bands.iter_from(self.indexed_band_changes) {
             self.bands[usize::from(change.node)].push((change.record, change.band));
@@ -399,8 +412,8 @@ impl DiagramIndex {
         match self.hints.message(record.message) {
             Some(message) => message.bookkeeping.is_some(),
             None => {
-                self.hints.bookkeeping(id).is_some()
-                    || record.kind == RecordKind::Timeout && self.is_routine(id)
+                let is_routine_timeout = record.kind == RecordKind::Timeout && self.is_routine(id);
+                self.hints.bookkeeping(id).is_some() || is_routine_timeout
             }
         }
     }

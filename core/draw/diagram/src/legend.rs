@@ -13,6 +13,9 @@ use lightcone_trace::RecordKind;
 use lightcone_trace::hints::BandKey;
 
 const ROW_HEIGHT: f32 = 18.0;
+/// The width of an icon that shows a mark, and of one that shows an arrow.
+const MARK_ICON_PX: f32 = 14.0;
+const ARROW_ICON_PX: f32 = 26.0;
 /// The margin at the sides, the gap between a symbol and its meaning, and the gap after that.
 const MARGIN: f32 = 6.0;
 const LABEL_GAP: f32 = 4.0;
@@ -85,44 +88,36 @@ impl LegendSymbol {
                 })
                 .to_vec()
         };
+
         let (width, items) = match self {
-            LegendSymbol::Event(RecordKind::Drop) => (
-                26.0,
-                [line(Some((4.0, 3.0)))]
-                    .into_iter()
-                    .chain(cross((21.0, y), 3.6, 1.6))
-                    .map(muted)
-                    .collect(),
-            ),
-            LegendSymbol::Event(kind) => {
-                let shapes = mark_shapes(kind, centre, MARK_RADIUS).into_iter();
-                (
-                    14.0,
-                    shapes
-                        .map(|(shape, ink)| SceneItem::new(shape, ink.unwrap_or(ColourRole::Muted)))
-                        .collect(),
-                )
+            LegendSymbol::Event(RecordKind::Drop) => {
+                let dashed = line(Some((4.0, 3.0)));
+                let shapes = [dashed].into_iter().chain(cross((21.0, y), 3.6, 1.6));
+                (ARROW_ICON_PX, shapes.map(muted).collect())
             }
-            LegendSymbol::Routine | LegendSymbol::Vote { .. } => (26.0, arrow(None, FAINT_ALPHA)),
-            LegendSymbol::Notification => (26.0, arrow(Some((4.0, 2.5)), 1.0)),
-            LegendSymbol::Tear => (
-                14.0,
-                tear_edges(centre.0, 1.0, ROW_HEIGHT - 1.0)
-                    .map(muted)
-                    .to_vec(),
-            ),
-            LegendSymbol::Violation => (
-                14.0,
-                vec![SceneItem::new(
-                    Shape::Ring {
-                        at: centre,
-                        r: 5.5,
-                        width: 2.0,
-                        filled: false,
-                    },
-                    ColourRole::Bad,
-                )],
-            ),
+            LegendSymbol::Event(kind) => {
+                let items = mark_shapes(kind, centre, MARK_RADIUS)
+                    .into_iter()
+                    .map(|(shape, ink)| SceneItem::new(shape, ink.unwrap_or(ColourRole::Muted)));
+                (MARK_ICON_PX, items.collect())
+            }
+            LegendSymbol::Routine | LegendSymbol::Vote { .. } => {
+                (ARROW_ICON_PX, arrow(None, FAINT_ALPHA))
+            }
+            LegendSymbol::Notification => (ARROW_ICON_PX, arrow(Some((4.0, 2.5)), 1.0)),
+            LegendSymbol::Tear => {
+                let edges = tear_edges(centre.0, 1.0, ROW_HEIGHT - 1.0);
+                (MARK_ICON_PX, edges.map(muted).to_vec())
+            }
+            LegendSymbol::Violation => {
+                let ring = Shape::Ring {
+                    at: centre,
+                    r: 5.5,
+                    width: 2.0,
+                    filled: false,
+                };
+                (MARK_ICON_PX, vec![SceneItem::new(ring, ColourRole::Bad)])
+            }
             LegendSymbol::Band(BandKey { letter, hue, .. }) => {
                 let band = rounded_rect(Rect::around((10.0, y), 20.0, 17.0), 4.0);
                 let font = Font::SMALL.bold().in_hue(hue).centred();

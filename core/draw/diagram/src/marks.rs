@@ -34,6 +34,7 @@ pub fn mark_shapes(kind: RecordKind, at: Point, r: f32) -> Vec<(Shape, Option<Co
             (x - r * 1.3, y),
         ])
     };
+
     match kind {
         RecordKind::Send => vec![own(Shape::Disc { at, r })],
         RecordKind::Receive => vec![own(Shape::Ring {
@@ -52,6 +53,7 @@ pub fn mark_shapes(kind: RecordKind, at: Point, r: f32) -> Vec<(Shape, Option<Co
             r / 2.0,
         ))],
         RecordKind::Request | RecordKind::Reply => {
+            // A flag on a pole: hollow for a request, and filled for a reply.
             let left = x - r * 0.7;
             let right = x + r * 0.9;
             let top = y - r * 1.2;
@@ -82,15 +84,11 @@ pub fn mark_shapes(kind: RecordKind, at: Point, r: f32) -> Vec<(Shape, Option<Co
                 own(Shape::Disc { at, r: r * 0.5 }),
             ]
         }
-        RecordKind::Pause => [-0.5, 0.5]
-            .map(|side| {
-                own(line(
-                    (x + r * side, y - r * 1.1),
-                    (x + r * side, y + r * 1.1),
-                    2.2,
-                ))
-            })
-            .to_vec(),
+        // The "pause" and "play" symbols of a media player.
+        RecordKind::Pause => {
+            let bar = |x: f32| own(line((x, y - r * 1.1), (x, y + r * 1.1), 2.2));
+            vec![bar(x - r * 0.5), bar(x + r * 0.5)]
+        }
         RecordKind::Resume => {
             vec![own(Shape::Outline {
                 points: vec![(x - r * 0.7, y - r), (x + r, y), (x - r * 0.7, y + r)],

@@ -9,9 +9,10 @@ pub const LINK_LAYER: &str = "link layer";
 
 /// The kind of a message in transit. `link` is true for a link-layer frame.
 pub fn kind_of_message(run: &Run, message: Option<MessageId>, link: bool) -> &'static str {
-    message
-        .filter(|_| !link)
-        .map_or(LINK_LAYER, |message| run.message_kind(message))
+    match message {
+        Some(message) if !link => run.message_kind(message),
+        _ => LINK_LAYER,
+    }
 }
 
 /// The message kind whose filter hides a record, if any.

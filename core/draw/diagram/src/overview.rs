@@ -182,34 +182,12 @@ impl OverviewPlan {
     ) -> OverviewPlan {
         let section = |(i, step): (usize, &StoryStep)| {
             let is_open = open.contains(&i);
-            let is_long = step.is_folded && step.episodes.len() > OPEN_EPISODES_MAX;
             let detail = match is_open {
+                true => open_detail(story, step),
                 false if step.is_folded => StepDetail::Folded,
                 false => closed_detail(i),
-                true if is_long && has_outline(story, step) => StepDetail::Outline,
-                true => StepDetail::Arrows,
             };
-            let last = step.told_until;
-            let [from_us, to_us] = [step.first, last].map(|id| run.trace().record(id).at_us);
-            let time = format_times(
-                from_us,
-                if is_open || step.is_folded {
-                    to_us
-                } else {
-                    from_us
-                },
-            );
-            Section {
-                first: step.first,
-                last,
-                heading: step.heading.clone(),
-                short_heading: step.short_heading.clone(),
-                time,
-                detail,
-                is_open,
-                members: Vec::new(),
-                first_cause: None,
-            }
+            new_section(run, step, detail, is_open)
         };
         OverviewPlan {
             story: Arc::clone(story),
@@ -342,7 +320,7 @@ impl OverviewPlan {
             StepDetail::Arrows => {
                 let is_aside = self.follows_text && is_message && self.is_aside(run, id);
                 prominence > Prominence::Ordinary
-                    || !index.is_bookkeeping(run.trace(), id) && !is_aside
+                    || !(index.is_bookkeeping(run.trace(), id) || is_aside)
             }
             StepDetail::Bars
                 if (is_message
@@ -355,13 +333,18 @@ impl OverviewPlan {
                 let is_cited = self.prominence_in_text(id) >= Prominence::Cited;
                 // A bar stands for the messages of its round, but not for a loss.
                 let is_in_bar = self.bar_of(id).is_some() && record.kind != RecordKind::Drop;
-                prominence == Prominence::Featured || self.follows_text && is_cited && !is_in_bar
+                let is_needed_by_text = self.follows_text && is_cited && !is_in_bar;
+                prominence == Prominence::Featured || is_needed_by_text
             }
             StepDetail::Folded => false,
         };
+        if !is_drawn {
+            return;
+        }
+
         let is_stray = |message: MessageId| self.follows_text && self.is_stray(run, index, message);
         let ends_arrow = is_message && record.kind != RecordKind::Send;
-        if !is_drawn || ends_arrow && record.message_id().is_some_and(is_stray) {
+        if ends_arrow && record.message_id().is_some_and(is_stray) {
             return;
         }
         let mut sent = Vec::from_iter(sent_messages(record));
@@ -476,27 +459,55 @@ fn has_outline(story: &Story, step: &StoryStep) -> bool {
         || (step.first..=step.end).any(is_featured)
 }
 
+/// How an open step is drawn. See [`OPEN_EPISODES_MAX`].
+fn open_detail(story: &Story, step: &StoryStep) -> StepDetail {
+    let is_long = step.is_folded && step.episodes.len() > OPEN_EPISODES_MAX;
+    if is_long && has_outline(story, step) {
+        StepDetail::Outline
+    } else {
+        StepDetail::Arrows
+    }
+}
+
+fn new_section(run: &Run, step: &StoryStep, detail: StepDetail, is_open: bool) -> Section {
+    let last = step.told_until;
+    let [from_us, to_us] = [step.first, last].map(|id| run.trace().record(id).at_us);
+    let shows_range = is_open || step.is_folded;
+    Section {
+        first: step.first,
+        last,
+        heading: step.heading.clone(),
+        short_heading: step.short_heading.clone(),
+        time: format_times(from_us, if shows_range { to_us } else { from_us }),
+        detail,
+        is_open,
+        members: Vec::new(),
+        first_cause: None,
+    }
+}
+
 fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) -> Option<Bar> {
     let node = run.trace().record(episode.deciding).node_id()?;
     let is_fault = *episode.kind == EpisodeKind::ACTION && episode.deciding == episode.first;
     let hue = match detail {
         _ if is_fault => None,
-        StepDetail::Outline => episode.round,
-        StepDetail::Bars => episode
-            .round
-            .or(traffic.hue.filter(|_| traffic.featured_arrows > 1)),
+        StepDetail::Bars if traffic.featured_arrows > 1 => episode.round.or(traffic.hue),
+        StepDetail::Outline | StepDetail::Bars => episode.round,
         StepDetail::Arrows | StepDetail::Folded => None,
     }?;
+
     // A process that only forwards a request has its own arrows in an outline.
     let mut members = traffic.connected_to(
         node,
         detail != StepDetail::Outline || episode.request.is_none(),
     );
     let is_within_group = episode.kind.expands_group && episode.request.is_none();
-    if is_within_group || detail == StepDetail::Outline && traffic.featured_arrows > 0 {
-        // The client has no part in it, or the arrows already show that.
+    let has_arrows = detail == StepDetail::Outline && traffic.featured_arrows > 0;
+    if is_within_group || has_arrows {
+        // Leave the client out: it has no part in the round, or the arrows already show its part.
         members.retain(|&member| run.role(member) == run.role(node));
     }
+
     // Beside the arrows of a request and its reply, the bar is only the round between them.
     let is_part = detail == StepDetail::Outline && episode.request.is_some();
     let name = match &traffic.plain_label {

@@ -166,7 +166,7 @@ fn matches_without_label(run: &Run, record: &Record, term: &Term) -> bool {
         Term::Word(_) => true,
         Term::Kind(kinds, message_kinds) => {
             kinds.contains(&record.kind)
-                || has_message && message_kinds.contains(&run.message_kind(record.message))
+                || (has_message && message_kinds.contains(&run.message_kind(record.message)))
         }
         Term::Node(nodes) => {
             let lost = has_message && record.kind == RecordKind::Drop;

@@ -70,41 +70,49 @@ fn fill_slide(
     caption: &str,
     draw: &mut dyn FnMut(Sheet) -> ImportedFigure,
 ) -> ImportedFigure {
-    let mut draw_at = |width: f32| {
-        let mut text_px = 0.0;
-        // The height of the footer is known only after drawing.
-        loop {
-            let mut figure = draw(Sheet {
-                width,
-                width_max: width,
-                height_max: width / SLIDE_RATIO - text_px,
-                is_slide: true,
-            });
-            let needed_px = add_text(&mut figure.scene, caption);
-            if needed_px <= text_px + 0.1 {
-                return figure;
-            }
-            text_px = needed_px;
-        }
-    };
     let is_too_tall = |scene: &Scene| scene.height > scene.width / SLIDE_RATIO + 0.5;
     let mut figure = ImportedFigure::default();
     for zoom in SLIDE_ZOOMS {
-        figure = draw_at(width * zoom);
+        figure = draw_slide(width * zoom, caption, draw);
         if figure.omitted == 0 && !is_too_tall(&figure.scene) {
             break;
         }
     }
+
     // A single row with many lanes needs still smaller type.
     if is_too_tall(&figure.scene) {
-        let wider = draw_at(figure.scene.height * SLIDE_RATIO);
+        let wider = draw_slide(figure.scene.height * SLIDE_RATIO, caption, draw);
         figure.scene.width = wider.scene.width;
         if !is_too_tall(&wider.scene) {
             figure = wider;
         }
     }
+
     figure.scene.height = figure.scene.width / SLIDE_RATIO;
     figure
+}
+
+/// Draws a slide of the given width, with its footer and caption.
+fn draw_slide(
+    width: f32,
+    caption: &str,
+    draw: &mut dyn FnMut(Sheet) -> ImportedFigure,
+) -> ImportedFigure {
+    let mut text_px = 0.0;
+    // The height of the footer is known only after drawing, so repeat until it has enough room.
+    loop {
+        let mut figure = draw(Sheet {
+            width,
+            width_max: width,
+            height_max: width / SLIDE_RATIO - text_px,
+            is_slide: true,
+        });
+        let needed_px = add_text(&mut figure.scene, caption);
+        if needed_px <= text_px + 0.1 {
+            return figure;
+        }
+        text_px = needed_px;
+    }
 }
 
 /// Adds the footer and the caption, and returns their height.

@@ -220,7 +220,8 @@ fn append_spans(out: &mut String, spans: &[SceneItem], theme: Theme) {
 
 /// The start of the file: size, title, definitions and background.
 fn svg_header(scene: &Scene, theme: Theme, title: &str, metadata: &str) -> String {
-    let (w, h) = (format_number(scene.width), format_number(scene.height));
+    let w = format_number(scene.width);
+    let h = format_number(scene.height);
     let mut out = String::new();
     // Use the printed size if one was requested.
     let (width, height) = match scene.millimetres {
@@ -427,7 +428,7 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
         let [x, y, r] = [at.0, at.1, r].map(number);
         format!(r#"circle cx="{x}" cy="{y}" r="{r}" fill="{fill}""#)
     };
-    let through = |tag: &str, points: &[Point], fill: &str| {
+    let with_points = |tag: &str, points: &[Point], fill: &str| {
         format!(r#"{tag} points="{}" fill="{fill}""#, format_points(points))
     };
     let alpha = if item.alpha < 0.995 {
@@ -435,6 +436,7 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
     } else {
         String::new()
     };
+
     let element = match &item.shape {
         Shape::Line {
             from,
@@ -453,15 +455,15 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
         }
         Shape::Fill(r) => format!(r#"rect {} fill="{ink}""#, rect_attributes(r)),
         Shape::Hatched(r) => format!(r#"rect {} fill="url(#hatch)""#, rect_attributes(r)),
-        Shape::Polygon(points) => through("polygon", points, ink),
+        Shape::Polygon(points) => with_points("polygon", points, ink),
         Shape::Outline { points, width } => format!(
             "{} {} {ROUND_JOINS}",
-            through("polygon", points, paper),
+            with_points("polygon", points, paper),
             stroke(*width)
         ),
         Shape::Path { points, width } => format!(
             "{} {} {ROUND_JOINS}",
-            through("polyline", points, "none"),
+            with_points("polyline", points, "none"),
             stroke(*width)
         ),
         Shape::Disc { at, r } => circle(*at, *r, ink),
@@ -474,6 +476,7 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
             let fill = if *filled { paper } else { "none" };
             format!("{} {}", circle(*at, *r, fill), stroke(*width))
         }
+        // Only a text has content and a closing tag, so it is written here.
         Shape::Text {
             at,
             size,

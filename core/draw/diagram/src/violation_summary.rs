@@ -27,63 +27,33 @@ const RECENT_MESSAGES: usize = 64;
 /// The three steps of a violation, one sentence each.
 pub fn summary_steps(run: &Run, violation: &ViolationReport) -> [Explanation; 3] {
     let trace = run.trace();
-    let liveness = run
+    let is_liveness = run
         .scenario()
         .lab
         .spec()
         .rule(violation.rule)
         .is_some_and(|rule| rule.sort == RuleKind::Liveness);
-    let last = violation
-        .events
-        .iter()
-        .copied()
-        .max()
-        .filter(|_| !liveness)
-        .unwrap_or(violation.id);
+    let last = match violation.events.iter().max() {
+        Some(&id) if !is_liveness => id,
+        _ => violation.id,
+    };
     let search = CauseSearch {
         run,
         offending: last,
     };
-    let cited = violation.events.iter().copied().find(|&id| id < last);
     if run.scenario().lab.spec().program.is_some() {
         return program::summary_steps(search, violation);
     }
-    let mut facts: Vec<Explanation> = Vec::new();
-    let found = [
-        search
-            .find_broken_step()
-            .or_else(|| search.find_switch(violation)),
-        search
-            .find_fault()
-            .or_else(|| search.find_late_message(cited)),
-        cited.map(|id| explain_record(run, id)),
-    ];
-    let fillers = search
-        .direct_causes()
-        .map(|id| (explain_record(run, id), 2));
-    for (fact, wanted) in found
-        .into_iter()
-        .flatten()
-        .map(|fact| (fact, 3))
-        .chain(fillers)
-    {
-        if facts.len() < wanted
-            && facts.iter().all(|other| {
-                (other.event != fact.event || trace.record(fact.event).kind == RecordKind::Crash)
-                    && other.sentence != fact.sentence
-            })
-        {
-            facts.insert(
-                facts.partition_point(|other| other.event < fact.event),
-                fact,
-            );
-        }
-    }
+
+    // Three facts must share two steps, so two of them are joined. A broken step that comes first
+    // keeps its own sentence.
+    let mut facts = collect_facts(search, violation);
     if facts.len() == 3 {
         let first = usize::from(facts[0].sentence.starts_with(BROKEN_PREFIX));
         let second = facts.remove(first + 1);
         facts[first] = join_explanations(run, &facts[first], &second);
     }
+
     let arrows: Vec<_> = violation
         .events
         .iter()
@@ -101,6 +71,49 @@ pub fn summary_steps(run: &Run, violation: &ViolationReport) -> [Explanation; 3]
             &arrows,
         ),
     ]
+}
+
+/// Up to three facts that lead to a violation, in order of time.
+fn collect_facts(search: CauseSearch, violation: &ViolationReport) -> Vec<Explanation> {
+    let run = search.run;
+    let cited = violation
+        .events
+        .iter()
+        .copied()
+        .find(|&id| id < search.offending);
+    let found = [
+        search
+            .find_broken_step()
+            .or_else(|| search.find_switch(violation)),
+        search
+            .find_fault()
+            .or_else(|| search.find_late_message(cited)),
+        cited.map(|id| explain_record(run, id)),
+    ];
+
+    let mut facts = Vec::new();
+    for fact in found.into_iter().flatten() {
+        insert_fact(run, &mut facts, fact);
+    }
+    // Direct causes only fill the steps that would stay empty.
+    for id in search.direct_causes() {
+        if facts.len() < 2 {
+            insert_fact(run, &mut facts, explain_record(run, id));
+        }
+    }
+    facts
+}
+
+/// Inserts a fact in order of time, unless it repeats another. Only a crash may have several facts.
+fn insert_fact(run: &Run, facts: &mut Vec<Explanation>, fact: Explanation) {
+    let is_crash = || run.trace().record(fact.event).kind == RecordKind::Crash;
+    let repeats = |other: &Explanation| {
+        other.sentence == fact.sentence || (other.event == fact.event && !is_crash())
+    };
+    if !facts.iter().any(repeats) {
+        let position = facts.partition_point(|other| other.event < fact.event);
+        facts.insert(position, fact);
+    }
 }
 
 /// An order of lanes in which those of the contradicting events are adjacent. The others keep their
@@ -121,6 +134,8 @@ pub fn violation_lane_order(run: &Run, violation: &ViolationReport) -> Vec<NodeI
 /// A sentence as a later clause of another.
 fn as_clause(run: &Run, sentence: &str) -> String {
     let mut clause = sentence.replacen(&format!("{BROKEN_PREFIX}:"), "(broken on purpose)", 1);
+
+    // A name keeps its capital letter. A word with another capital, such as RequestVote, is one.
     let word = sentence.split(' ').next().unwrap_or_default();
     let is_name = word.chars().skip(1).any(char::is_uppercase)
         || run.display_names().iter().any(|name| {
@@ -249,6 +264,14 @@ fn explain_record(run: &Run, id: RecordId) -> Explanation {
     Explanation::new(id, sentence, &[related_message(run.trace(), id)])
 }
 
+/// A message's time in the network, up to the offending record.
+struct Transit {
+    message: MessageId,
+    duration_us: u64,
+    /// Whether it has been received or lost.
+    has_ended: bool,
+}
+
 /// A run up to the offending record.
 #[derive(Clone, Copy)]
 struct CauseSearch<'a> {
@@ -309,7 +332,7 @@ impl CauseSearch<'_> {
     /// The switch behind a violation, for labs that do not point out the step that it changes.
     fn find_switch(self, violation: &ViolationReport) -> Option<Explanation> {
         let scenario = self.run.scenario();
-        let on = || {
+        let enabled = || {
             scenario
                 .lab
                 .spec()
@@ -317,9 +340,12 @@ impl CauseSearch<'_> {
                 .iter()
                 .filter(|switch| scenario.setup.broken.contains(&switch.name))
         };
-        let switch = on()
-            .find(|switch| switch.rule == violation.rule)
-            .or_else(|| on().next().filter(|_| on().count() == 1))?;
+        let switch = match enabled().find(|switch| switch.rule == violation.rule) {
+            Some(switch) => switch,
+            None if enabled().count() == 1 => enabled().next()?,
+            None => return None,
+        };
+
         let description = as_clause(self.run, first_sentence(switch.says));
         let arrow = violation
             .events
@@ -334,81 +360,81 @@ impl CauseSearch<'_> {
 
     /// The last fault of the most drastic kind.
     fn find_fault(self) -> Option<Explanation> {
+        use RecordKind::{Crash, Pause, Restart, Resume};
+        self.find_outage(Crash, Restart, "crashes", "restarts")
+            .or_else(|| self.find_outage(Pause, Resume, "is paused", "resumes"))
+            .or_else(|| self.find_partition())
+            .or_else(|| self.find_loss())
+            .or_else(|| self.find_duplicate())
+    }
+
+    /// The last crash or pause, preferably one that can have influenced the offending record.
+    fn find_outage(
+        self,
+        start_kind: RecordKind,
+        end_kind: RecordKind,
+        start_verb: &str,
+        end_verb: &str,
+    ) -> Option<Explanation> {
         let trace = self.run.trace();
-        let outage = |from: RecordKind, to: RecordKind, (stops, starts): (&str, &str)| {
-            // A crash with a line is an exception in the program, not a fault.
-            let injected = || {
-                self.of_kind(from)
-                    .filter(|&id| self.run.source_line(id).is_none())
-            };
-            let id = injected()
-                .find(|&id| self.can_influence(id))
-                .or_else(|| injected().next())?;
-            let record = trace.record(id);
-            let end = self
-                .of_kind(to)
-                .filter(|&end| end > id && trace.record(end).node == record.node)
-                .last();
-            let recovery = end.map_or_else(String::new, |end| {
-                format!(" and {starts} at {}", format_ms(trace.record(end).at_us))
-            });
-            Some(Explanation::new(
-                id,
-                format!(
-                    "{} {stops} at {}{recovery}.",
-                    self.name(record.node),
-                    format_ms(record.at_us)
-                ),
-                &[],
-            ))
+        // A crash with a line is an exception in the program, not a fault.
+        let injected = || {
+            self.of_kind(start_kind)
+                .filter(|&id| self.run.source_line(id).is_none())
         };
-        let losses = || {
-            self.of_kind(RecordKind::Drop)
-                .filter(|&id| trace.record(id).message_id().is_some())
+        let id = injected()
+            .find(|&id| self.can_influence(id))
+            .or_else(|| injected().next())?;
+        let record = trace.record(id);
+
+        // The records come newest first, so the last one is the first recovery.
+        let end = self
+            .of_kind(end_kind)
+            .filter(|&end| end > id && trace.record(end).node == record.node)
+            .last();
+        let recovery = end.map_or_else(String::new, |end| {
+            format!(" and {end_verb} at {}", format_ms(trace.record(end).at_us))
+        });
+        let sentence = format!(
+            "{} {start_verb} at {}{recovery}.",
+            self.name(record.node),
+            format_ms(record.at_us)
+        );
+        Some(Explanation::new(id, sentence, &[]))
+    }
+
+    /// The last partition, with the first message that is lost after it.
+    fn find_partition(self) -> Option<Explanation> {
+        let id = self.of_kind(RecordKind::Partition).next()?;
+        let Action::Partition(groups) = self.run.action_of(id)? else {
+            return None;
         };
-        let partition = || {
-            let id = self.of_kind(RecordKind::Partition).next()?;
-            let Action::Partition(groups) = self.run.action_of(id)? else {
-                return None;
-            };
-            let side: Vec<&str> = groups
-                .iter()
-                .min_by_key(|group| group.len())?
-                .iter()
-                .map(|&node| self.name(node))
-                .collect();
-            let lost = losses()
-                .take_while(|&lost| lost > id)
-                .last()
-                .map(|lost| trace.record(lost).message);
-            Some(Explanation::new(
-                id,
-                format!("A partition isolates {}.", side.join(" and ")),
-                &[lost],
-            ))
-        };
-        let explain = |id, outcome| self.explain_message(id, trace.record(id).message, outcome);
-        outage(
-            RecordKind::Crash,
-            RecordKind::Restart,
-            ("crashes", "restarts"),
-        )
-        .or_else(|| {
-            outage(
-                RecordKind::Pause,
-                RecordKind::Resume,
-                ("is paused", "resumes"),
-            )
-        })
-        .or_else(partition)
-        .or_else(|| Some(explain(losses().next()?, "is lost")))
-        .or_else(|| {
-            Some(explain(
-                self.of_kind(RecordKind::Receive)
-                    .find(|&id| trace.record(id).count > 1)?,
-                "arrives twice",
-            ))
-        })
+        let smallest = groups.iter().min_by_key(|group| group.len())?;
+        let names: Vec<&str> = smallest.iter().map(|&node| self.name(node)).collect();
+        let sentence = format!("A partition isolates {}.", names.join(" and "));
+
+        let first_loss = self.losses().take_while(|&lost| lost > id).last();
+        let message = first_loss.map(|lost| self.run.trace().record(lost).message);
+        Some(Explanation::new(id, sentence, &[message]))
+    }
+
+    fn find_loss(self) -> Option<Explanation> {
+        let id = self.losses().next()?;
+        Some(self.explain_message(id, self.run.trace().record(id).message, "is lost"))
+    }
+
+    fn find_duplicate(self) -> Option<Explanation> {
+        let trace = self.run.trace();
+        let id = self
+            .of_kind(RecordKind::Receive)
+            .find(|&id| trace.record(id).count > 1)?;
+        Some(self.explain_message(id, trace.record(id).message, "arrives twice"))
+    }
+
+    /// The records at which a message is lost, newest first.
+    fn losses(self) -> impl Iterator<Item = RecordId> {
+        self.of_kind(RecordKind::Drop)
+            .filter(move |&id| self.run.trace().record(id).message_id().is_some())
     }
 
     fn explain_message(self, id: RecordId, message: MessageId, outcome: &str) -> Explanation {
@@ -429,42 +455,53 @@ impl CauseSearch<'_> {
     /// event's news.
     fn find_late_message(self, cited: Option<RecordId>) -> Option<Explanation> {
         let trace = self.run.trace();
-        let last = self.run.trace().record(self.offending);
         let sent = trace.messages.first_position()
             ..trace.messages.partition_point(|m| m.send < self.offending);
-        let timed = |message: usize| {
-            let message = message as MessageId;
-            let end = receive_or_drop_record(trace, message, self.offending + 1);
-            (
-                end.map_or(last.at_us, |end| trace.record(end).at_us)
-                    - trace.message(message).sent_us,
-                message,
-                end,
-            )
+        let recent: Vec<Transit> = sent
+            .rev()
+            .take(RECENT_MESSAGES)
+            .map(|message| self.transit_of(message as MessageId))
+            .collect();
+
+        let ended = recent.iter().filter(|transit| transit.has_ended);
+        let total_us: u64 = ended.clone().map(|transit| transit.duration_us).sum();
+        let mean_us = total_us.checked_div(ended.count() as u64);
+        let is_slow =
+            |transit: &Transit| mean_us.is_some_and(|mean| transit.duration_us > 2 * mean);
+        let late = recent
+            .iter()
+            .filter(|transit| is_slow(transit) || self.has_yet_to_bring(transit, cited))
+            .max_by_key(|transit| transit.duration_us)?;
+
+        let outcome = if late.has_ended {
+            format!("is slow and takes {}", format_ms(late.duration_us))
+        } else {
+            "is still in transit".into()
         };
-        let all: Vec<_> = sent.rev().take(RECENT_MESSAGES).map(timed).collect();
-        let arrived = all.iter().filter(|(.., end)| end.is_some());
-        let mean_us = arrived
-            .clone()
-            .map(|(us, ..)| us)
-            .sum::<u64>()
-            .checked_div(arrived.count() as u64);
-        let is_late = |&&(us, message, end): &&(u64, MessageId, Option<RecordId>)| {
-            let m = trace.message(message);
-            let is_news = cited.is_some_and(|id| {
-                self.run
-                    .application_message(id)
-                    .is_some_and(|item| self.run.application_message(m.send) == Some(item))
-            });
-            mean_us.is_some_and(|mean_us| us > 2 * mean_us)
-                || end.is_none() && m.to == last.node && is_news
-        };
-        let &(us, message, end) = all.iter().filter(is_late).max_by_key(|(us, ..)| *us)?;
-        let outcome = match end {
-            Some(_) => format!("is slow and takes {}", format_ms(us)),
-            None => "is still in transit".into(),
-        };
-        Some(self.explain_message(trace.message(message).send, message, &outcome))
+        Some(self.explain_message(trace.message(late.message).send, late.message, &outcome))
+    }
+
+    fn transit_of(self, message: MessageId) -> Transit {
+        let trace = self.run.trace();
+        let end = receive_or_drop_record(trace, message, self.offending + 1);
+        let end_us = trace.record(end.unwrap_or(self.offending)).at_us;
+        Transit {
+            message,
+            duration_us: end_us - trace.message(message).sent_us,
+            has_ended: end.is_some(),
+        }
+    }
+
+    /// Whether a message is still on its way to the offending process, and carries the same
+    /// application message as the cited event.
+    fn has_yet_to_bring(self, transit: &Transit, cited: Option<RecordId>) -> bool {
+        let trace = self.run.trace();
+        let message = trace.message(transit.message);
+        if transit.has_ended || message.to != trace.record(self.offending).node {
+            return false;
+        }
+        let news = cited.and_then(|id| self.run.application_message(id));
+        news.is_some() && self.run.application_message(message.send) == news
     }
 
     /// Records that lead to the offending one, the most telling first.

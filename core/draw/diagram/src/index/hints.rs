@@ -103,6 +103,8 @@ impl HintTable {
         }
         let record = run.trace().record(id);
         self.bookkeeping.push(None);
+
+        // Collect the default hints, and then the lab's.
         let mut hints = Vec::new();
         let mut track_hints = Vec::new();
         if let Some(&band) = band_change {
@@ -125,6 +127,8 @@ impl HintTable {
             run.collect_hints(source, hinted, &mut hints);
             run.collect_track_hints(source, hinted, &mut track_hints);
         }
+
+        // Once the user has named any event, the lab's names give way.
         if run.has_event_names() {
             hints.retain(|hint| !matches!(hint, Hint::Name(_)));
         }
@@ -132,6 +136,8 @@ impl HintTable {
             hints.push(Hint::Name(name.into()));
             self.named.push(id);
         }
+
+        // A hint may set the band of another process. The record's own band is updated below.
         for hint in hints {
             let other_process = match hint {
                 Hint::Band(node, _) if node != record.node => Some(node),
@@ -148,6 +154,7 @@ impl HintTable {
         if record.kind == RecordKind::Deliver && self.bookkeeping(id).is_none() {
             self.add_default_chip(run, id);
         }
+
         if let Some(node) = record.node_id() {
             self.track_process(run, record, is_routine);
             self.update_band(id, node, is_routine);
@@ -158,13 +165,14 @@ impl HintTable {
                     self.processes[usize::from(node)].status,
                 );
             }
-            track_hints
-                .into_iter()
-                .for_each(|hint| self.tracks.apply(id, hint));
+            for hint in track_hints {
+                self.tracks.apply(id, hint);
+            }
         } else if record.kind == RecordKind::Drop
             && let Some(message) = record.message_id()
             && is_routine(message)
         {
+            // Remember the loss, since it may explain a later timeout of the receiver.
             let receiver = &mut self.processes[usize::from(run.trace().message(message).to)];
             receiver.first_loss = receiver.first_loss.min(message);
         }
@@ -331,8 +339,12 @@ impl HintTable {
         let node = usize::from(record.node);
         let process = &mut self.processes[node];
         match record.kind {
-            RecordKind::Receive => (process.input, process.first_loss) = (record.message, NONE),
+            RecordKind::Receive => {
+                process.input = record.message;
+                process.first_loss = NONE;
+            }
             RecordKind::Timeout | RecordKind::Request => process.input = NONE,
+            // A broadcast that answers no message may be a heartbeat.
             RecordKind::Send if process.input == NONE && record.count > 1 => {
                 let is_heartbeat = is_routine(record.message)
                     || self.messages[record.message as usize].bookkeeping.is_some();
@@ -343,37 +355,25 @@ impl HintTable {
                 };
             }
             RecordKind::Crash => {
-                (process.status, process.input, process.first_loss) = (Status::Crashed, NONE, NONE)
+                process.status = Status::Crashed;
+                process.input = NONE;
+                process.first_loss = NONE;
             }
             RecordKind::Pause => process.status = Status::Paused,
             RecordKind::Restart | RecordKind::Resume => process.status = Status::Up,
             _ => {}
         }
+
+        // A crashed process's last heartbeat explains the timeouts that follow, and so does the
+        // first routine message that a process has missed.
+        let routine_timers = run.scenario().lab.spec().diagram.routine_timers;
         if record.kind == RecordKind::Crash {
             for message in std::mem::replace(&mut process.last_heartbeat, 0..0) {
-                self.change_message(message, &|hint| {
-                    if hint.bookkeeping.take().is_some() {
-                        let label = hint.wordings.iter().flatten().next().cloned();
-                        let label = label.unwrap_or_else(|| run.display_message_label(message));
-                        let is_plain_word = label.chars().skip(1).all(char::is_lowercase);
-                        let noun = if is_plain_word {
-                            label.to_lowercase()
-                        } else {
-                            label.clone()
-                        };
-                        hint.wordings = Some(vec![format!("Last {noun}"), label]);
-                    }
-                });
+                self.change_message(message, &|hint| reveal_as_last(run, message, hint));
             }
         } else if record.kind == RecordKind::Timeout
-            && run.timer_of(record).is_some_and(|timer| {
-                !run.scenario()
-                    .lab
-                    .spec()
-                    .diagram
-                    .routine_timers
-                    .contains(&timer)
-            })
+            && let Some(timer) = run.timer_of(record)
+            && !routine_timers.contains(&timer)
         {
             let missed = std::mem::replace(&mut process.first_loss, NONE);
             self.reveal(missed);
@@ -457,6 +457,25 @@ impl HintTable {
             None => self.bands(lane.band_slot, records),
         }
     }
+}
+
+/// Makes a hidden heartbeat visible, with a label such as "Last heartbeat".
+fn reveal_as_last(run: &Run, message: MessageId, hint: &mut MessageHint) {
+    if hint.bookkeeping.is_none() {
+        return;
+    }
+    hint.bookkeeping = None;
+
+    let label = hint.wordings.iter().flatten().next().cloned();
+    let label = label.unwrap_or_else(|| run.display_message_label(message));
+    // A name such as AppendEntries keeps its capitals.
+    let is_plain_word = label.chars().skip(1).all(char::is_lowercase);
+    let noun = if is_plain_word {
+        label.to_lowercase()
+    } else {
+        label.clone()
+    };
+    hint.wordings = Some(vec![format!("Last {noun}"), label]);
 }
 
 fn starts_among<'a>(all: &'a [BandStart], records: &Range<RecordId>) -> &'a [BandStart] {

@@ -254,7 +254,8 @@ impl OverviewPlan {
         let leads_to_outcome = [round.deciding, round.end]
             .into_iter()
             .any(|outcome| send == outcome || happened_before(run.trace(), send, outcome));
-        !is_told || !is_undecided && !leads_to_outcome
+        let matters_to_round = is_undecided || leads_to_outcome;
+        !is_told || !matters_to_round
     }
 }
 

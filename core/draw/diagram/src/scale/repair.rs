@@ -26,10 +26,13 @@ impl Spacing {
         };
         let scene = lay_out(&scale);
         let ends = BTreeSet::from_iter(scene.curved_arrows().filter_map(|arrow| arrow.end));
-        if scale.is_to_scale && !self.has_only_order || ends.len() > CURVES_MAX {
+        let has_fixed_marks = scale.is_to_scale && !self.has_only_order;
+        if has_fixed_marks || ends.len() > CURVES_MAX {
             return scale;
         }
 
+        // Push the end of each curved arrow, and keep the first push that reduces the defects, or
+        // else the curves, without making the axis longer.
         let mut best = judge(&scene);
         for end in ends {
             let mut best_push = 0.0;

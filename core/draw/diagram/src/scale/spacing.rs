@@ -150,20 +150,21 @@ impl Spacing {
         // On screen, the axis should not shift when the user adds the first event.
         let on_screen_us = end_us.map_or(0.0, |_| SILENCE_DELAYS_MIN * index.story_unit());
         let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
-        if items.is_empty() || records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us
-        {
+        let has_short_lead = records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us;
+        if items.is_empty() || has_short_lead {
             items.insert(0, instant(0, content.time_before().unwrap_or(0)));
         }
+
         // Held messages need room for their arrows.
         let ends_with_held = run.scenario().setup.ends_holding()
             && records.end >= trace.len()
             && !run.frame().in_flight.is_empty();
         let end_us = end_us.or(ends_with_held.then_some(run.scenario().until_us));
-        items.extend(
-            end_us
-                .filter(|&end_us| end_us > last_us)
-                .map(|end_us| instant(RecordId::MAX, end_us)),
-        );
+        if let Some(end_us) = end_us
+            && end_us > last_us
+        {
+            items.push(instant(RecordId::MAX, end_us));
+        }
         collector.link_arrows();
         collector.classify_intervals();
         if run.scenario().setup.is_always_holding() && !view.is_overview() {

@@ -330,6 +330,16 @@ struct Canvas {
     fill: f32,
 }
 
+/// A canvas that may be filled up to [`FILL_MAX`].
+fn full_canvas(width: f32, rows: u8, label_room: LabelRoom) -> Canvas {
+    Canvas {
+        width,
+        rows,
+        label_room,
+        fill: FILL_MAX,
+    }
+}
+
 #[derive(Clone)]
 pub(super) struct Planner<'a> {
     run: &'a Run,
@@ -501,84 +511,91 @@ impl Planner<'_> {
 
     /// The canvases to try, best first. The last one is the largest.
     fn canvases(&self) -> Vec<Canvas> {
+        match self.request.size {
+            FigureSize::Preset(FigurePreset::Slide) => self.slide_canvases(),
+            FigureSize::Preset(preset) => self.page_canvases(preset),
+            FigureSize::FixedWidth => self.fixed_width_canvases(),
+            FigureSize::Growing => vec![full_canvas(self.view.width, 1, LabelRoom::Bare)],
+        }
+    }
+
+    /// A slide has a fixed shape, so it can only gain room from smaller type: a wider canvas.
+    fn slide_canvases(&self) -> Vec<Canvas> {
+        let widths = SLIDE_ZOOMS.map(|zoom| self.view.width * zoom);
+        let lanes = self.lanes();
+        let [_, spacing_min] = self.lane_spacings();
+
+        // The best slide has a single row with room to spare.
+        let roomy_row = row_height(&lanes, &self.view, spacing_min + 8.0);
+        let mut canvases = Vec::new();
+        for width in widths {
+            if self.slide_room(width) >= roomy_row {
+                canvases.push(Canvas {
+                    fill: FILL_PREFERRED,
+                    ..full_canvas(width, 1, LabelRoom::Readable)
+                });
+            }
+        }
+
+        // Then try every size of type before giving labels less room, or adding a row.
+        let row_min = row_height(&lanes, &self.view, spacing_min);
+        for (rows, label_room) in [
+            (1, LabelRoom::Readable),
+            (1, LabelRoom::Tight),
+            (2, LabelRoom::Readable),
+            (2, LabelRoom::Tight),
+            (3, LabelRoom::Tight),
+        ] {
+            for width in widths {
+                if self.slide_room(width) >= f32::from(rows) * row_min {
+                    canvases.push(full_canvas(width, rows, label_room));
+                }
+            }
+        }
+
+        if canvases.is_empty() {
+            canvases.push(full_canvas(widths[widths.len() - 1], 1, LabelRoom::Tight));
+        }
+        canvases
+    }
+
+    /// On a page, a figure gets more rows first, and less room for labels only as a last resort.
+    fn page_canvases(&self, preset: FigurePreset) -> Vec<Canvas> {
         let width = self.view.width;
         let [_, spacing_min] = self.lane_spacings();
         let row_min = row_height(&self.lanes(), &self.view, spacing_min);
-        let canvas = |width: f32, rows: u8, label_room: LabelRoom| Canvas {
-            width,
-            rows,
-            label_room,
-            fill: FILL_MAX,
+        let page_px = HEIGHT_MAX_MM * width / preset.width_mm() - FOOTER_PX;
+        let rows_on_page = (page_px / row_min).max(1.0) as u8;
+
+        let summary_px = SUMMARY_PX_MAX[usize::from(!self.view.excerpt.is_authored(self.run))];
+        let rows_max = match self.level {
+            DetailLevel::Automatic if !self.has_clocks() => {
+                rows_on_page.min((summary_px / width) as u8)
+            }
+            DetailLevel::Summary if self.has_clocks() => ROWS_MAX,
+            _ => rows_on_page,
         };
-        let own_rows = match self.level {
+        (1..=rows_max)
+            .map(|rows| full_canvas(width, rows, LabelRoom::Readable))
+            .chain([full_canvas(width, rows_max, LabelRoom::Tight)])
+            .collect()
+    }
+
+    fn fixed_width_canvases(&self) -> Vec<Canvas> {
+        let rows_max = match self.level {
             _ if self.view.orientation == Orientation::Down => 1,
             DetailLevel::Overview => ROWS_MAX,
             DetailLevel::Summary if self.has_clocks() || self.request.may_skip => ROWS_MAX,
             _ => 1,
         };
-        match self.request.size {
-            FigureSize::Preset(FigurePreset::Slide) => {
-                let widths = SLIDE_ZOOMS.map(|zoom| width * zoom);
-                let preferred = widths.into_iter().filter(|&width| {
-                    self.slide_room(width)
-                        >= row_height(&self.lanes(), &self.view, spacing_min + 8.0)
-                });
-                let mut all: Vec<Canvas> = preferred
-                    .map(|width| Canvas {
-                        fill: FILL_PREFERRED,
-                        ..canvas(width, 1, LabelRoom::Readable)
-                    })
-                    .collect();
-                for (rows, label_room) in [
-                    (1, LabelRoom::Readable),
-                    (1, LabelRoom::Tight),
-                    (2, LabelRoom::Readable),
-                    (2, LabelRoom::Tight),
-                    (3, LabelRoom::Tight),
-                ] {
-                    let tall = widths
-                        .into_iter()
-                        .filter(|&width| self.slide_room(width) >= f32::from(rows) * row_min);
-                    all.extend(tall.map(|width| canvas(width, rows, label_room)));
-                }
-                if all.is_empty() {
-                    vec![canvas(widths[widths.len() - 1], 1, LabelRoom::Tight)]
-                } else {
-                    all
-                }
-            }
-            FigureSize::Preset(preset) => {
-                let on_page = ((HEIGHT_MAX_MM * width / preset.width_mm() - FOOTER_PX) / row_min)
-                    .max(1.0) as u8;
-                let summary_px =
-                    SUMMARY_PX_MAX[usize::from(!self.view.excerpt.is_authored(self.run))];
-                let rows_max = match self.level {
-                    DetailLevel::Automatic if !self.has_clocks() => {
-                        on_page.min((summary_px / width) as u8)
-                    }
-                    DetailLevel::Summary if self.has_clocks() => ROWS_MAX,
-                    _ => on_page,
-                };
-                (1..=rows_max)
-                    .map(|rows| canvas(width, rows, LabelRoom::Readable))
-                    .chain([canvas(width, rows_max, LabelRoom::Tight)])
-                    .collect()
-            }
-            FigureSize::FixedWidth => (1..=own_rows)
-                .map(|rows| {
-                    canvas(
-                        width,
-                        rows,
-                        if self.request.may_skip || self.view.is_overview() {
-                            LabelRoom::Tight
-                        } else {
-                            LabelRoom::Bare
-                        },
-                    )
-                })
-                .collect(),
-            FigureSize::Growing => vec![canvas(width, 1, LabelRoom::Bare)],
-        }
+        let label_room = if self.request.may_skip || self.view.is_overview() {
+            LabelRoom::Tight
+        } else {
+            LabelRoom::Bare
+        };
+        (1..=rows_max)
+            .map(|rows| full_canvas(self.view.width, rows, label_room))
+            .collect()
     }
 
     /// The first of some canvases on which everything fits.

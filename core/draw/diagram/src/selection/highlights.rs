@@ -21,6 +21,8 @@ const NEGLIGIBLE_MARKS: usize = 6;
 const PRELUDE_DELAYS: f64 = 8.0;
 /// Marks closer than this many message delays are probably joined by hidden messages.
 const BUSY_DELAYS: f64 = 2.6;
+/// The cost of a cut between two marks of the same instant. A severed arrow costs 2.
+const SAME_INSTANT_COST: u32 = 1_000;
 
 /// The key events of a view.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -112,41 +114,39 @@ pub(super) struct RangeFinder<'a> {
     severed: Vec<u32>,
 }
 
+/// The time between a mark and the one before it. It is unlimited at both ends of the diagram.
+fn pause_before(content: &Content, mark: usize) -> u64 {
+    if mark == 0 || mark >= content.marks.len() {
+        return u64::MAX;
+    }
+    let time = |mark: usize| content.trace.record(content.marks[mark].id).at_us;
+    time(mark) - time(mark - 1)
+}
+
 impl<'a> RangeFinder<'a> {
     pub(super) fn new(content: &'a Content) -> Self {
-        let Content { trace, index, .. } = content;
+        // How the number of arrows in transit changes just before each mark.
         let mut changes = vec![0_i32; content.marks.len() + 2];
         for drawn in &content.arrows {
             let after = |id: RecordId| content.marks.partition_point(|mark| mark.step.start <= id);
             changes[after(drawn.arrow.origin)] += 1;
             changes[after(drawn.arrow.end)] -= 1;
         }
-        let time = |mark: usize| {
-            content
-                .marks
-                .get(mark)
-                .map(|mark| trace.record(mark.id).at_us)
-        };
-        let mut open = 0;
-        let count = |mark: usize| {
-            open += changes[mark];
-            let pause_us = mark
-                .checked_sub(1)
-                .and_then(time)
-                .zip(time(mark))
-                .map_or(u64::MAX, |(before, after)| after - before);
-            let is_busy = (pause_us as f64) < BUSY_DELAYS * index.story_unit();
-            2 * open.max(0) as u32
-                + if pause_us == 0 {
-                    1_000
-                } else {
-                    u32::from(is_busy)
-                }
-        };
-        RangeFinder {
-            content,
-            severed: (0..=content.marks.len()).map(count).collect(),
+
+        let mut severed = Vec::new();
+        let mut in_transit = 0;
+        for (mark, change) in changes[..=content.marks.len()].iter().enumerate() {
+            in_transit += change;
+            let pause_us = pause_before(content, mark);
+            let pause_cost = if pause_us == 0 {
+                SAME_INSTANT_COST
+            } else {
+                let is_busy = (pause_us as f64) < BUSY_DELAYS * content.index.story_unit();
+                u32::from(is_busy)
+            };
+            severed.push(2 * in_transit.max(0) as u32 + pause_cost);
         }
+        RangeFinder { content, severed }
     }
 
     /// The first mark that belongs to a record's step or to a later one.

@@ -195,7 +195,8 @@ impl PaperPlanner<'_> {
         });
         let level = self.chooser.level(&base);
         let is_authored = base.excerpt.is_authored(self.chooser.run);
-        if level == DetailLevel::Summary || level == DetailLevel::Automatic && is_authored {
+        let prefers_summary = level == DetailLevel::Automatic && is_authored;
+        if level == DetailLevel::Summary || prefers_summary {
             let summary = self.finish(self.with_range(base.clone()));
             // An author's steps speak of the arrows, so these matter more than a word.
             let is_good = summary.as_ref().is_some_and(|summary| {

@@ -239,10 +239,10 @@ impl ResolvedSteps {
     /// step as precedes the next.
     pub fn stops(&self, story: &Story) -> Vec<RecordId> {
         let stop = |(i, event): (usize, &KeyEvent)| {
-            let end = story
-                .step_at(event.id)
-                .filter(|_| event.is_automatic())
-                .map_or(event.id, |step| story.steps[step].end.max(event.id));
+            let end = match story.step_at(event.id) {
+                Some(step) if event.is_automatic() => story.steps[step].end.max(event.id),
+                _ => event.id,
+            };
             self.events
                 .get(i + 1)
                 .map_or(end, |next| end.min(next.id - 1))

@@ -359,46 +359,61 @@ impl Animation<'_> {
     pub(super) fn overlay(&self, theme: Theme) -> String {
         let mut out = String::new();
         for (path, ink) in animated_arrows(self.scene) {
-            let (sent, ended) = progress_range(self.scene, &path);
-            if ended <= sent || ended <= 0.0 || sent >= 1.0 {
-                continue;
-            }
-            let ends = [0.0, sent.max(0.0), ended.min(1.0)];
-            let bends = path[1..path.len() - 1]
-                .iter()
-                .map(|&bend| progress_at(self.scene, bend));
-            let mut stops = Vec::from_iter(bends.map(|at| at.clamp(ends[1], ends[2])).chain(ends));
-            stops.sort_by(f32::total_cmp);
-            let mut x = Vec::new();
-            let mut y = Vec::new();
-            for progress in stops {
-                let place = dot_at_progress(self.scene, &path, progress);
-                x.push((progress, format_number(place.0)));
-                y.push((progress, format_number(place.1)));
-            }
-            let opacity_steps = [
-                (0.0, "0".to_string()),
-                (ends[1], "1".into()),
-                (ends[2], "0".into()),
-            ];
-            let opacity_steps = if ends[1] > 0.0 {
-                &opacity_steps[..]
-            } else {
-                &opacity_steps[1..]
-            };
-            let _ = writeln!(
-                out,
-                "<circle r=\"{}\" fill=\"{}\" opacity=\"0\">{}{}{}</circle>",
-                format_number(DOT_RADIUS),
-                theme.hex(ink),
-                self.animate("cx", &x, false),
-                self.animate("cy", &y, false),
-                self.animate("opacity", opacity_steps, true)
-            );
+            self.write_dot(&mut out, &path, ink, theme);
         }
-        if !self.scene.rows.is_empty() {
-            return out;
+        if self.scene.rows.is_empty() {
+            self.write_cursor(&mut out, theme);
         }
+        out
+    }
+
+    /// Writes a dot that moves along an arrow while its message is in transit.
+    fn write_dot(&self, out: &mut String, path: &[Point], ink: ColourRole, theme: Theme) {
+        let (sent, ended) = progress_range(self.scene, path);
+        if ended <= sent || ended <= 0.0 || sent >= 1.0 {
+            return;
+        }
+        let appears = sent.max(0.0);
+        let vanishes = ended.min(1.0);
+
+        // The dot moves in straight lines, so it needs a stop at each bend.
+        let bends = path[1..path.len() - 1]
+            .iter()
+            .map(|&bend| progress_at(self.scene, bend).clamp(appears, vanishes));
+        let mut stops = Vec::from_iter(bends.chain([0.0, appears, vanishes]));
+        stops.sort_by(f32::total_cmp);
+        let mut x = Vec::new();
+        let mut y = Vec::new();
+        for progress in stops {
+            let place = dot_at_progress(self.scene, path, progress);
+            x.push((progress, format_number(place.0)));
+            y.push((progress, format_number(place.1)));
+        }
+
+        // A message that is already in transit at the start has no invisible first phase.
+        let phases = [
+            (0.0, "0".to_string()),
+            (appears, "1".into()),
+            (vanishes, "0".into()),
+        ];
+        let opacity_steps = if appears > 0.0 {
+            &phases[..]
+        } else {
+            &phases[1..]
+        };
+        let _ = writeln!(
+            out,
+            "<circle r=\"{}\" fill=\"{}\" opacity=\"0\">{}{}{}</circle>",
+            format_number(DOT_RADIUS),
+            theme.hex(ink),
+            self.animate("cx", &x, false),
+            self.animate("cy", &y, false),
+            self.animate("opacity", opacity_steps, true)
+        );
+    }
+
+    /// Writes the line that sweeps across the diagram, and disappears for the pause at the end.
+    fn write_cursor(&self, out: &mut String, theme: Theme) {
         let (from, to) = cursor_line(self.scene, 0.0);
         let (end, _) = cursor_line(self.scene, 1.0);
         let sweep = format_pair((end.0 - from.0, end.1 - from.1));
@@ -415,6 +430,5 @@ impl Animation<'_> {
             format_number(cycle_seconds),
             self.animate("opacity", &[(0.0, "1".into()), (1.0, "0".into())], true)
         );
-        out
     }
 }

@@ -58,28 +58,32 @@ fn request_kind(kind: &str) -> (String, bool) {
     }
 }
 
-impl LogGeometry {
-    /// Collects the arrows, and gives their events a kind and a colour.
-    pub(super) fn index_arrows(&mut self, execution: &Execution) {
-        let host = |n: u32| execution.events[n as usize].host;
-        let mut arrows = Vec::new();
-        let mut hues = BTreeMap::new();
-        let mut add = |events: [Option<u32>; 2], hosts: [u32; 2], is_certain: bool, kind: &str| {
-            // A reply has the colour of its request, and needs no label of its own.
-            let (request, is_reply) = request_kind(kind);
-            let next = if kind == "error" {
-                Hue::Red
-            } else {
-                Hue::of_kind(hues.len())
-            };
-            let ink = if kind.is_empty() {
-                ColourRole::Text
-            } else {
-                ColourRole::ink(*hues.entry(request).or_insert(next))
-            };
-            let label = (!kind.is_empty() && !is_reply)
-                .then(|| Font::PLAIN.bold().truncate(kind, LABEL_WIDTH_MAX_PX).into());
-            arrows.extend(events[0].or(events[1]).map(|origin| LogArrow {
+/// The arrows found so far, and the colour of each kind of request.
+struct ArrowList {
+    arrows: Vec<LogArrow>,
+    hues: BTreeMap<String, Hue>,
+}
+
+impl ArrowList {
+    /// Adds the arrow of a message, unless the log has neither its send nor its receive.
+    fn add(&mut self, events: [Option<u32>; 2], hosts: [u32; 2], is_certain: bool, kind: &str) {
+        // A reply has the colour of its request, and needs no label of its own.
+        let (request, is_reply) = request_kind(kind);
+        let new_hue = if kind == "error" {
+            Hue::Red
+        } else {
+            Hue::of_kind(self.hues.len())
+        };
+        let ink = if kind.is_empty() {
+            ColourRole::Text
+        } else {
+            ColourRole::ink(*self.hues.entry(request).or_insert(new_hue))
+        };
+        let label = (!kind.is_empty() && !is_reply)
+            .then(|| Font::PLAIN.bold().truncate(kind, LABEL_WIDTH_MAX_PX).into());
+
+        if let Some(origin) = events[0].or(events[1]) {
+            self.arrows.push(LogArrow {
                 events,
                 hosts,
                 origin,
@@ -87,8 +91,20 @@ impl LogGeometry {
                 is_reply,
                 ink,
                 label,
-            }));
+            });
+        }
+    }
+}
+
+impl LogGeometry {
+    /// Collects the arrows, and gives their events a kind and a colour.
+    pub(super) fn index_arrows(&mut self, execution: &Execution) {
+        let host = |n: u32| execution.events[n as usize].host;
+        let mut list = ArrowList {
+            arrows: Vec::new(),
+            hues: BTreeMap::new(),
         };
+
         let is_inferred = execution.clocks == ClockKind::Inferred;
         for message in &execution.inferred {
             if is_inferred || message.send.is_none() || message.receive.is_none() {
@@ -96,12 +112,12 @@ impl LogGeometry {
                     message.send.map_or(message.from, host),
                     message.receive.map_or(message.to, host),
                 ];
-                add([message.send, message.receive], hosts, false, &message.kind);
+                list.add([message.send, message.receive], hosts, false, &message.kind);
             }
         }
         if !is_inferred {
             for &(from, to, is_exact) in self.arrows.iter() {
-                add(
+                list.add(
                     [Some(from), Some(to)],
                     [host(from), host(to)],
                     is_exact,
@@ -110,14 +126,16 @@ impl LogGeometry {
             }
         }
         for &(send, to) in &execution.lost {
-            add(
+            list.add(
                 [Some(send), None],
                 [host(send), to],
                 true,
                 execution.message_kind(send),
             );
         }
+
         // Arrows share a label only if they follow each other in the list.
+        let mut arrows = list.arrows;
         arrows.sort_unstable_by_key(|arrow| (self.step(arrow.origin), arrow.events, arrow.hosts));
         for (end, kind) in [RecordKind::Send, RecordKind::Receive]
             .into_iter()

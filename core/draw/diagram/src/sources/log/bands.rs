@@ -12,7 +12,8 @@ const LEAD_PX: f32 = 9.0;
 impl LogRow<'_> {
     /// The visible parts of the bands.
     pub(super) fn band_spans(&self) -> Vec<BandSpan> {
-        let (left, right) = (self.clip.x, self.clip.right());
+        let left = self.clip.x;
+        let right = self.clip.right();
         let lead_px = LEAD_PX.min(self.viewport.step_px / 2.0);
         let start = |band: &&Band| self.x(self.log.place_of(self.log.step(band.event))) - lead_px;
         let mut spans = Vec::new();

@@ -169,21 +169,13 @@ impl LogGeometry {
 
     /// Such as "line 7", or "line 7 of b.log" if there are several files.
     pub(super) fn locate(&self, line: usize) -> String {
-        match self
-            .files
-            .iter()
-            .rfind(|(_, first)| *first <= line)
-            .filter(|_| self.files.len() > 1)
+        if self.files.len() > 1
+            && let Some((path, first)) = self.files.iter().rfind(|(_, first)| *first <= line)
         {
-            Some((path, first)) => {
-                format!(
-                    "line {} of {}",
-                    line + 1 - first,
-                    path.rsplit(['/', '\\']).next().unwrap_or(path)
-                )
-            }
-            None => format!("line {line}"),
+            let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
+            return format!("line {} of {name}", line + 1 - first);
         }
+        format!("line {line}")
     }
 
     /// Says how to read the clocks, and which of them the log does not have.

@@ -294,12 +294,14 @@ impl Planner<'_> {
         self.set_axis(&rows, length);
         let geometry = &self.geometry;
         let execution = self.execution;
-        let spare_px = if sheet.is_slide {
+
+        // On a slide, the rows share the height that is left, and spread their lanes to use it.
+        let total_spare_px = if sheet.is_slide {
             sheet.height_max - rows.iter().map(Row::height).sum::<f32>()
         } else {
             0.0
         };
-        let spare_px = spare_px.max(0.0) / rows.len() as f32;
+        let spare_px = total_spare_px.max(0.0) / rows.len() as f32;
         let mut scene = sheet::stack(&mut rows.iter().enumerate().map(|(n, row)| {
             let lane_px = (row.lane_px + spare_px / row.lane_gaps().max(1.0))
                 .min(LANE_SPACING_MAX[0])
@@ -321,6 +323,8 @@ impl Planner<'_> {
             );
             screen.draw(&row.steps)
         }));
+
+        // The note says what the figure leaves out.
         let end = rows.last().map_or(self.last, |row| *row.steps.end());
         geometry.describe(execution, &mut scene);
         let remarks = &mut scene.note.remarks;
@@ -332,10 +336,10 @@ impl Planner<'_> {
                 [self.first, end, geometry.steps()].map(|step| with_thousands(step.into()));
             remarks.push(format!("Steps {first} to {end} of {all}."));
         }
-        if rows
+        let omits_lanes = rows
             .iter()
-            .any(|row| row.hosts.len() < execution.hosts.len())
-        {
+            .any(|row| row.hosts.len() < execution.hosts.len());
+        if omits_lanes {
             scene
                 .note
                 .hidden
@@ -343,13 +347,12 @@ impl Planner<'_> {
         }
         let row_of =
             |event: u32| rows.partition_point(|row| *row.steps.end() < geometry.step(event));
-        if geometry
-            .arrows
-            .iter()
-            .any(|&(from, to, _)| row_of(to) > row_of(from) + 1)
-        {
+        let mut arrows = geometry.arrows.iter();
+        let skips_a_row = arrows.any(|&(from, to, _)| row_of(to) > row_of(from) + 1);
+        if skips_a_row {
             scene.note.hidden.push(PASSING_ARROWS.into());
         }
+
         let omitted = geometry.events_in(&(end + 1..=self.last)).len();
         ImportedFigure {
             scene,
