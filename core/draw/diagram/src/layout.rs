@@ -5,7 +5,8 @@
 //! needs special handling, because it stays upright.
 //!
 //! Labels are placed by cost. The caller lists places, each with a penalty that says how much less
-//! it is preferred. The [`LabelPlacer`] adds the cost of what a place covers, and takes the cheapest.
+//! it is preferred. The [`LabelPlacer`] adds the cost of what a place covers, and takes the
+//! cheapest.
 
 mod arrows;
 mod bands;

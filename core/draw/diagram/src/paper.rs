@@ -70,7 +70,7 @@ pub struct Paper {
     pub(crate) height_max_mm: f32,
     /// Whether the steps have only their numbers, although there is a caption.
     pub(crate) omits_sentences: bool,
-    /// Whether each step is a row, as this module lays it out. Otherwise the figure has a time axis.
+    /// Whether each step is a row, as laid out here. Otherwise the figure has a time axis.
     pub(crate) has_rows_of_steps: bool,
     pub(crate) style: Style,
     /// How far the repair has pushed events down.

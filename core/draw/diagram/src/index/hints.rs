@@ -366,14 +366,14 @@ impl HintTable {
 
         // A crashed process's last heartbeat explains the timeouts that follow, and so does the
         // first routine message that a process has missed.
-        let routine_timers = run.scenario().lab.spec().diagram.routine_timers;
+        let routine_timers = || run.scenario().lab.spec().diagram.routine_timers;
         if record.kind == RecordKind::Crash {
             for message in std::mem::replace(&mut process.last_heartbeat, 0..0) {
                 self.change_message(message, &|hint| reveal_as_last(run, message, hint));
             }
         } else if record.kind == RecordKind::Timeout
             && let Some(timer) = run.timer_of(record)
-            && !routine_timers.contains(&timer)
+            && !routine_timers().contains(&timer)
         {
             let missed = std::mem::replace(&mut process.first_loss, NONE);
             self.reveal(missed);

@@ -20,8 +20,13 @@ pub(crate) enum Strip {
 
 /// The positions of lanes, given that of the first and the distance from each to the next.
 pub fn stack_lanes(first: f32, distances: impl IntoIterator<Item = f32>) -> Vec<f32> {
-    let place = |next: &mut f32, distance: f32| Some(std::mem::replace(next, *next + distance));
-    distances.into_iter().scan(first, place).collect()
+    let mut positions = Vec::new();
+    let mut next = first;
+    for distance in distances {
+        positions.push(next);
+        next += distance;
+    }
+    positions
 }
 
 /// Spreads lanes over a plot. Returns their positions, and the distance between two open ones.
@@ -31,30 +36,37 @@ pub(crate) fn fit_lanes(
     plot: Rect,
     track_spacing: f32,
 ) -> (Vec<f32>, f32) {
-    let down = usize::from(orientation == Orientation::Down);
+    let is_vertical = orientation == Orientation::Down;
     let count = |kind: Strip| strips.iter().filter(|strip| **strip == kind).count() as f32;
     let open = count(Strip::Open);
     let thin = count(Strip::Thin);
-    let narrow = THIN_LANE_SPACING[down].min(plot.h / (thin + open).max(1.0));
-    let room = plot.h - narrow * thin - track_spacing * count(Strip::Track);
+
+    // Thin lanes and tracks have fixed sizes. The open lanes share the rest.
+    let thin_spacing =
+        THIN_LANE_SPACING[usize::from(is_vertical)].min(plot.h / (thin + open).max(1.0));
+    let room = plot.h - thin_spacing * thin - track_spacing * count(Strip::Track);
+
     // Each lane is in the middle of its strip. The outer halves of the outer strips need only the
     // margin.
     let even_spacing = room / open.max(1.0);
-    let inner = if down == 0 && open > 1.0 && thin == 0.0 {
+    let inner = if !is_vertical && open > 1.0 && thin == 0.0 {
         (room - 2.0 * LANE_MARGIN.min(even_spacing * 0.62)) / (open - 1.0)
     } else {
         even_spacing
     };
-    let spacing = inner.min(LANE_SPACING_MAX[down]);
+    let spacing = inner.min(LANE_SPACING_MAX[usize::from(is_vertical)]);
+
+    // Centre the lanes in the room that they do not need.
     let mut end = plot.y + (room - spacing * open) / 2.0;
-    let place = |strip: &Strip| {
+    let mut positions = Vec::with_capacity(strips.len());
+    for strip in strips {
         let (advance, breadth) = match strip {
             Strip::Open => (spacing, spacing),
-            Strip::Thin => (narrow, narrow),
+            Strip::Thin => (thin_spacing, thin_spacing),
             Strip::Track => (track_spacing, spacing),
         };
         end += advance;
-        end - breadth / 2.0
-    };
-    (strips.iter().map(place).collect(), spacing)
+        positions.push(end - breadth / 2.0);
+    }
+    (positions, spacing)
 }

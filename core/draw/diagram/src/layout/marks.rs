@@ -187,8 +187,8 @@ impl Painter {
         }
     }
 
-    /// Where the chip of an event at `x` must end: before the next plain mark among the `later` ones
-    /// of its lane, and within the picture if the event is.
+    /// Where the chip of an event at `x` must end: before the next plain mark among the `later`
+    /// ones of its lane, and within the picture if the event is.
     fn chip_limit(&self, x: f32, spots: &[MarkSpot], later: &[usize]) -> f32 {
         // With time downwards, a chip lies across its lane, in the way of the next arrowhead.
         let clearance = MARK_SPACING / 2.0 - 0.6 + if self.is_vertical() { 5.0 } else { 0.0 };

@@ -16,9 +16,13 @@ pub(crate) const NAME_ROW_HEIGHT: f32 = 44.0;
 
 /// The names of all lanes, shortened to fit a picture.
 pub struct NameColumn {
-    /// Each name, and whether it is shortened.
-    names: Vec<(String, bool)>,
+    names: Vec<FittedName>,
     pub width: f32,
+}
+
+struct FittedName {
+    text: String,
+    is_shortened: bool,
 }
 
 impl NameColumn {
@@ -30,7 +34,10 @@ impl NameColumn {
             .fold(0.0, f32::max);
         let names = names
             .iter()
-            .map(|name| (short[name].clone(), short[name] != *name))
+            .map(|name| FittedName {
+                text: short[name].clone(),
+                is_shortened: short[name] != *name,
+            })
             .collect();
         NameColumn {
             names,
@@ -99,12 +106,12 @@ impl Painter {
     /// Draws a lane up to `end_x`, with its name from a column.
     pub fn draw_named_lane(&mut self, column: &NameColumn, lane: usize, y: f32, end_x: f32) {
         self.draw_lane(y, self.plot.x, end_x, 1.0);
-        let (name, shortened) = column.names[lane].clone();
-        self.write_name(y, 0.0, name, Font::NAME);
+        let name = &column.names[lane];
+        self.write_name(y, 0.0, name.text.clone(), Font::NAME);
         self.scene.names.push(NameHitbox {
             node: lane as NodeId,
             rect: self.name_area(y, 24.0),
-            shortened,
+            shortened: name.is_shortened,
             toggles_group: false,
         });
     }

@@ -26,7 +26,8 @@ const SIDE_TAG_CLEARANCE: f32 = 8.0;
 /// A longer tag gives way to a shorter wording, since the sentences say the rest.
 const TAG_LENGTH_PX: f32 = 105.0;
 /// How far a tag may be from the start of its band: one that the figure needs, and a minor one.
-const TAG_DELAYS_MAX: [f32; 2] = [75.0, 18.0];
+const NEEDED_TAG_DELAY_MAX: f32 = 75.0;
+const MINOR_TAG_DELAY_MAX: f32 = 18.0;
 /// A narrower text is never split into two lines.
 const SPLIT_WIDTH_MIN: f32 = 52.0;
 /// A label follows an arrow that is flatter than 30°.
@@ -36,9 +37,10 @@ const ARROW_SHARES: [f32; 9] = [0.5, 0.42, 0.58, 0.33, 0.67, 0.25, 0.75, 0.17, 0
 /// The number of a group's arrows that its label tries.
 const ARROWS_TRIED: usize = 4;
 
-// Prices of a place, in about the pixels of height that avoiding them is worth.
+// The prices of a place's drawbacks. Each is roughly the height in pixels that the figure may grow
+// to avoid it.
 const SHORTER_WORDING: f32 = 14.0;
-/// For each pixel.
+/// For each pixel beyond `TAG_LENGTH_PX`.
 const LONG_TAG: f32 = 0.45;
 /// For each pixel between a tag and the start of its band, and for passing the lane's next mark.
 const LATE_TAG: f32 = 0.6;
@@ -168,6 +170,8 @@ impl VerticalLayout<'_> {
         };
         labeller.add_obstacles();
         labeller.add_leaders();
+
+        // The words that the figure needs choose first, and minor ones take what is left.
         labeller.place_clocks();
         labeller.place_tags(|band| band.span[0].is_none() || band.needs_tag());
         let groups = labeller.arrow_groups();
@@ -221,6 +225,7 @@ impl Labeller<'_> {
                 self.obstacles.insert(footprint, Obstacle::Node(position));
             }
         }
+
         for (position, path) in self.placement.paths.iter().enumerate() {
             let line = &graph.links[position].line;
             let width = if line.is_heavy { 4.0 } else { 2.4 };
@@ -228,13 +233,17 @@ impl Labeller<'_> {
                 let footprint = Footprint::of_segment(piece[0], piece[1], width);
                 self.obstacles.insert(footprint, Obstacle::Link(position));
             }
-            if let (ArrowEnd::Head(gap), [.., before, end]) = (line.end, path.as_slice()) {
+            // An arrowhead is wider than its line.
+            if let ArrowEnd::Head(gap) = line.end
+                && let [.., before, end] = path.as_slice()
+            {
                 let (dx, dy) = direction(*before, *end);
                 let middle = (end.0 - dx * (gap + 5.0), end.1 - dy * (gap + 5.0));
                 self.obstacles
                     .insert(Footprint::disc(middle, 6.0), Obstacle::Link(position));
             }
         }
+
         for cut in 0..graph.cuts.len() {
             for [from, to] in self.layout.cut_lines(self.placement, cut) {
                 self.obstacles
@@ -254,14 +263,15 @@ impl Labeller<'_> {
         } = self.layout;
         for violation in content.run.violations() {
             let row = rows.partition_point(|row| row.first <= violation.id) - 1;
-            let offending = violation
-                .events
-                .last()
-                .filter(|id| content.mark_of(**id).is_some());
-            let node = offending.and_then(|id| graph.node_near(content, *id));
-            let (Some(node), true) = (node, self.layout.tells_violation(row, violation.id)) else {
-                continue;
+            let node = match violation.events.last() {
+                Some(&id) if content.mark_of(id).is_some() => graph.node_near(content, id),
+                _ => None,
             };
+            let Some(node) = node else { continue };
+            if !self.layout.tells_violation(row, violation.id) {
+                continue;
+            }
+
             let (x, y) = self.point_of(node);
             let number = (
                 columns.lanes_right + 2.0,
@@ -286,7 +296,7 @@ impl Labeller<'_> {
             && !self.obstacles.any_overlapping(area, |_, _| true)
     }
 
-    /// Whether the reader would take a text for that of its own subject.
+    /// Whether the reader can tell which mark or arrow a text belongs to.
     fn is_unambiguous(&self, place: &Place) -> bool {
         match place.subject {
             Subject::Clock(node) | Subject::Note(node) => self.is_nearest_mark(&place.area, node),
@@ -295,7 +305,7 @@ impl Labeller<'_> {
         }
     }
 
-    /// Measured from both the text's edge and its middle.
+    /// Whether a node is the nearest one to a text, measured from both its edge and its middle.
     fn is_nearest_mark(&self, area: &Footprint, node: usize) -> bool {
         let own = self.point_of(node);
         let from_edge = area.distance_to(own);
@@ -310,7 +320,7 @@ impl Labeller<'_> {
             })
     }
 
-    /// Arrows with the same label do not matter.
+    /// Whether an arrow is the nearest one to a text. Arrows with the same label do not count.
     fn is_nearest_arrow(&self, area: &Footprint, link: usize) -> bool {
         let links = &self.layout.graph.links;
         let distance_to = |link: usize| {
@@ -323,14 +333,17 @@ impl Labeller<'_> {
         let surroundings = Footprint::disc(area.centre, own);
         !self
             .obstacles
-            .any_overlapping(&surroundings, |_, obstacle| {
-                matches!(obstacle, Obstacle::Link(other)
-                if links[other].line.wordings != links[link].line.wordings
-                    && distance_to(other) < own)
+            .any_overlapping(&surroundings, |_, obstacle| match obstacle {
+                Obstacle::Link(other) => {
+                    links[other].line.wordings != links[link].line.wordings
+                        && distance_to(other) < own
+                }
+                Obstacle::Node(_) | Obstacle::Other => false,
             })
     }
 
-    /// Takes the cheapest free place. Returns whether there was one.
+    /// Takes the cheapest free place, and returns whether there was one. Reports `fault` if there
+    /// was none, and a smaller one if the cheapest place was not available.
     fn choose(
         &mut self,
         mut places: Vec<Place>,
@@ -342,6 +355,7 @@ impl Labeller<'_> {
         let cheapest = places.first().map_or(0.0, |place| place.price);
         let mut places = places.into_iter();
         let found = places.find(|place| self.is_free(&place.area) && self.is_unambiguous(place));
+
         if let Some(place) = &found {
             // A poor place is a smaller fault than none.
             fault.cost = (place.price - cheapest).min(0.5 * fault.cost);
@@ -360,6 +374,7 @@ impl Labeller<'_> {
                 font,
             });
         }
+
         if fault.cost > 0.0 && !fault.movers.is_empty() {
             self.labels.faults.push(fault);
         }
@@ -378,7 +393,8 @@ impl Labeller<'_> {
         later.find(|next| nodes[*next].lanes.contains(&lane))
     }
 
-    /// A node, the next one on its lane, and the next of all.
+    /// The nodes whose move may make room at a node: itself, the next one on its lane, and the next
+    /// one on any lane.
     fn movers_around(&self, node: usize) -> Vec<usize> {
         let nodes = &self.layout.graph.nodes;
         let mut movers = vec![node];
@@ -460,7 +476,11 @@ impl Labeller<'_> {
                 self.add_tag_places(position, form, number, &mut places);
             }
             let mut movers = band.span[0].map_or(Vec::new(), |node| self.movers_around(node));
-            movers.extend(band.span[1].filter(|end| !movers.contains(end)));
+            if let Some(end) = band.span[1]
+                && !movers.contains(&end)
+            {
+                movers.push(end);
+            }
             let cost = if band.needs_tag() {
                 MISSING_WORD
             } else {
@@ -473,7 +493,7 @@ impl Labeller<'_> {
         }
     }
 
-    /// On the band or at one of its sides, as near to its start as possible.
+    /// Adds the places for a tag on its band and at its sides. Those near its start are cheapest.
     fn add_tag_places(&self, position: usize, form: &Form, number: usize, places: &mut Vec<Place>) {
         let VerticalLayout {
             graph,
@@ -485,7 +505,8 @@ impl Labeller<'_> {
         let [top, bottom] = self.layout.span_ys(self.placement, band.span);
         let x = columns.xs[band.lane];
         let below_mark = band.span[0].map_or(0.0, |node| graph.nodes[node].half().1) + 0.5;
-        // The first states of all lanes stand side by side.
+
+        // The tags of the first states stand side by side, so they get less padding.
         let padding = if band.span[0].is_some() {
             TAG_PADDING
         } else {
@@ -499,10 +520,16 @@ impl Labeller<'_> {
             .sum();
         let length_price = LONG_TAG * (length - TAG_LENGTH_PX).max(0.0);
         let height = form.height + 1.0;
-        let delay_max = TAG_DELAYS_MAX[usize::from(!band.needs_tag())];
+
+        let delay_max = if band.needs_tag() {
+            NEEDED_TAG_DELAY_MAX
+        } else {
+            MINOR_TAG_DELAY_MAX
+        };
         let next_mark_y = band.span[0]
             .and_then(|node| self.next_on_lane(node, band.lane))
             .map_or(f32::MAX, |next| self.placement.ys[next]);
+
         // Beside an inner track, a tag would belong to its neighbour just as well.
         let tracks = content.lanes.tracks_around(band.lane);
         let starts_at_node = band.span[0].is_some();
@@ -535,7 +562,9 @@ impl Labeller<'_> {
                 let mut surroundings = area.padded(reach, 0.0);
                 surroundings.centre.0 += side * SIDE_TAG_CLEARANCE;
                 let covered = (self.lanes_under(&surroundings) - own_lanes).max(0.0);
-                // A tag that touches two lanes from the side belongs to neither.
+
+                // Only a tag on its own band may cover other lanes. From the side, it would touch
+                // two lanes and belong to neither.
                 let is_within_band = is_on_band && y + height <= bottom + 2.0;
                 if covered == 0.0 || is_within_band {
                     let price = 3.0 * side.abs()
@@ -560,6 +589,7 @@ impl Labeller<'_> {
         let mut order = Vec::from_iter(0..graph.links.len());
         order.retain(|&link| !graph.links[link].line.wordings.is_empty());
         order.sort_by_key(|&link| graph.links[link].tail);
+
         let mut groups: Vec<Vec<usize>> = Vec::new();
         for link in order {
             let new = &graph.links[link];
@@ -579,7 +609,8 @@ impl Labeller<'_> {
                 None => groups.push(vec![link]),
             }
         }
-        // A single arrow has the fewest places.
+
+        // Small groups choose first, because they have the fewest places.
         groups.sort_by_key(Vec::len);
         groups
     }
@@ -620,7 +651,8 @@ impl Labeller<'_> {
         }
     }
 
-    /// Along a flat arrow, above or below it, and upright beside a steep one.
+    /// Adds the places for a label: along a flat arrow, above or below it, and upright beside a
+    /// steep one.
     fn add_arrow_places(&self, link: usize, form: &Form, number: usize, places: &mut Vec<Place>) {
         let path = &self.placement.paths[link];
         let line = &self.layout.graph.links[link].line;
@@ -642,7 +674,9 @@ impl Labeller<'_> {
                     subject: Subject::Arrow(link),
                 });
             };
+
             if dy.abs() < FLAT_SINE_MAX {
+                // The text always runs from left to right.
                 let along = if dx < 0.0 { (-dx, -dy) } else { (dx, dy) };
                 let overhang = (form.width / 2.0 + 6.0 - share.min(1.0 - share) * length).max(0.0);
                 // A label that overhangs, or follows a curve, may have to step back.
@@ -653,6 +687,8 @@ impl Labeller<'_> {
                     add(price + below + lift + 0.4 * overhang, centre, along);
                 }
             }
+
+            // An arrow of medium slope gets both kinds of place.
             if dy.abs() > 0.6 * FLAT_SINE_MAX {
                 let offset =
                     form.width / 2.0 + (form.height / 2.0 * dx.abs() + gap + 1.0) / dy.abs();
@@ -667,7 +703,9 @@ impl Labeller<'_> {
     fn place_notes(&mut self) {
         let VerticalLayout { graph, content, .. } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
-            if let (NodeKind::Fold(section), Some(plan)) = (node.kind, &content.view.overview) {
+            if let NodeKind::Fold(section) = node.kind
+                && let Some(plan) = &content.view.overview
+            {
                 self.place_name_of_bar(position, &plan.sections[section].heading, Hue::Grey);
             }
             let NodeKind::Mark(mark) = node.kind else {
@@ -680,6 +718,7 @@ impl Labeller<'_> {
                 self.place_name_of_bar(position, &plan.bars[&mark.id].name, bar.hue);
                 continue;
             }
+
             // Where a sentence stands beside the mark, only one without an arrow needs a callout.
             let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
                 && content.trace.record(mark.id).code == 0;
@@ -715,6 +754,7 @@ impl Labeller<'_> {
         let forms = forms_of(&[self.layout.content.words.label(name)], font);
         let mut places = Vec::new();
         for (number, form) in forms.iter().enumerate() {
+            // Prefer the ends of the bar, and then the places above and below it.
             let beside = form.width / 2.0 + 3.0;
             let mut centres = vec![(0.0, (bar.right() + beside, y)), (1.0, (bar.x - beside, y))];
             let across = (bar.h + form.height) / 2.0 + 0.5;
@@ -757,6 +797,7 @@ impl Labeller<'_> {
             let font = Font::SMALL.in_hue(Hue::Purple);
             self.place_near(&anchors, name, font, side.span[0]);
         }
+
         for cut in &graph.cuts {
             let mut anchors = Vec::new();
             for &node in cut.crossings.iter().flatten() {

@@ -125,18 +125,20 @@ impl<'a> Collector<'a> {
             collector.add_headings();
         }
         collector.add_marks();
+
         let mut first_bands: Vec<BandNeed> = (0..content.lanes.all.len())
             .map(|lane| collector.add_bands(lane))
             .collect();
         if view.is_overview() {
             // An overview starts with its first step.
-            first_bands.iter_mut().for_each(|band| {
+            for band in &mut first_bands {
                 band.word_px = band
                     .word_px
-                    .map(|px| if px > 2.0 * WORD_PADDING { 0.0 } else { px })
-            });
+                    .map(|px| if px > 2.0 * WORD_PADDING { 0.0 } else { px });
+            }
         }
         collector.add_network_events();
+
         // A mark comes before the change of band that it causes.
         collector.items.sort_by_cached_key(|item| item.id);
         (collector, first_bands)
@@ -172,11 +174,14 @@ impl<'a> Collector<'a> {
             } else {
                 width
             };
+
+            // An attached chip trails the last mark that has a position of its own.
             if mark.is_attached {
                 self.items[host].trail += width;
             } else {
                 host = self.items.len();
             }
+
             let heading = if self.view.has_columns() {
                 mark.column.as_deref()
             } else {
@@ -275,11 +280,13 @@ impl<'a> Collector<'a> {
             .marks
             .first()
             .map_or(0, |mark| trace.record(mark.id).at_us);
+
         let mut first_band = BandNeed::default();
         let mut seen = Vec::<&String>::new();
         for (n, start) in starts.iter().enumerate() {
             let previous = starts[..n].last();
             let next = starts.get(n + 1);
+
             let fold = self
                 .view
                 .overview
@@ -298,17 +305,26 @@ impl<'a> Collector<'a> {
                 }
                 continue;
             }
+
+            // A band that ends at once gets no room, unless it is a letter on a track.
             let keeps_instants = row.track.is_some() && is_letter(start);
-            let lasts = next.is_none_or(|next| {
-                keeps_instants && time(start) > 0
-                    || time(next) > time(start) && !self.is_transient(start, next)
-            });
-            let band = if lasts { start.band.as_deref() } else { None };
+            let is_kept_letter = keeps_instants && time(start) > 0;
+            let lasts_until =
+                |next: &BandStart| time(next) > time(start) && !self.is_transient(start, next);
+            let needs_room = is_kept_letter || next.is_none_or(lasts_until);
+            let band = if needs_room {
+                start.band.as_deref()
+            } else {
+                None
+            };
+
             let word = band.and_then(|band| self.tight_wording(band));
             // A lane's last state is part of the outcome, even if the lane has had it before.
             let is_new = word.is_some_and(|word| {
-                !seen.contains(&word) || next.is_none() && seen.last() != Some(&word)
+                let is_outcome = next.is_none() && seen.last() != Some(&word);
+                is_outcome || !seen.contains(&word)
             });
+
             let mut need = band
                 .map(|band| band_need(self.content, band, word, is_new))
                 .unwrap_or_default();
@@ -318,6 +334,8 @@ impl<'a> Collector<'a> {
             if keeps_instants && band.is_some() {
                 need.word_px = need.word_px.map(|px| px.max(LETTER_PX));
             }
+
+            // An overview is more generous to a lane's last state, unless that is idle.
             if self.view.is_overview()
                 && next.is_none()
                 && band.is_some_and(|band| band.hue != Hue::Grey)
@@ -326,7 +344,9 @@ impl<'a> Collector<'a> {
                 need.word_px[1] = need.word_px[2];
                 need.word_px[2] = need.word_px[3];
             }
-            if start.record < records.start || time(start) == 0 && first_us > 0 {
+
+            let precedes_marks = time(start) == 0 && first_us > 0;
+            if start.record < records.start || precedes_marks {
                 first_band = BandNeed {
                     word_px: need.word_px.map(|px| px.min(need.word_px[2])),
                     ..need
@@ -351,13 +371,10 @@ impl<'a> Collector<'a> {
     }
 
     fn is_in_crowded_open_step(&self, id: RecordId) -> bool {
-        let plan = self
-            .view
-            .overview
-            .as_ref()
-            .filter(|plan| plan.compression > Compression::Outlines);
-        plan.and_then(|plan| plan.section_of(id))
-            .is_some_and(|section| section.is_open)
+        self.view.overview.as_ref().is_some_and(|plan| {
+            plan.compression > Compression::Outlines
+                && plan.section_of(id).is_some_and(|section| section.is_open)
+        })
     }
 
     /// The wording that gets room when there is little. In an overview, the steps say the rest.
@@ -403,12 +420,15 @@ impl<'a> Collector<'a> {
         let span_us = (last.at_us - first.at_us) as f64;
         let silence_us =
             (SILENCE_DELAYS_MIN * self.index.story_unit()).max(SILENCE_SHARE_MIN * span_us);
+
         // Going backwards, the earliest start of an arrow that ends later.
         let mut earliest_sender = usize::MAX;
         for i in (1..self.items.len()).rev() {
-            earliest_sender = self.items[i]
-                .arrow
-                .map_or(earliest_sender, |(sender, _)| sender.min(earliest_sender));
+            if let Some((sender, _)) = self.items[i].arrow {
+                earliest_sender = earliest_sender.min(sender);
+            }
+            let is_spanned_by_arrow = earliest_sender < i;
+
             let before = &self.items[i - 1];
             let item = &self.items[i];
             let previous = self.items[..i]
@@ -417,6 +437,7 @@ impl<'a> Collector<'a> {
                 .take(64)
                 .take_while(|other| other.at_us == before.at_us);
             let overhang = previous.map(|other| other.trail).fold(0.0, f32::max);
+
             let is_expanded = || {
                 let mut gaps = self.index.folds(before.units, item.units).iter();
                 gaps.any(|gap| gap.open && gap.from_us < item.at_us && before.at_us < gap.to_us)
@@ -425,19 +446,19 @@ impl<'a> Collector<'a> {
                 self.elastic_interval(plan, before, item)
             } else if item.at_us > before.at_us && is_expanded() {
                 Interval::Expanded
-            } else if (item.at_us - before.at_us) as f64 >= silence_us && earliest_sender >= i {
+            } else if (item.at_us - before.at_us) as f64 >= silence_us && !is_spanned_by_arrow {
                 Interval::Silence
             } else {
                 Interval::Timed
             };
             self.items[i].overhang = overhang;
-            self.items[i].allows_break &= earliest_sender >= i;
+            self.items[i].allows_break &= !is_spanned_by_arrow;
         }
         self.limit_open_steps();
     }
 
-    /// A step with many round trips must not squeeze the others, so it gives up room when they have
-    /// to.
+    /// Limits the room of the open steps, so that one with many round trips does not squeeze the
+    /// others.
     fn limit_open_steps(&mut self) {
         let Some(plan) = &self.view.overview else {
             return;
@@ -447,17 +468,24 @@ impl<'a> Collector<'a> {
                 .is_some_and(|section| section.is_open && section.detail == StepDetail::Arrows)
         };
         let mut open_px = 1.0;
-        let mut stretches = [1.0; 2];
+        let mut open_stretch = 1.0;
+        let mut other_stretch = 1.0;
         for item in &self.items {
-            if let Interval::Elastic { px, stretch } = item.interval {
-                open_px += if is_open(item) { px } else { 0.0 };
-                stretches[usize::from(is_open(item))] += stretch;
+            let Interval::Elastic { px, stretch } = item.interval else {
+                continue;
+            };
+            if is_open(item) {
+                open_px += px;
+                open_stretch += stretch;
+            } else {
+                other_stretch += stretch;
             }
         }
+
         let is_crowded = plan.compression > Compression::Outlines;
         let px_factor = OPEN_SHARE_MAX[usize::from(is_crowded)] * self.view.width / open_px;
         let stretch_factor =
-            OPEN_STRETCH_RATIO_MAX[usize::from(is_crowded)] * stretches[0] / stretches[1];
+            OPEN_STRETCH_RATIO_MAX[usize::from(is_crowded)] * other_stretch / open_stretch;
         for item in self.items.iter_mut().filter(|item| is_open(item)) {
             if let Interval::Elastic { px, stretch } = &mut item.interval {
                 *px *= px_factor.min(1.0);
@@ -469,29 +497,37 @@ impl<'a> Collector<'a> {
         }
     }
 
+    /// The interval between two items of an overview. The first rule that applies decides.
     fn elastic_interval(&self, plan: &OverviewPlan, before: &Item, item: &Item) -> Interval {
         let us = (item.at_us - before.at_us) as f32;
         let log = &plan.story.log;
         let delays = (us / self.index.story_unit() as f32).min(1.5);
+
+        // The intervals in a folded column share its width in proportion to their times.
+        if let Some(fold) = plan.fold_at(item.id)
+            && fold.first < item.id
+        {
+            let [from_us, to_us] =
+                [fold.first, fold.last].map(|id| self.run.trace().record(id).at_us);
+            let share = if to_us > from_us {
+                us / (to_us - from_us) as f32
+            } else {
+                1.0
+            };
+            return Interval::Elastic {
+                px: share * FOLD_PX[usize::from(plan.compression > Compression::Outlines)],
+                stretch: share * FOLD_STRETCH,
+            };
+        }
+
+        let is_late_band = || item.band.is_some() && plan.bar_of(item.id).is_none() && delays > 1.0;
         let (px, stretch) = match plan.section_of(item.id) {
-            _ if let Some(fold) = plan.fold_at(item.id).filter(|fold| fold.first < item.id) => {
-                let [from_us, to_us] =
-                    [fold.first, fold.last].map(|id| self.run.trace().record(id).at_us);
-                let share = if to_us > from_us {
-                    us / (to_us - from_us) as f32
-                } else {
-                    1.0
-                };
-                (
-                    share * FOLD_PX[usize::from(plan.compression > Compression::Outlines)],
-                    share * FOLD_STRETCH,
-                )
-            }
             _ if item.allows_break => (MARK_SPACING, 2.0),
             Some(section) if section.is_open && section.detail == StepDetail::Arrows => {
                 // The wait for a timer, and whatever follows the outcome, need less room than the
                 // messages that decide it.
-                let weight = if item.id > section.last || item.arrow.is_none() && delays > 1.0 {
+                let is_wait = item.arrow.is_none() && delays > 1.0;
+                let weight = if is_wait || item.id > section.last {
                     0.25 * delays
                 } else {
                     delays
@@ -504,17 +540,11 @@ impl<'a> Collector<'a> {
             _ if item.arrow.is_some() => (0.0, 0.5 * delays),
             // A state that outlasts a round, such as that of an old leader, must not end behind the
             // bar.
-            _ if item.band.is_some()
-                && plan.bar_of(before.id).is_some()
-                && plan.bar_of(item.id).is_none()
-                && delays > 1.0 =>
-            {
+            _ if is_late_band() && plan.bar_of(before.id).is_some() => {
                 (BAR_WIDTH + MARK_SPACING / 2.0, delays)
             }
             // A wait between two turns must not vanish.
-            _ if item.band.is_some() && plan.bar_of(item.id).is_none() && delays > 1.0 => {
-                (BAND_PX_MIN, 0.4 * delays)
-            }
+            _ if is_late_band() => (BAND_PX_MIN, 0.4 * delays),
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
             // A partition's letter must not touch the bar of its consequence.
             _ if self.run.trace().record(before.id).kind == RecordKind::Partition => {
@@ -549,11 +579,13 @@ impl<'a> Collector<'a> {
             .iter()
             .filter(|drawn| drawn.start != drawn.arrow.origin)
             .map(|drawn| drawn.start);
+        let violations = self.index.violations().iter().copied();
+
         for id in losses
             .chain(resent)
             .chain(cuts)
             .chain(steps)
-            .chain(self.index.violations().iter().copied())
+            .chain(violations)
         {
             if self.content.records.contains(&id) {
                 self.items.push(self.item(id));
@@ -561,6 +593,7 @@ impl<'a> Collector<'a> {
         }
     }
 
+    /// The position of the item at which an arrow starts or ends with a record.
     fn item_of(&self, id: RecordId) -> Option<usize> {
         let id = self
             .content
@@ -574,7 +607,8 @@ impl<'a> Collector<'a> {
     /// Ties the end of each arrow to its start, and gives the first arrow of each round room for
     /// the label.
     pub(super) fn link_arrows(&mut self) {
-        let mut rounds: Vec<(&Transmission, u64)> = Vec::new();
+        // The arrows that are still in transit, with the times at which they end.
+        let mut in_transit: Vec<(&Transmission, u64)> = Vec::new();
         let trace = self.run.trace();
         for drawn in &self.content.arrows {
             let (Some(from), Some(to)) = (self.item_of(drawn.start), self.item_of(drawn.arrow.end))
@@ -583,20 +617,23 @@ impl<'a> Collector<'a> {
             };
             let sent_us = trace.record(drawn.start).at_us;
             let ended_us = trace.record(drawn.arrow.end).at_us;
-            rounds.retain(|(_, until_us)| *until_us >= sent_us);
+            in_transit.retain(|(_, until_us)| *until_us >= sent_us);
+
+            // An arrow needs no label if one of its kind is still in transit.
             let is_same = |other: &Transmission| {
                 other.hint.wordings == drawn.hint.wordings
                     && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
             };
             let label = match &drawn.hint.wordings {
-                _ if rounds.iter().any(|(other, _)| is_same(other)) => None,
+                _ if in_transit.iter().any(|(other, _)| is_same(other)) => None,
                 Some(wordings) => wordings.get(wordings.len() / 2).cloned(),
                 None => Some(self.run.display_message_label(drawn.arrow.message)),
             };
             let width = label.map_or(0.0, |label| {
                 text_width(&self.content.words.apply(&label), LABEL_FONT, true)
             });
-            rounds.push((drawn, ended_us));
+            in_transit.push((drawn, ended_us));
+
             let share = if drawn.hint.stroke == Stroke::Faint {
                 0.7
             } else {
@@ -635,19 +672,17 @@ fn band_need(content: &Content, band: &BandHint, short: Option<&String>, is_new:
             is_solid: true,
         };
     }
+
+    // With little room, only the first band in each state gets its word.
     let is_idle = band.hue == Hue::Grey;
     let once = if is_new { short } else { 0.0 };
+    let word_px = if is_idle {
+        [0.0, 0.0, once, short]
+    } else {
+        [0.0, once, short, long.max(AMPLE_BAND_PX)]
+    };
     BandNeed {
-        word_px: [
-            0.0,
-            if is_idle { 0.0 } else { once },
-            if is_idle { once } else { short },
-            if is_idle {
-                short
-            } else {
-                long.max(AMPLE_BAND_PX)
-            },
-        ],
+        word_px,
         is_solid: false,
     }
 }

@@ -165,6 +165,7 @@ impl Spacing {
         {
             items.push(instant(RecordId::MAX, end_us));
         }
+
         collector.link_arrows();
         collector.classify_intervals();
         if run.scenario().setup.is_always_holding() && !view.is_overview() {
@@ -188,6 +189,26 @@ impl Spacing {
         );
         let has_columns =
             view.is_overview() || collector.items.iter().any(|item| item.heading_px > 0.0);
+
+        let heading_saving = if view.is_overview() {
+            0.0
+        } else if view
+            .excerpt
+            .events
+            .iter()
+            .any(crate::KeyEvent::is_automatic)
+        {
+            // Each column then has a number.
+            HEADING_PADDING / 6.0
+        } else {
+            HEADING_PADDING / 2.0
+        };
+        let lanes_below = content.lanes.all.iter().skip(1);
+        let label_gaps = lanes_below
+            .map(|below| !below.is_continuation)
+            .chain([true])
+            .collect();
+
         Spacing {
             items: collector.items,
             first_bands,
@@ -198,25 +219,8 @@ impl Spacing {
             is_wrapped: false,
             has_columns,
             has_only_order: run.scenario().setup.is_always_holding(),
-            heading_saving: match view
-                .excerpt
-                .events
-                .iter()
-                .any(crate::KeyEvent::is_automatic)
-            {
-                _ if view.is_overview() => 0.0,
-                // Each column then has a number.
-                true => HEADING_PADDING / 6.0,
-                false => HEADING_PADDING / 2.0,
-            },
-            label_gaps: content
-                .lanes
-                .all
-                .iter()
-                .skip(1)
-                .map(|below| !below.is_continuation)
-                .chain([true])
-                .collect(),
+            heading_saving,
+            label_gaps,
             overview: view.overview.clone(),
             tracks: index.hints.tracks.rows(),
         }
@@ -270,6 +274,7 @@ impl Spacing {
             _ if us <= pass.to_scale_us || item.interval == Interval::Expanded => {
                 (us * pass.px_per_us) as f32
             }
+            // A longer interval grows only logarithmically.
             _ => {
                 (pass.to_scale_us * (1.0 + 0.3 * (us / pass.to_scale_us).ln()) * pass.px_per_us)
                     as f32
@@ -281,6 +286,9 @@ impl Spacing {
         if !self.is_wrapped || self.overview.is_none() {
             return self.place_blocks(pass, self.is_wrapped, &[]);
         }
+
+        // A wrapped overview may break only at some items. Measure the blocks between them in a
+        // single row first.
         let unwrapped = self.place_blocks(pass, false, &[]);
         let mut widths = vec![0.0; self.items.len()];
         let mut end = unwrapped.length;
@@ -330,20 +338,26 @@ impl Spacing {
             heading_edges: [0.0; 2],
             px: Vec::with_capacity(self.items.len()),
         };
+
         let mut end = MARGIN_PX;
         let mut pushed = 0.0;
-        for instant in self.items.chunk_by(|a, b| {
+        let is_same_instant = |a: &Item, b: &Item| {
             a.at_us == b.at_us && !b.is_sequential && a.fixed_px.is_some() == b.fixed_px.is_some()
-        }) {
+        };
+        for instant in self.items.chunk_by(is_same_instant) {
             if instant[0].fixed_px.is_some() {
                 end = end.max(state.commit_fixed(instant));
                 continue;
             }
+
+            // The instant is due one interval after the last, but its items may need more room.
             let first = state.px.len();
-            let due = end
-                + first.checked_sub(1).map_or(0.0, |before| {
-                    self.interval_px(&self.items[before], &instant[0], pass)
-                });
+            let interval_px = match first.checked_sub(1) {
+                Some(before) => self.interval_px(&self.items[before], &instant[0], pass),
+                None => 0.0,
+            };
+            let due = end + interval_px;
+
             // Simultaneous events line up, unless they are on the same lane.
             let is_leading = |i: usize| {
                 !instant[..i]
@@ -354,30 +368,31 @@ impl Spacing {
             };
             let leading = (0..instant.len())
                 .filter(|&i| i < 64 && (is_leading(i) || instant[i].band.is_some()));
-            let start = leading
+            let mut start = leading
                 .map(|i| state.least_position(&instant[i]))
                 .fold(due, f32::max);
-            let start = start + instant.iter().map(|item| item.push).fold(0.0, f32::max);
-            let start = block_widths
-                .get(first)
-                .map_or(start, |&width| self.block_start(start, width));
-            let start = instant
-                .iter()
-                .fold(start, |start, item| within_row(item, start));
+            start += instant.iter().map(|item| item.push).fold(0.0, f32::max);
+
+            // Neither a block nor an item may straddle two rows.
+            if let Some(&width) = block_widths.get(first) {
+                start = self.block_start(start, width);
+            }
+            for item in instant {
+                start = within_row(item, start);
+            }
+
             let mut last = start;
             for (i, item) in instant.iter().enumerate() {
-                // What has no mark of its own stays with the mark before it.
-                let with_mark = || {
+                let has_own_mark = item.half_width > 0.0 && !item.is_attached;
+                let px = if has_own_mark {
+                    within_row(item, start.max(state.least_position(item)))
+                } else if item.arrow.is_some() {
+                    start.max(state.least_position(item))
+                } else {
+                    // An item without a mark of its own stays with the mark before it.
                     let is_host = |other: &Item| item.lane.is_none() || other.lane == item.lane;
-                    instant[..i]
-                        .iter()
-                        .rposition(is_host)
-                        .map_or(start, |host| state.px[first + host])
-                };
-                let px = match item.half_width > 0.0 && !item.is_attached {
-                    true => within_row(item, start.max(state.least_position(item))),
-                    false if item.arrow.is_some() => start.max(state.least_position(item)),
-                    false => with_mark(),
+                    let host = instant[..i].iter().rposition(is_host);
+                    host.map_or(start, |host| state.px[first + host])
                 };
                 state.commit(item, px);
                 last = last.max(px);
@@ -385,6 +400,7 @@ impl Spacing {
             pushed += if first == 0 { last - start } else { last - due };
             end = last;
         }
+
         let length = state.needed_length().max(end + MARGIN_PX);
         Placement {
             px: state.px,

@@ -252,7 +252,7 @@ impl OperationBar {
     }
 }
 
-/// Adds a bar with a label and a role, but without a position, for each of a judgement's operations.
+/// Adds a bar with a label and a role, but without a position, for each operation of a judgement.
 fn add_unplaced_bars(
     bars: &mut Vec<OperationBar>,
     history: &History,
@@ -309,24 +309,26 @@ fn linearization_points(
     if judgement.consistency == Consistency::Causal {
         return Vec::new();
     }
-    let point = |(place, n): (usize, &usize)| {
-        let bar = &bars[judgement.operations.binary_search(n).ok()?];
-        let x = match judgement.consistency {
-            Consistency::Linearizable => *axis.linearization_xs.get(n)?,
-            _ => f32::midpoint(bar.from, bar.to),
+
+    let mut points = Vec::new();
+    for (place, n) in judgement.order.iter().enumerate() {
+        // A trimmed judgement has no bars for some operations of its order.
+        let Ok(position) = judgement.operations.binary_search(n) else {
+            continue;
         };
-        let at = (x, bar.y + BAR_TOP_PX + BAR_PX / 2.0);
-        Some(LinearizationPoint {
-            at,
-            number: place + 1,
-        })
-    };
-    judgement
-        .order
-        .iter()
-        .enumerate()
-        .filter_map(point)
-        .collect()
+        let bar = &bars[position];
+        let x = match judgement.consistency {
+            Consistency::Linearizable => axis.linearization_xs.get(n).copied(),
+            _ => Some(f32::midpoint(bar.from, bar.to)),
+        };
+        if let Some(x) = x {
+            points.push(LinearizationPoint {
+                at: (x, bar.y + BAR_TOP_PX + BAR_PX / 2.0),
+                number: place + 1,
+            });
+        }
+    }
+    points
 }
 
 /// Position and label of the first violation.

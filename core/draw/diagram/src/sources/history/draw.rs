@@ -1,9 +1,8 @@
 //! Draws the part of a history that is in a viewport, or in one row of a figure.
 
 use super::{
-    BAR_PX, BAR_TOP_PX, FAULT_ROW_PX, FaultSpan, HistoryGeometry, HistoryViewport, KEY_ROW_PX,
-    Label, LinearizationPoint, OperationBar, POINT_RADIUS_PX, ROW_PX, VIOLATION_ROW_PX,
-    ViolationRole,
+    BAR_PX, BAR_TOP_PX, FAULT_ROW_PX, HistoryGeometry, HistoryViewport, KEY_ROW_PX, Label,
+    LinearizationPoint, OperationBar, POINT_RADIUS_PX, ROW_PX, VIOLATION_ROW_PX, ViolationRole,
 };
 use crate::geometry::centre;
 use crate::layout::{
@@ -122,6 +121,7 @@ impl<'a> Window<'a> {
         painter.ruler_y = RULER_HEIGHT;
         self.draw_header(&mut painter);
         self.draw_lanes(&mut painter);
+
         let is_visible = |bar: &&OperationBar| {
             let area = self.area(bar);
             Rect {
@@ -131,18 +131,22 @@ impl<'a> Window<'a> {
             .overlaps(&self.plot)
         };
         let bars: Vec<&OperationBar> = self.geometry.bars.iter().filter(is_visible).collect();
-        bars.iter().for_each(|bar| self.draw_bar(&mut painter, bar));
+        for bar in &bars {
+            self.draw_bar(&mut painter, bar);
+        }
         self.draw_orders(&mut painter);
         self.draw_violation(&mut painter);
+
         // The label of a bar that an edge cuts takes what room the others leave.
         let is_cut = |bar: &OperationBar| {
             self.x(bar.from) < self.plot.x || self.x(bar.to) > self.plot.right()
         };
         for cut in [false, true] {
-            bars.iter()
-                .filter(|bar| is_cut(bar) == cut)
-                .for_each(|bar| self.label_bar(&mut painter, bar));
+            for bar in bars.iter().filter(|bar| is_cut(bar) == cut) {
+                self.label_bar(&mut painter, bar);
+            }
         }
+
         self.describe(&mut painter.scene);
         painter.finish()
     }
@@ -155,26 +159,22 @@ impl<'a> Window<'a> {
             }
         }
 
-        for FaultSpan {
-            from,
-            to,
-            line,
-            label,
-        } in &self.geometry.faults
-        {
-            let x = self.x(*from).max(self.plot.x);
-            let y = RULER_HEIGHT + *line as f32 * FAULT_ROW_PX;
-            let w = self.x(*to).min(self.plot.right()) - x;
+        for fault in &self.geometry.faults {
+            let x = self.x(fault.from).max(self.plot.x);
+            let y = RULER_HEIGHT + fault.line as f32 * FAULT_ROW_PX;
+            let w = self.x(fault.to).min(self.plot.right()) - x;
             if w < 2.0 {
                 continue;
             }
+
+            // A pale column runs through all rows, and a darker strip holds the label.
             for (h, alpha) in [
                 ((self.viewport.size.1 - y - 8.0).max(0.0), 0.08),
                 (FAULT_ROW_PX - 2.0, 0.2),
             ] {
                 painter.add_unclipped(Shape::Fill(Rect { x, y, w, h }), ColourRole::Hatch, alpha);
             }
-            let label = Font::SMALL.truncate(label, w - 8.0);
+            let label = Font::SMALL.truncate(&fault.label, w - 8.0);
             if label.chars().count() > 2 {
                 painter
                     .scene
@@ -210,8 +210,9 @@ impl<'a> Window<'a> {
         let id = bar.operation as u32;
         let ink = ColourRole::ink(bar.hue());
         let alpha = if bar.reached { 1.0 } else { UNREACHED_ALPHA };
+
         painter.owner = Some(ShapeOwner::Event(id));
-        // Otherwise the lane would show through a pale bar.
+        // Cover the lane, which would show through a pale bar.
         painter.add(
             Shape::Fill(rect.padded(0.0, -CORNER_RADIUS)),
             ColourRole::Paper,
@@ -230,11 +231,12 @@ impl<'a> Window<'a> {
             }
         }
         if bar.role == ViolationRole::Unplaceable {
-            cross(centre(rect), 5.0, 2.4)
-                .into_iter()
-                .for_each(|stroke| painter.add(stroke, ink, 1.0));
+            for stroke in cross(centre(rect), 5.0, 2.4) {
+                painter.add(stroke, ink, 1.0);
+            }
         }
         painter.owner = None;
+
         if self.viewport.chosen == Some(bar.operation) {
             painter.draw_outline(rect.padded(3.0, 3.0), ColourRole::Accent);
         }
@@ -251,6 +253,8 @@ impl<'a> Window<'a> {
         let text = style.truncate(&bar.label, self.plot.w);
         let rect = self.bar_rect(bar);
         let Size { w, h } = painter.text_size(&text, style);
+
+        // The label goes above either end of its bar, and below it only as a last resort.
         let [left, right] = [rect.x + 1.0, rect.right() - w - 3.0]
             .map(|x| x.min(self.plot.right() - w).max(self.plot.x));
         let above = rect.y - h - 3.0;

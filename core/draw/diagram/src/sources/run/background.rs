@@ -22,12 +22,9 @@ impl RunRow<'_> {
     pub(super) fn draw_lanes(&mut self) {
         for lane in 0..self.content.lanes.all.len() {
             let is_thin = self.content.lanes.all[lane].is_thin;
-            self.painter.draw_lane(
-                self.lane_y(lane),
-                self.plot.x,
-                self.plot.right(),
-                if is_thin { 0.5 } else { 1.0 },
-            );
+            let alpha = if is_thin { 0.5 } else { 1.0 };
+            self.painter
+                .draw_lane(self.lane_y(lane), self.plot.x, self.plot.right(), alpha);
             if !is_thin {
                 self.collect_bands(lane);
             }
@@ -35,15 +32,16 @@ impl RunRow<'_> {
         for lane in 0..self.content.lanes.all.len() {
             self.collect_cones(lane);
         }
-        for band in self
-            .bands
-            .iter()
-            .filter(|band| !band.is_solid() || self.content.is_dense)
-        {
-            self.painter.draw_band(band);
+
+        // Solid bands are drawn after the arrows, if the view has any.
+        for band in &self.bands {
+            if !band.is_solid() || self.content.is_dense {
+                self.painter.draw_band(band);
+            }
         }
     }
 
+    /// Adds a lane's bands to the list. Slivers have no words, and are drawn at once instead.
     fn collect_bands(&mut self, lane: usize) {
         let starts = drawn_bands(&self.content, lane);
         // What a process starts with reaches to the left edge, even if the axis starts later than
@@ -55,10 +53,12 @@ impl RunRow<'_> {
                 self.projection.x_of(id)
             }
         };
+
         let mut idle_count = 0;
         let mut from = starts.first().map_or(0.0, |start| x_of(start.record));
         let mut slivers: Vec<BandSpan> = Vec::new();
         for (i, start) in starts.iter().enumerate() {
+            // A band lasts until the next one starts.
             let end = starts.get(i + 1).map(|next| x_of(next.record));
             let end = end.or_else(|| self.end_of_unfinished_box(start.band.as_ref()?, from));
             let to = end
@@ -67,6 +67,7 @@ impl RunRow<'_> {
                 .max(from);
             let left = from.max(self.plot.x);
             from = to;
+
             let Some(hint) = &start.band else { continue };
             let mut span = BandSpan {
                 y: self.lane_y(lane),
@@ -80,8 +81,9 @@ impl RunRow<'_> {
                 .overview
                 .as_ref()
                 .is_some_and(|plan| plan.fold_at(start.record).is_some());
+
             if is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)) {
-                // Thousands of turns may share a few pixels.
+                // Thousands of turns may share a few pixels, so skip those that add nothing.
                 let is_covered = slivers
                     .iter()
                     .rev()
@@ -91,14 +93,16 @@ impl RunRow<'_> {
                     slivers.push(span);
                 }
             } else if to - left >= 1.5 {
+                // Idle bands in a row alternate their shades, so that they can be told apart.
                 let is_idle = hint.hue == Hue::Grey;
                 idle_count = if is_idle { idle_count + 1 } else { 0 };
                 span.is_darker = is_idle && idle_count % 2 == 0;
-                if span.is_solid()
-                    && (!self.view.shares_marks()
-                        || is_folded
-                        || !self.painter.has_room_for_word(&span))
-                {
+
+                // A box replaces the marks in it, which only works if it can show its word.
+                let may_be_box = || {
+                    self.view.shares_marks() && !is_folded && self.painter.has_room_for_word(&span)
+                };
+                if span.is_solid() && !may_be_box() {
                     let plain = Arc::make_mut(&mut span.hint);
                     plain.shape = BandShape::Plain;
                     plain.footnote = None;
@@ -106,9 +110,10 @@ impl RunRow<'_> {
                 self.bands.push(span);
             }
         }
-        slivers
-            .iter()
-            .for_each(|sliver| self.painter.draw_sliver(sliver));
+
+        for sliver in &slivers {
+            self.painter.draw_sliver(sliver);
+        }
     }
 
     /// A state lasts until it changes, but a transaction in progress is drawn only as far as it has
@@ -153,52 +158,27 @@ impl RunRow<'_> {
 
     /// Draws a histogram of the events on each lane, with marks only for faults and search hits.
     pub(super) fn draw_density(&mut self) {
-        let lanes = self.content.lanes.all.len();
         let columns = (self.plot.w / COLUMN_PX).ceil() as usize + 1;
-        let mut counts = vec![0_u32; lanes * columns];
-        let mut first = self.content.records.start;
-        let end = self.content.records.end;
-        // There may be 100,000 records, so find each column's bounds instead of each record's
-        // position.
-        for column in 0..columns {
-            let right = self
-                .projection
-                .units(self.plot.x + (column + 1) as f32 * COLUMN_PX);
-            let last = if column + 1 == columns {
-                end
-            } else {
-                self.index
-                    .first_record_after(self.view.axis, self.trace, right)
-                    .clamp(first, end)
-            };
-            for record in (first..last)
-                .map(|id| self.trace.record(id))
-                .filter(|record| has_mark(record.kind) && record.kind != RecordKind::Link)
-            {
-                if let Some(lane) = self.content.lanes.open(record.node) {
-                    counts[lane * columns + column] += 1;
-                }
-            }
-            first = last;
-        }
+        let counts = self.count_events(columns);
         let count_max = counts.iter().copied().max().unwrap_or(0).max(1) as f32;
-        let h = (self.painter.lane_spacing * 0.25).clamp(3.0, 22.0);
+
+        // The bars hang below the band, so that its word stays readable.
+        let offset = if self.bands.is_empty() {
+            1.0
+        } else {
+            self.painter.band_half() + 1.0
+        };
+        let height_max = (self.painter.lane_spacing * 0.25).clamp(3.0, 22.0);
         for (i, &count) in counts.iter().enumerate().filter(|(_, count)| **count > 0) {
-            // Below the band, whose word stays readable.
-            let y = self.lane_y(i / columns)
-                + if self.bands.is_empty() {
-                    1.0
-                } else {
-                    self.painter.band_half() + 1.0
-                };
             let bar = Rect {
                 x: self.plot.x + (i % columns) as f32 * COLUMN_PX,
-                y,
+                y: self.lane_y(i / columns) + offset,
                 w: COLUMN_PX,
-                h: h * (0.25 + 0.75 * (count as f32 / count_max).sqrt()),
+                h: height_max * (0.25 + 0.75 * (count as f32 / count_max).sqrt()),
             };
             self.painter.add(Shape::Fill(bar), ColourRole::Muted, 0.7);
         }
+
         let marked = self
             .index
             .changes()
@@ -208,6 +188,39 @@ impl RunRow<'_> {
         for id in marked.copied().take(DENSE_MARKS_MAX).collect::<Vec<_>>() {
             self.draw_lone_mark(id);
         }
+    }
+
+    /// The number of events in each column, lane after lane.
+    fn count_events(&self, columns: usize) -> Vec<u32> {
+        let mut counts = vec![0; self.content.lanes.all.len() * columns];
+        let mut first = self.content.records.start;
+        let end = self.content.records.end;
+
+        // There may be 100,000 records, so find each column's bounds instead of each record's
+        // position.
+        for column in 0..columns {
+            let right = self
+                .projection
+                .units(self.plot.x + (column + 1) as f32 * COLUMN_PX);
+            let column_end = if column + 1 == columns {
+                end
+            } else {
+                self.index
+                    .first_record_after(self.view.axis, self.trace, right)
+                    .clamp(first, end)
+            };
+            for id in first..column_end {
+                let record = self.trace.record(id);
+                if has_mark(record.kind)
+                    && record.kind != RecordKind::Link
+                    && let Some(lane) = self.content.lanes.open(record.node)
+                {
+                    counts[lane * columns + column] += 1;
+                }
+            }
+            first = column_end;
+        }
+        counts
     }
 
     fn draw_lone_mark(&mut self, id: RecordId) {

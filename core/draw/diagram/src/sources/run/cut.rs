@@ -25,9 +25,9 @@ impl RunRow<'_> {
         if let Some(error) = cuts.iter().find_map(|cut| cut.error.as_ref()) {
             self.write_cut_error(error);
         }
-        cuts.iter()
-            .filter(|cut| cut.error.is_none())
-            .for_each(|cut| self.draw_hinted_cut(cut));
+        for cut in cuts.iter().filter(|cut| cut.error.is_none()) {
+            self.draw_hinted_cut(cut);
+        }
     }
 
     fn write_cut_error(&mut self, error: &str) {
@@ -51,26 +51,8 @@ impl RunRow<'_> {
             Some((self.x_before(id, lane), self.lane_y(lane)))
         };
         let crossings = Vec::from_iter((0..self.content.lanes.all.len()).map(crossing));
-        let mut lines = Vec::new();
-        for part in crossings.split(Option::is_none) {
-            let (Some(&Some(first)), Some(&Some(last))) = (part.first(), part.last()) else {
-                continue;
-            };
-            let mut points = vec![(first.0, first.1 - reach)];
-            for (&upper, &lower) in part.iter().flatten().zip(part.iter().flatten().skip(1)) {
-                // It clears the earlier lane before it turns, or marks piled there would end up on
-                // its wrong side.
-                let bend = if upper.0 < lower.0 {
-                    (upper.0, upper.1 + reach)
-                } else {
-                    (lower.0, lower.1 - reach)
-                };
-                points.extend([upper, bend, lower]);
-            }
-            points.push((last.0, last.1 + reach));
-            points.dedup();
-            lines.extend(points.windows(2).map(|pair| [pair[0], pair[1]]));
-        }
+
+        let mut lines = cut_lines(&crossings, reach);
         lines.retain(|[from, to]| {
             from.0.max(to.0) >= self.plot.x && from.0.min(to.0) <= self.plot.right()
         });
@@ -79,6 +61,8 @@ impl RunRow<'_> {
                 .line([from, to], 2.2, Some((6.0, 4.0)), ColourRole::Text, 0.9);
             self.painter.placer.add_line(from, to, 1.0, usize::MAX);
         }
+
+        // The label goes below or above one of the crossings, preferably the lowest.
         let style = Font::PLAIN.bold().with_halo();
         let label = self.content.words.label(&cut.label);
         let Size { w, h } = self.painter.text_size(&label, style);
@@ -131,10 +115,13 @@ impl RunRow<'_> {
             .iter()
             .filter_map(|lane| handles.get(usize::from(lane.node)).copied())
             .collect();
+
         if self.view.footer {
-            // On paper, handles would look like events. Words keep off the line.
+            // On paper, leave out the handles, which would look like events.
             self.painter
                 .draw_cut(&in_order, &[], cut.backwards.is_empty(), None);
+
+            // Keep labels off the line.
             let top = in_order.first().map(|at| (at.0, self.plot.y));
             let bottom = in_order.last().map(|at| (at.0, self.plot.bottom()));
             let points = Vec::from_iter(top.into_iter().chain(in_order).chain(bottom));
@@ -143,6 +130,7 @@ impl RunRow<'_> {
             }
             return;
         }
+
         let chosen = cut.chosen.map(usize::from);
         self.painter
             .draw_cut(&in_order, &handles, cut.backwards.is_empty(), chosen);
@@ -162,4 +150,30 @@ impl RunRow<'_> {
         };
         cut_position(self.projection.x(units), sides, clearance)
     }
+}
+
+/// The pieces of a cut's line, which runs straight for `reach` pixels beyond the lanes. `crossings`
+/// has `None` for each lane at which the line is broken.
+fn cut_lines(crossings: &[Option<Point>], reach: f32) -> Vec<[Point; 2]> {
+    let mut lines = Vec::new();
+    for part in crossings.split(Option::is_none) {
+        let (Some(&Some(first)), Some(&Some(last))) = (part.first(), part.last()) else {
+            continue;
+        };
+        let mut points = vec![(first.0, first.1 - reach)];
+        for (&upper, &lower) in part.iter().flatten().zip(part.iter().flatten().skip(1)) {
+            // The line clears the lane that it crosses earlier before it turns. Otherwise marks
+            // piled there would end up on its wrong side.
+            let bend = if upper.0 < lower.0 {
+                (upper.0, upper.1 + reach)
+            } else {
+                (lower.0, lower.1 - reach)
+            };
+            points.extend([upper, bend, lower]);
+        }
+        points.push((last.0, last.1 + reach));
+        points.dedup();
+        lines.extend(points.windows(2).map(|pair| [pair[0], pair[1]]));
+    }
+    lines
 }

@@ -34,19 +34,17 @@ impl RunRow<'_> {
         if self.content.is_dense {
             remarks.push("Too many events to draw. Zoom in to see messages.".into());
         }
+
         let is_to_scale = self
             .projection
             .scale
             .is_some_and(|scale| scale.is_to_scale && scale.silences.is_empty());
         if self.view.is_overview() {
-            remarks.push(
-                if self.view.axis == Axis::Time {
-                    "Overview."
-                } else {
-                    "Overview, not to scale."
-                }
-                .into(),
-            );
+            let remark = match self.view.axis {
+                Axis::Time => "Overview.",
+                _ => "Overview, not to scale.",
+            };
+            remarks.push(remark.into());
             if self.content.marks.iter().any(|mark| mark.bar.is_some()) {
                 remarks.push("A bar is a round of messages between the marked processes.".into());
             }
@@ -55,19 +53,17 @@ impl RunRow<'_> {
         } else if self.view.axis == Axis::Story && !is_to_scale {
             remarks.push("Not to scale.".into());
         }
+
+        let mut arrows = self.painter.scene.arrows.iter();
         if self.run.scenario().setup.ends_holding()
             && self.view.seen_us.is_none()
-            && self
-                .painter
-                .scene
-                .arrows
-                .iter()
-                .any(|arrow| arrow.in_flight)
+            && arrows.any(|arrow| arrow.in_flight)
         {
             remarks.push("Dashed arrows that end between lanes are still in transit.".into());
         }
         remarks.extend(self.explain_sides());
         remarks.extend(self.content.remarks_on_marks(self.painter.scene.clockless));
+
         let hidden = self.content.hidden_things();
         self.painter.scene.note = DiagramNote { remarks, hidden };
     }

@@ -481,8 +481,8 @@ fn transposed((x, y): Point) -> Point {
     (y, x)
 }
 
-/// Whether one of the router's paths comes too close to a mark other than those at the arrow's ends.
-/// A round mark is stored with its centre, and a chip with `None`.
+/// Whether one of the router's paths comes too close to a mark other than those at the arrow's
+/// ends. A round mark is stored with its centre, and a chip with `None`.
 fn touches_mark(
     marks: &FootprintIndex<Option<Point>>,
     path: &[Point],

@@ -23,7 +23,7 @@ const SIDE_HUES: [Hue; 4] = [Hue::Purple, Hue::Blue, Hue::Teal, Hue::Magenta];
 
 /// A stretch of a lane during which its processes, or some of them, are on a marked side.
 pub(super) struct SideSpan {
-    /// The partition, and what ends it.
+    /// The records at which the partition starts and ends.
     records: [Option<RecordId>; 2],
     area: Rect,
     hue: Hue,
@@ -87,6 +87,7 @@ impl RunRow<'_> {
             if inside.is_empty() {
                 continue;
             }
+
             let mut area = self.area_of(lanes.tracks_from(lane), span);
             let mut tag = side_letter(number);
             // A group that is split is tinted only in part, and its tag says who is meant.
@@ -96,6 +97,7 @@ impl RunRow<'_> {
                 area.h /= 2.0;
                 area.y += (number % 2) as f32 * area.h;
             }
+
             let shape = rounded_rect(area, CORNER_RADIUS);
             self.painter.add(shape, ColourRole::tint(hue), TINT_ALPHA);
             self.side_spans.push(SideSpan {
@@ -129,7 +131,10 @@ impl RunRow<'_> {
 
     /// Says what the letters mean, if this row has any.
     pub(super) fn explain_sides(&self) -> Option<String> {
-        self.side_spans.first()?;
+        if self.side_spans.is_empty() {
+            return None;
+        }
+
         // All partitions count, so that the rows of a figure agree on one sentence.
         let changes = self.index.changes().iter();
         let count = changes
@@ -151,6 +156,7 @@ impl SideSpan {
         let font = Font::SMALL.bold().in_ink(ColourRole::ink(self.hue));
         let Size { w, h } = painter.upright(font.width(&self.tag) + 9.0, TAG_HEIGHT);
         let start = (area.x - TAG_HEIGHT / 2.0).max(painter.placer.bounds.x) + w / 2.0 + 0.1;
+
         // The edges must cost more than covering the lane does.
         let rows = [
             (area.y + area.h / 2.0, 0.0),
@@ -159,15 +165,11 @@ impl SideSpan {
         ];
         let shifts = TAG_SHIFTS.into_iter().filter(|&shift| shift <= area.w);
         let mut places = shifts.flat_map(|shift| {
-            rows.map(|(y, cost)| {
-                (
-                    Rect::around((start + shift, y), w, h),
-                    cost + 0.03 * shift.abs(),
-                )
-            })
+            let x = start + shift;
+            rows.map(|(y, cost)| (Rect::around((x, y), w, h), cost + 0.03 * shift.abs()))
         });
         if let Some(rect) = painter.placer.place(&mut places, FORBIDDEN) {
-            // A filled box would look like the chip of a delivery.
+            // Use the colour of the paper, since a coloured box would look like a chip.
             painter.add(Shape::Fill(rect), ColourRole::Paper, 0.85);
             painter.write(rect, self.tag.clone(), font);
         }

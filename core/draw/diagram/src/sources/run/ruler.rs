@@ -19,6 +19,8 @@ const TICK_SPACING_PX: [f32; 2] = [84.0, 46.0];
 const NUMBER_PX: f32 = 23.0;
 /// A timeline scrolls up to this far behind the cursor, which then stays at its edge.
 const SCROLL_LAG_PX: f32 = 60.0;
+/// The most ticks that are tried between two silences.
+const TICKS_MAX: i32 = 200;
 
 impl RunRow<'_> {
     /// Labels get their room in order of importance: the cursor's time, the silences, the ticks.
@@ -38,6 +40,7 @@ impl RunRow<'_> {
         if self.shows_only_order() {
             return;
         }
+
         self.painter.ruler_labels = Vec::from_iter(self.draw_cursor_time());
         let known_us = self
             .trace
@@ -103,6 +106,8 @@ impl RunRow<'_> {
         } else {
             last.min(known_us as f64 + self.index.story_unit())
         };
+
+        // Ticks go into the stretches between the silences.
         let starts = std::iter::once(first).chain(
             silences
                 .iter()
@@ -113,28 +118,41 @@ impl RunRow<'_> {
             .map(|silence| last.min(silence.from_us as f64))
             .chain([last]);
         let stretches: Vec<(f64, f64)> = starts.zip(ends).filter(|(from, to)| from <= to).collect();
+
+        // All stretches share one step, chosen for their average scale.
         let px = |us: f64| f64::from(self.projection.x_of_time(us));
         let total_us: f64 = stretches.iter().map(|(from, to)| to - from).sum();
         let total_px: f64 = stretches.iter().map(|&(from, to)| px(to) - px(from)).sum();
         let step = nice_step((total_us / total_px.max(1.0) * self.tick_spacing()).max(100.0));
-        let mut draw_tick = |us: f64, spacing: f32| {
-            let x = self.projection.x_of_time(us);
-            self.painter.draw_tick(x, format_tick(us as u64), spacing)
-        };
+
         for (from, to) in stretches {
-            let mut draw_multiples = |step: f64, spacing: f32| {
-                (0..200)
-                    .map(|i| ((from / step).ceil() + f64::from(i)) * step)
-                    .take_while(|us| *us <= to)
-                    .fold(false, |any, us| draw_tick(us, spacing) | any)
-            };
-            // A short stretch may contain no round time, and then gets finer ones.
-            let has_tick =
-                draw_multiples(step, TICK_GAP) || draw_multiples(nice_step(step / 2.5), 30.0);
-            if !has_tick && (to / 1e3).floor() * 1e3 >= from {
-                draw_tick((f64::midpoint(from, to) / 1e3).round() * 1e3, TICK_GAP);
+            // A short stretch may contain no round time, and then gets finer ones. The last resort
+            // is a whole millisecond near its middle.
+            let mut has_tick = self.draw_multiples(from, to, step, TICK_GAP);
+            if !has_tick {
+                has_tick = self.draw_multiples(from, to, nice_step(step / 2.5), 30.0);
+            }
+            let has_whole_ms = (to / 1e3).floor() * 1e3 >= from;
+            if !has_tick && has_whole_ms {
+                self.draw_tick_at((f64::midpoint(from, to) / 1e3).round() * 1e3, TICK_GAP);
             }
         }
+    }
+
+    /// Draws a tick at each multiple of `step_us` in a stretch. Returns whether any had room.
+    fn draw_multiples(&mut self, from_us: f64, to_us: f64, step_us: f64, gap: f32) -> bool {
+        let first = (from_us / step_us).ceil();
+        let multiples = (0..TICKS_MAX).map(|i| (first + f64::from(i)) * step_us);
+        let mut has_tick = false;
+        for us in multiples.take_while(|us| *us <= to_us) {
+            has_tick |= self.draw_tick_at(us, gap);
+        }
+        has_tick
+    }
+
+    fn draw_tick_at(&mut self, us: f64, gap: f32) -> bool {
+        let x = self.projection.x_of_time(us);
+        self.painter.draw_tick(x, format_tick(us as u64), gap)
     }
 
     /// Draws the grey columns with their lengths, and returns them.
@@ -150,12 +168,15 @@ impl RunRow<'_> {
                 h: self.plot.h - 6.0,
             };
             self.painter.draw_fold(column);
+
             let length = format_duration(silence.to_us - silence.from_us);
             let middle = f32::midpoint(left, right);
             let words = self.content.words.label(&format!("{length} pass"));
             if !self.painter.write_in_ruler(middle, words) {
                 self.painter.write_in_ruler(middle, format!("+{length}"));
             }
+
+            // The column's label reacts to clicks for the longest gap in the column.
             let gaps = self.index.gaps(
                 self.projection.units(left),
                 self.projection.units(right),
@@ -177,15 +198,11 @@ impl RunRow<'_> {
         silences
     }
 
-    /// A silence that the user has expanded keeps a label, so that it can be collapsed again.
+    /// Labels the silences that the user has expanded, so that they can be collapsed again.
     fn label_expanded_gaps(&mut self, known_us: u64) {
         let (from, to) = self.visible_units();
-        for gap in self
-            .index
-            .gaps(from, to, known_us)
-            .into_iter()
-            .filter(|gap| gap.open)
-        {
+        let gaps = self.index.gaps(from, to, known_us);
+        for gap in gaps.into_iter().filter(|gap| gap.open) {
             let text = format!("› {} ‹", format_duration(gap.to_us - gap.from_us));
             let x = self.projection.x(gap.from).max(self.plot.x);
             let rect = self.painter.ruler_rect(x, &text, Font::MUTED);
@@ -236,11 +253,13 @@ impl RunRow<'_> {
                 .map_or(f32::MAX, |(_, next)| *next)
                 .min(self.plot.right() + RIGHT_MARGIN);
             self.painter.draw_grid_line(x, 2.0);
+
             let step = self.step_in_heading(mark);
             let y = self.plot.y / 2.0 + 1.0;
             if let Some(step) = step {
                 self.draw_number((x + 12.0, y), step);
             }
+
             let style = if step.is_some() {
                 Font::SMALL.bold()
             } else {
@@ -266,33 +285,33 @@ impl RunRow<'_> {
 
     /// The place and the time of the cursor, if it is visible.
     pub(super) fn cursor(&self) -> Option<(f32, u64)> {
+        let mut x = self.x_of_now()?;
         let edge = self.plot.right();
-        let is_catching_up =
-            |x: f32| self.view.is_timeline && (edge..edge + SCROLL_LAG_PX).contains(&x);
-        self.x_of_now()
-            .map(|x| if is_catching_up(x) { edge } else { x })
-            .filter(|x| self.is_in_row(*x) && !self.view.hides_cursor)
-            .zip(self.view.now_us)
+        if self.view.is_timeline && (edge..edge + SCROLL_LAG_PX).contains(&x) {
+            x = edge;
+        }
+        if !self.is_in_row(x) || self.view.hides_cursor {
+            return None;
+        }
+        Some((x, self.view.now_us?))
     }
 
+    /// Writes the cursor's time into the ruler, and returns the place that it takes.
     fn draw_cursor_time(&mut self) -> Option<Rect> {
         let (x, now_us) = self.cursor()?;
         let style = Font::SMALL.bold().in_ink(ColourRole::Accent);
-        // With time downwards, the ruler is too narrow for many digits.
-        let texts = [format_ms(now_us), format_duration(now_us)].into_iter();
-        let (rect, text) = texts
-            .map(|text| {
-                (
-                    self.painter
-                        .ruler_rect(x.min(self.plot.right() - 4.0), &text, style),
-                    text,
-                )
-            })
+
+        // With time downwards, the ruler may be too narrow for all digits, so the time is rounded.
+        let label_x = x.min(self.plot.right() - 4.0);
+        let (rect, text) = [format_ms(now_us), format_duration(now_us)]
+            .into_iter()
+            .map(|text| (self.painter.ruler_rect(label_x, &text, style), text))
             .find(|(rect, _)| rect.y >= 2.0)?;
         let rect = Rect {
             x: rect.x.min(self.plot.right() + RIGHT_MARGIN - rect.w - 7.0),
             ..rect
         };
+
         let (dx, dy) = if self.painter.is_vertical() {
             (3.0, 2.0)
         } else {
