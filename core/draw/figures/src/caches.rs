@@ -243,7 +243,7 @@ fn log_card(log: &[FinishedTransaction]) -> Card {
     card
 }
 
-/// Returns the box of each cache too.
+/// Draws the caches in rows of cards, and returns the box of each card too.
 fn lay_out_caches(caches: &[CachePanelData], width: f32) -> (Drawing, Vec<Rect>) {
     let per_row = (((width + GAP) / (CARD_WIDTH.start() + GAP)) as usize)
         .min(caches.len())
@@ -251,11 +251,13 @@ fn lay_out_caches(caches: &[CachePanelData], width: f32) -> (Drawing, Vec<Rect>)
     let card_width = ((width - 2.0 + GAP) / per_row as f32 - GAP)
         .floor()
         .min(*CARD_WIDTH.end());
+
     let mut drawing = Drawing::default();
     let mut boxes = Vec::new();
     for row in caches.chunks(per_row) {
         let cards = Vec::from_iter(row.iter().map(|cache| cache_card(cache).draw(card_width)));
-        let (mut x, y) = (1.0, drawing.height + 1.0);
+        let mut x = 1.0;
+        let y = drawing.height + 1.0;
         let h = largest(cards.iter().map(|card| card.height));
         for card in cards {
             let rect = Rect {
@@ -292,6 +294,8 @@ pub(crate) fn draw_caches(
     let (mut drawing, boxes) = lay_out_caches(caches, width - GAP);
     let bus_y = drawing.height;
     drawing.width += GAP / 2.0;
+
+    // A wire joins each cache to the bus. That of the cache which uses the bus is highlighted.
     for (cache, rect) in caches.iter().zip(boxes) {
         let is_asking = bus
             .now
@@ -302,7 +306,8 @@ pub(crate) fn draw_caches(
         } else {
             (1.2, ColourRole::Lane)
         };
-        let (x, y) = (rect.x + rect.w / 2.0, rect.y + rect.h);
+        let x = rect.x + rect.w / 2.0;
+        let y = rect.y + rect.h;
         // The wires of upper rows run down beside the lower ones.
         let turn_y = y + GAP / 2.0;
         let trunk_x = drawing.width - 2.0;
@@ -313,25 +318,27 @@ pub(crate) fn draw_caches(
         };
         drawing.path(points, stroke, ink);
     }
+
+    // The bus is a bar across the whole width.
     let width = drawing.width;
     let bar = bus_card(bus).draw(width);
-    drawing.fill(
-        Rect {
-            x: 0.0,
-            y: bus_y,
-            w: width,
-            h: bar.height,
-        },
-        3.0,
-        ColourRole::tint(Hue::Grey),
-    );
+    let bar_area = Rect {
+        x: 0.0,
+        y: bus_y,
+        w: width,
+        h: bar.height,
+    };
+    drawing.fill(bar_area, 3.0, ColourRole::tint(Hue::Grey));
     drawing.append(bar, 0.0);
+
+    // The memory hangs below the bus, with the log beside it if there is room, or else below it.
     let is_log_beside = width > 3.0 * CARD_WIDTH.start() && !bus.log.is_empty();
-    let card = memory_card(memory).draw(if is_log_beside {
+    let memory_width = if is_log_beside {
         width * 0.38
     } else {
         width - 2.0
-    });
+    };
+    let card = memory_card(memory).draw(memory_width);
     let rect = Rect {
         x: 1.0,
         y: drawing.height + GAP,
@@ -347,6 +354,7 @@ pub(crate) fn draw_caches(
     drawing.outline(rect, 7.0, 1.2, ColourRole::Lane);
     drawing.place(card, (rect.x, rect.y));
     drawing.height += 1.0;
+
     if !bus.log.is_empty() {
         let (x, y) = if is_log_beside {
             (rect.w + PADDING, rect.y)

@@ -26,6 +26,9 @@ const CELL_GAP: f32 = 22.0;
 /// Room for the numbers and the title of the horizontal axis.
 const AXIS_PX: f32 = 36.0;
 const BAR_ROW_PX: f32 = 20.0;
+/// The room that one interval needs on the horizontal and on the vertical axis.
+const INTERVAL_WIDTH_PX: f32 = 48.0;
+const INTERVAL_HEIGHT_PX: f32 = 26.0;
 
 /// Labels for charts, lines and metrics whose names cannot be reworded, because they are CSV
 /// headers or JSON keys.
@@ -94,6 +97,24 @@ fn display_label(name: &str) -> &str {
         .map_or(name, |(_, label)| label)
 }
 
+fn value_axis_title(run: &Run, chart: &Chart, end_us: u64) -> String {
+    let spec = run.scenario().lab.spec();
+    let series = spec
+        .series
+        .iter()
+        .find(|series| series.title == chart.title);
+    let is_per_bucket =
+        series.is_some_and(|series| matches!(series.fold, Aggregation::Sum | Aggregation::Once));
+    match chart.unit {
+        "µs" => "Duration (ms)".into(),
+        "/s" => "Per second".into(),
+        "%" => "Per cent".into(),
+        "" if is_per_bucket => format!("Count per {}", format_ms(end_us / BUCKETS as u64)),
+        "" => "Count".into(),
+        unit => capitalised(unit),
+    }
+}
+
 /// Charts over the same time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Charts {
@@ -105,30 +126,15 @@ pub struct Charts {
 impl Charts {
     /// The charts up to the cursor, on an axis that ends at `end_us`.
     pub fn of(run: &Run, end_us: u64) -> Charts {
-        let with_unit = |chart: Chart| {
-            let series = run
-                .scenario()
-                .lab
-                .spec()
-                .series
-                .iter()
-                .find(|series| series.title == chart.title);
-            let is_per_bucket = series
-                .is_some_and(|series| matches!(series.fold, Aggregation::Sum | Aggregation::Once));
-            let unit = match chart.unit {
-                "µs" => "Duration (ms)".into(),
-                "/s" => "Per second".into(),
-                "%" => "Per cent".into(),
-                "" if is_per_bucket => {
-                    format!("Count per {}", format_ms(end_us / BUCKETS as u64))
-                }
-                "" => "Count".into(),
-                unit => capitalised(unit),
-            };
-            (chart, unit)
+        let with_axis_title = |chart: Chart| {
+            let title = value_axis_title(run, &chart, end_us);
+            (chart, title)
         };
         Charts {
-            charts: charts(run, end_us).into_iter().map(with_unit).collect(),
+            charts: charts(run, end_us)
+                .into_iter()
+                .map(with_axis_title)
+                .collect(),
             end_us,
         }
     }
@@ -151,24 +157,23 @@ impl Charts {
             .min(self.charts.len())
             .max(1);
         let pitch = ((width + CELL_GAP) / columns as f32).floor();
-        let size = (
-            pitch - CELL_GAP,
-            if self.charts.len() == 1 {
-                height.min((width * 0.5).clamp(CELL_SIZE.1, 340.0))
-            } else {
-                CELL_SIZE.1
-            },
-        );
+        let chart_width = pitch - CELL_GAP;
+        let chart_height = if self.charts.len() == 1 {
+            height.min((width * 0.5).clamp(CELL_SIZE.1, 340.0))
+        } else {
+            CELL_SIZE.1
+        };
+
         let mut grid = Drawing::default();
         let mut top = 0.0;
         for row in self.charts.chunks(columns) {
             for (column, (chart, unit)) in row.iter().enumerate() {
-                let mut drawing = Drawing::new(size.0, 0.0);
+                let mut drawing = Drawing::new(chart_width, 0.0);
                 drawing.append_paragraph(display_label(chart.title), Font::NAME);
                 if chart.bars {
                     draw_bars(&mut drawing, chart, unit)
                 } else {
-                    self.draw_lines(&mut drawing, chart, unit, size.1)
+                    self.draw_lines(&mut drawing, chart, unit, chart_height)
                 }
                 drawing.alternative.push(describe(chart));
                 grid.place(drawing, (column as f32 * pitch, top));
@@ -184,13 +189,10 @@ impl Charts {
             draw_line(&mut symbol, vec![(0.0, 0.0), (26.0, 0.0)], index);
             (symbol, describe_line(line, chart.unit))
         };
-        drawing.append(
-            Drawing::legend(
-                chart.lines.iter().enumerate().map(entry).collect(),
-                drawing.width,
-            ),
-            0.0,
-        );
+        let entries = chart.lines.iter().enumerate().map(entry).collect();
+        drawing.append(Drawing::legend(entries, drawing.width), 0.0);
+
+        // The vertical axis reaches at least 100 %, 1 ms or 1.
         let y = drawing.height + 10.0;
         let h = (height - drawing.height - 10.0 - AXIS_PX).max(80.0);
         let least_top = match chart.unit {
@@ -198,11 +200,12 @@ impl Charts {
             "µs" => 1_000,
             _ => 1,
         };
-        let (step, top) = value_scale(maximum(chart).max(least_top), h / 26.0);
-        let x = 26.0
-            + largest(
-                ticks(step, top).map(|value| Font::MUTED.width(&format_number(value, chart.unit))),
-            );
+        let (step, top) = value_scale(maximum(chart).max(least_top), h / INTERVAL_HEIGHT_PX);
+
+        // The plot starts to the right of that axis's title and numbers.
+        let number_widths =
+            ticks(step, top).map(|value| Font::MUTED.width(&format_number(value, chart.unit)));
+        let x = 26.0 + largest(number_widths);
         let plot = Rect {
             x,
             y,
@@ -211,55 +214,32 @@ impl Charts {
         };
         let y_of = |value: u64| y + h - h * value as f32 / top as f32;
         for value in ticks(step, top) {
-            drawing.line(
-                (x, y_of(value)),
-                (x + plot.w, y_of(value)),
-                1.0,
-                ColourRole::Grid,
-            );
-            drawing.text(
-                (x - 6.0, y_of(value)),
-                &format_number(value, chart.unit),
-                Font::MUTED.right_aligned(),
-            );
+            let tick_y = y_of(value);
+            drawing.line((x, tick_y), (x + plot.w, tick_y), 1.0, ColourRole::Grid);
+            let number = format_number(value, chart.unit);
+            drawing.text((x - 6.0, tick_y), &number, Font::MUTED.right_aligned());
         }
-        drawing.text_along(
-            (8.0, y + h / 2.0),
-            Some((0.0, -1.0)),
-            unit,
-            Font::MUTED.centred(),
-        );
-        let (time_step, _) = value_scale(self.end_us, plot.w / 48.0);
-        draw_axes(
-            drawing,
-            plot,
-            (time_step, self.end_us.max(1)),
-            "µs",
-            "Simulated time (ms)",
-        );
+        let upwards = Some((0.0, -1.0));
+        drawing.text_along((8.0, y + h / 2.0), upwards, unit, Font::MUTED.centred());
+
+        let (time_step, _) = value_scale(self.end_us, plot.w / INTERVAL_WIDTH_PX);
+        let time_scale = (time_step, self.end_us.max(1));
+        draw_axes(drawing, plot, time_scale, "µs", "Simulated time (ms)");
+
         for (index, line) in chart.lines.iter().enumerate() {
-            let point = |(bucket, value): (usize, &Option<u64>)| {
-                Some((
-                    x + plot.w * (bucket as f32 + 0.5) / BUCKETS as f32,
-                    y_of((*value)?),
-                ))
-            };
-            let points = Vec::from_iter(line.values.iter().enumerate().filter_map(point));
-            // Between a few samples the line is only a guide, so they are marked.
+            let mut points = Vec::new();
+            for (bucket, value) in line.values.iter().enumerate() {
+                if let Some(value) = *value {
+                    let bucket_x = x + plot.w * (bucket as f32 + 0.5) / BUCKETS as f32;
+                    points.push((bucket_x, y_of(value)));
+                }
+            }
+
+            // Mark the samples if there are only a few, since the line between them is a guess.
             let has_gaps = points.len() == 1 || line.values[..points.len()].contains(&None);
             if has_gaps && points.len() < BUCKETS / 3 {
-                for &at in points.iter() {
-                    let mark = if index == 0 {
-                        Shape::Disc { at, r: 2.5 }
-                    } else {
-                        Shape::Ring {
-                            at,
-                            r: 4.0,
-                            width: 1.2,
-                            filled: false,
-                        }
-                    };
-                    drawing.add(mark, line_ink(index));
+                for &at in &points {
+                    drawing.add(sample_marker(at, index), line_ink(index));
                 }
             }
             draw_line(drawing, points, index);
@@ -267,8 +247,23 @@ impl Charts {
     }
 }
 
+/// A dot for the first line, and a larger ring for the others, through which a dot still shows.
+fn sample_marker(at: Point, line_index: usize) -> Shape {
+    if line_index == 0 {
+        Shape::Disc { at, r: 2.5 }
+    } else {
+        Shape::Ring {
+            at,
+            r: 4.0,
+            width: 1.2,
+            filled: false,
+        }
+    }
+}
+
 pub(crate) fn line_ink(index: usize) -> ColourRole {
-    ColourRole::ink(LINE_STYLES[index % LINE_STYLES.len()].0)
+    let (hue, _) = LINE_STYLES[index % LINE_STYLES.len()];
+    ColourRole::ink(hue)
 }
 
 fn maximum(chart: &Chart) -> u64 {
@@ -281,8 +276,8 @@ fn maximum(chart: &Chart) -> u64 {
         .unwrap_or(0)
 }
 
-/// A step of 1, 2 or 5 times a power of ten that gives at most `intervals`, and its first multiple
-/// from `max` on.
+/// The step and the end of an axis. The step is 1, 2 or 5 times a power of ten, and gives at most
+/// `intervals` intervals. The end is the first multiple of the step that is at least `max`.
 pub(crate) fn value_scale(max: u64, intervals: f32) -> (u64, u64) {
     let mut steps = (0..19).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
     let step = steps
@@ -305,13 +300,9 @@ fn format_number(value: u64, unit: &str) -> String {
 
 /// A value with its unit. Microseconds become milliseconds.
 fn format_value(value: u64, unit: &str) -> String {
-    format!(
-        "{} {}",
-        format_number(value, unit),
-        if unit == "µs" { "ms" } else { unit }
-    )
-    .trim_end()
-    .into()
+    let shown_unit = if unit == "µs" { "ms" } else { unit };
+    let text = format!("{} {shown_unit}", format_number(value, unit));
+    text.trim_end().into()
 }
 
 fn describe_line(line: &ChartLine, unit: &str) -> String {
@@ -328,26 +319,23 @@ fn describe(chart: &Chart) -> String {
             .lines
             .iter()
             .map(|line| describe_line(line, chart.unit)),
-    )
-    .join("; ");
-    join_parts(&[
-        display_label(chart.title),
-        &format!(
-            "maximum {}; {lines}",
-            format_value(maximum(chart), chart.unit)
-        ),
-    ])
+    );
+    let maximum = format_value(maximum(chart), chart.unit);
+    let values = format!("maximum {maximum}; {}", lines.join("; "));
+    join_parts(&[display_label(chart.title), &values])
 }
 
 pub(crate) fn draw_line(drawing: &mut Drawing, points: Vec<Point>, index: usize) {
+    if points.len() < 2 {
+        return;
+    }
     match LINE_STYLES[index % LINE_STYLES.len()] {
-        _ if points.len() < 2 => {}
         (hue, None) => drawing.path(points, 2.0, ColourRole::ink(hue)),
         (hue, Some(dash)) => drawing.dashed_path(&points, 1.8, dash, ColourRole::ink(hue)),
     }
 }
 
-/// Draws both axes and the scale of the horizontal one, which ends the chart.
+/// Draws both axes, and the numbers and title of the horizontal one. The drawing ends below them.
 fn draw_axes(drawing: &mut Drawing, plot: Rect, (step, end): (u64, u64), unit: &str, title: &str) {
     let bottom = plot.y + plot.h;
     drawing.path(
@@ -359,6 +347,7 @@ fn draw_axes(drawing: &mut Drawing, plot: Rect, (step, end): (u64, u64), unit: &
         1.0,
         ColourRole::Lane,
     );
+
     for value in ticks(step, end) {
         let x = plot.x + plot.w * value as f32 / end as f32;
         drawing.line((x, bottom), (x, bottom + 4.0), 1.0, ColourRole::Lane);
@@ -368,6 +357,7 @@ fn draw_axes(drawing: &mut Drawing, plot: Rect, (step, end): (u64, u64), unit: &
             Font::MUTED.centred(),
         );
     }
+
     drawing.text(
         (plot.x + plot.w / 2.0, bottom + 28.0),
         title,
@@ -377,13 +367,12 @@ fn draw_axes(drawing: &mut Drawing, plot: Rect, (step, end): (u64, u64), unit: &
 }
 
 fn draw_bars(drawing: &mut Drawing, chart: &Chart, unit: &str) {
-    let x = 8.0
-        + largest(
-            chart
-                .lines
-                .iter()
-                .map(|line| Font::PLAIN.width(display_label(line.name))),
-        );
+    // The bars lie between the names on the left and room for the largest number on the right.
+    let name_widths = chart
+        .lines
+        .iter()
+        .map(|line| Font::PLAIN.width(display_label(line.name)));
+    let x = 8.0 + largest(name_widths);
     let right = 10.0 + Font::PLAIN.width(&format_number(maximum(chart), chart.unit));
     let plot = Rect {
         x,
@@ -391,32 +380,26 @@ fn draw_bars(drawing: &mut Drawing, chart: &Chart, unit: &str) {
         w: drawing.width - x - right,
         h: chart.lines.len() as f32 * BAR_ROW_PX,
     };
-    let (step, end) = value_scale(maximum(chart), plot.w / 48.0);
+    let (step, end) = value_scale(maximum(chart), plot.w / INTERVAL_WIDTH_PX);
+
     for (row, line) in chart.lines.iter().enumerate() {
         let value = line.now.unwrap_or(0);
         let y = plot.y + (row as f32 + 0.5) * BAR_ROW_PX;
         let w = plot.w * value as f32 / end as f32;
-        drawing.text(
-            (x - 7.0, y),
-            display_label(line.name),
-            Font::PLAIN.right_aligned(),
-        );
+        let name = display_label(line.name);
+        drawing.text((x - 7.0, y), name, Font::PLAIN.right_aligned());
         if value > 0 {
-            drawing.add(
-                Shape::Fill(Rect {
-                    x,
-                    y: y - 6.0,
-                    w,
-                    h: 12.0,
-                }),
-                ColourRole::ink(Hue::Blue),
-            );
+            let bar = Rect {
+                x,
+                y: y - 6.0,
+                w,
+                h: 12.0,
+            };
+            drawing.add(Shape::Fill(bar), ColourRole::ink(Hue::Blue));
         }
-        drawing.text(
-            (x + w + 5.0, y),
-            &format_number(value, chart.unit),
-            Font::PLAIN,
-        );
+        let number = format_number(value, chart.unit);
+        drawing.text((x + w + 5.0, y), &number, Font::PLAIN);
     }
+
     draw_axes(drawing, plot, (step, end), chart.unit, unit);
 }

@@ -9,10 +9,11 @@ use lightcone_trace::RecordId;
 use lightcone_trace::causality::{previous_event, relation};
 use lightcone_trace::frame::{Chip, ChipRow, ChipStyle, Panel};
 use lightcone_trace::hints::Hue;
+use std::cmp::Ordering;
 
 /// How far back the partner of an event is searched for, in records.
 const PARTNER_DISTANCE_MAX: usize = 200;
-/// A figure has room for fewer.
+/// The table lists only this many of the latest events, which is more than a figure has room for.
 const EVENTS_MAX: usize = 1_000;
 
 /// The vector clocks of two events.
@@ -38,6 +39,29 @@ pub fn format_clock(clock: &[u32]) -> String {
                 .join(", ")
         ),
     }
+}
+
+/// One entry of two clocks, with the larger value highlighted.
+fn comparison_row(process: &str, left: u32, right: u32) -> ChipRow {
+    let entry = |value: u32, other| {
+        if value > other {
+            Chip::new(value.to_string(), ChipStyle::Bold, Hue::Blue)
+        } else {
+            Chip::text(value.to_string())
+        }
+    };
+    let symbol = match left.cmp(&right) {
+        Ordering::Less => "<",
+        Ordering::Equal => "=",
+        Ordering::Greater => ">",
+    };
+    let chips = [
+        Chip::bold(process),
+        entry(left, right),
+        Chip::text(symbol),
+        entry(right, left),
+    ];
+    ChipRow::new(chips.map(|chip| vec![chip]).into())
 }
 
 impl ViewSource<'_> {
@@ -74,31 +98,35 @@ impl ViewSource<'_> {
         let run = self.run;
         let trace = self.run.trace();
         let events = [previous_event(trace, id), Some(id)];
+        if self.clocks == ClockLabels::Lamport {
+            let initial = run.initial_lamport(trace.record(id).node);
+            return events.map(|id| vec![id.map_or(initial, |id| trace.record(id).lamport)]);
+        }
+
         // A lab's clock stands in for the simulator's only if it is meant to equal it.
         let uses_own = self.listed_clocks() == ClockLabels::Own || !self.has_distinct_clock();
-        match run.protocol_clock(id).filter(|_| uses_own) {
-            _ if self.clocks == ClockLabels::Lamport => {
-                let initial = run.initial_lamport(trace.record(id).node);
-                events.map(|id| vec![id.map_or(initial, |id| trace.record(id).lamport)])
-            }
-            Some(clocks) => clocks.into(),
-            None => events.map(|id| {
-                id.and_then(|id| run.observer_clock(id))
-                    .unwrap_or_else(|| vec![0; run.names().len()])
-            }),
+        if uses_own && let Some(clocks) = run.protocol_clock(id) {
+            return clocks.into();
         }
+
+        events.map(|id| {
+            id.and_then(|id| run.observer_clock(id))
+                .unwrap_or_else(|| vec![0; run.names().len()])
+        })
     }
 
-    /// The last event up to a record, after an earlier one at another process that is concurrent if
-    /// possible.
+    /// Chooses two events to compare: an earlier partner, and the last event up to `record`. The
+    /// partner is concurrent if possible, or else at another process if possible.
     pub fn with_partner(&self, record: RecordId) -> Option<(RecordId, RecordId, Relation)> {
         let trace = self.run.trace();
         let ticks = |id: &RecordId| trace.record(*id).kind.ticks();
         let event = (0..=record).rev().take(PARTNER_DISTANCE_MAX).find(ticks)?;
+
         let earlier = (0..event).rev().take(PARTNER_DISTANCE_MAX).filter(ticks);
         let pairs: Vec<_> = earlier
             .filter_map(|other| Some((other, event, relation(trace, other, event)?)))
             .collect();
+
         let elsewhere = pairs
             .iter()
             .find(|(other, ..)| trace.record(*other).node != trace.record(event).node);
@@ -113,18 +141,20 @@ impl ViewSource<'_> {
     pub fn compare_clocks(&self, a: RecordId, b: RecordId, relation: Relation) -> ClockComparison {
         let run = self.run;
         let correct = [a, b].map(|id| run.observer_clock(id).unwrap_or_default());
-        let own = |id| {
-            run.own_clock(id)
-                .filter(|_| !self.has_distinct_clock())
-                .map(|(_, after)| after)
+        let own = |id| run.own_clock(id).map(|(_, after)| after);
+        let own_clocks = if self.has_distinct_clock() {
+            None
+        } else {
+            own(a).zip(own(b)).map(<[Vec<u32>; 2]>::from)
         };
-        let own_clocks = own(a).zip(own(b)).map(<[Vec<u32>; 2]>::from);
         let owner = if own_clocks.is_some() {
             ""
         } else {
             " These are the simulator's clocks."
         };
         let clocks = own_clocks.unwrap_or_else(|| correct.clone());
+
+        // The lab's clocks may be wrong, and then suggest another relation than the true one.
         let apparent = clock::compare(&clocks[0], &clocks[1]);
         let reason = match (apparent == relation, apparent) {
             (true, Relation::Before | Relation::After) => {
@@ -139,6 +169,7 @@ impl ViewSource<'_> {
             }
             (false, _) => "But these clocks are wrong, and do not show it.".into(),
         };
+
         let [first, second] = comparison_names(run, a, b);
         let first = self.short_name(a).unwrap_or(first);
         let second = self.short_name(b).unwrap_or(second);
@@ -156,32 +187,39 @@ impl ViewSource<'_> {
         }
     }
 
+    /// The first `column_count` cells of an event's row in the table of clocks.
+    fn clock_row(&self, id: RecordId, column_count: usize) -> ChipRow {
+        let [before, after] = self
+            .clocks_before_and_after(id)
+            .map(|clock| format_clock(&clock));
+        let lamport = self.run.trace().record(id).lamport.to_string();
+        let chips = [
+            self.short_name(id)
+                .map_or_else(|| Chip::muted("–"), Chip::bold),
+            Chip::text(describe_event(self.run, id)),
+            Chip::muted(before),
+            Chip::bold(after),
+            Chip::text(lamport),
+        ];
+        let cells = chips.into_iter().take(column_count).map(|chip| vec![chip]);
+        ChipRow::new(cells.collect())
+    }
+
     pub(crate) fn clock_panel(&self) -> Panel {
-        let columns = &["Event", "What happens", "Before", "After", "Lamport"]
-            [..4 + usize::from(self.clocks == ClockLabels::Both)];
-        let row = |&id: &RecordId| {
-            let [before, after] = self
-                .clocks_before_and_after(id)
-                .map(|clock| format_clock(&clock));
-            let lamport = self.run.trace().record(id).lamport.to_string();
-            let chips = [
-                self.short_name(id)
-                    .map_or_else(|| Chip::muted("–"), Chip::bold),
-                Chip::text(describe_event(self.run, id)),
-                Chip::muted(before),
-                Chip::bold(after),
-                Chip::text(lamport),
-            ];
-            ChipRow::new(
-                chips
-                    .into_iter()
-                    .take(columns.len())
-                    .map(|chip| vec![chip])
-                    .collect(),
-            )
+        let all_columns = &["Event", "What happens", "Before", "After", "Lamport"];
+        let column_count = if self.clocks == ClockLabels::Both {
+            5
+        } else {
+            4
         };
+        let columns = &all_columns[..column_count];
+
         let events = Vec::from_iter((0..self.run.position()).filter(|id| self.has_clock_row(*id)));
         let omitted = events.len().saturating_sub(EVENTS_MAX);
+        let rows = events[omitted..]
+            .iter()
+            .map(|&id| self.clock_row(id, column_count));
+
         let conclusion = if omitted > 0 {
             format!("The table starts after the first {omitted} events.")
         } else {
@@ -197,12 +235,13 @@ impl ViewSource<'_> {
             CLOCK_TABLE_VIEW,
             &description,
             columns,
-            events[omitted..].iter().map(row).collect(),
+            rows.collect(),
             conclusion,
         )
     }
 
     pub(crate) fn relation_panel(&self) -> Panel {
+        // Unless two events are selected, compare the selected or the latest one with a partner.
         let pair = match self.selected {
             [Some(a), Some(b)] => relation(self.run.trace(), a, b).map(|relation| (a, b, relation)),
             [selected, _] => selected
@@ -218,38 +257,19 @@ impl ViewSource<'_> {
                 "Fewer than two events have happened.",
             );
         };
+
         let ClockComparison {
             names,
             clocks: [first, second],
             verdict,
             reason,
         } = self.compare_clocks(a, b, relation);
-        let row = |(process, (left, right)): (&String, (u32, u32))| {
-            let entry = |value: u32, other| {
-                if value > other {
-                    Chip::new(value.to_string(), ChipStyle::Bold, Hue::Blue)
-                } else {
-                    Chip::text(value.to_string())
-                }
-            };
-            let symbol = ["<", "=", ">"][(left.cmp(&right) as i8 + 1) as usize];
-            ChipRow::new(
-                [
-                    Chip::bold(process),
-                    entry(left, right),
-                    Chip::text(symbol),
-                    entry(right, left),
-                ]
-                .map(|chip| vec![chip])
-                .into(),
-            )
-        };
         let rows = self
             .run
             .display_names()
             .iter()
             .zip(first.into_iter().zip(second))
-            .map(row)
+            .map(|(process, (left, right))| comparison_row(process, left, right))
             .collect();
         let events = format!(
             "{}: {}. {}: {}.",

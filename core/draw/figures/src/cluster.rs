@@ -1,7 +1,7 @@
 //! The processes with their links, partitions, timers and messages in flight.
 //!
-//! It is drawn in parts, so that the page can move messages in every frame and give each process
-//! the focus.
+//! The cluster is drawn in parts, so that the page can move messages in every frame and give each
+//! process the focus.
 
 mod layout;
 mod network;
@@ -26,6 +26,7 @@ use lightcone_trace::hints::Hue;
 /// More messages would only hide each other.
 pub const MESSAGES_SHOWN_MAX: usize = 150;
 const STILL_SIZE_MAX: Point = (560.0, 280.0);
+const ORIGIN: Point = (0.0, 0.0);
 const BADGE_FONT: Font = Font::PLAIN.sized(10.0).centred();
 
 #[derive(Clone, Debug, PartialEq)]
@@ -33,7 +34,7 @@ struct Process {
     frame: ProcessFrame,
     name: String,
     hue: Hue,
-    /// Its state, longest first.
+    /// Alternative labels for its state, longest first. The first that fits is drawn.
     wordings: Vec<String>,
     is_idle_client: bool,
 }
@@ -46,57 +47,27 @@ pub struct Cluster {
     now_us: u64,
 }
 
-/// A band's words for the Cluster view, which has no room for a term or an epoch.
+/// Removes the phase from a band's label, because the Cluster view has no room for a term or an
+/// epoch. For example, "Leader, term 3" becomes "Leader".
 pub fn cluster_label<'a>(run: &Run, words: &'a str) -> &'a str {
     let Some(phases) = run.scenario().lab.spec().phases else {
         return words;
     };
-    let split = words.rsplit_once(&format!(", {} ", phases.word));
-    split
-        .filter(|(_, number)| number.parse::<u32>().is_ok())
-        .map_or(words, |(role, _)| role)
+    match words.rsplit_once(&format!(", {} ", phases.word)) {
+        Some((role, number)) if number.parse::<u32>().is_ok() => role,
+        _ => words,
+    }
 }
 
 impl Cluster {
     /// Clients among the `idle` processes are left out, as in the diagram.
     pub fn new(run: &Run, index: &DiagramIndex, frame: &Frame, idle: &[NodeId]) -> Cluster {
-        let process = |(node, process): (NodeId, &ProcessFrame)| {
-            let band = index
-                .band_hint(node, run.position())
-                .filter(|band| !matches!(band.hue, Hue::Grey | Hue::Black));
-            let (hue, wordings) = match (process.status, band) {
-                (Status::Up, Some(band)) => (
-                    band.hue,
-                    band.wordings
-                        .iter()
-                        .map(|words| cluster_label(run, words).into())
-                        .collect(),
-                ),
-                (Status::Up, None) => (Hue::Black, Vec::new()),
-                (status, _) => (
-                    if status == Status::Crashed {
-                        Hue::Red
-                    } else {
-                        Hue::Amber
-                    },
-                    vec![capitalised(status.name())],
-                ),
-            };
-            let is_idle_client = process.role != frame.processes[0].role && idle.contains(&node);
-            let mut frame = process.clone();
-            for timer in &mut frame.timers {
-                timer.name = run.timer_name(&timer.name).into();
-            }
-            Process {
-                frame,
-                name: run.display_names()[usize::from(node)].clone(),
-                hue,
-                wordings,
-                is_idle_client,
-            }
-        };
+        let processes = (0..).zip(&frame.processes).map(|(node, process)| {
+            let is_client = process.role != frame.processes[0].role;
+            Process::new(run, index, node, process, is_client && idle.contains(&node))
+        });
         Cluster {
-            processes: (0..).zip(&frame.processes).map(process).collect(),
+            processes: processes.collect(),
             network: frame.network.clone(),
             now_us: frame.at_us,
         }
@@ -109,7 +80,8 @@ impl Cluster {
             .collect()
     }
 
-    /// The room, or more height if processes would overlap.
+    /// The size of the picture in a pane. It is taller than the pane if processes would otherwise
+    /// overlap.
     pub fn size_in(&self, (width, height): Point) -> Point {
         (width, height_in_pane(width, &self.roles(), height))
     }
@@ -120,7 +92,8 @@ impl Cluster {
         lay_out_nodes(&names, &self.roles(), size, user_positions)
     }
 
-    /// An idle client is drawn only if a fault may concern it.
+    /// Whether a process is drawn. An idle client is hidden while it is up and the network has no
+    /// faults.
     pub fn is_drawn(&self, process: usize) -> bool {
         let network = &self.network;
         let process = &self.processes[process];
@@ -129,7 +102,7 @@ impl Cluster {
         has_faults || !process.is_idle_client || process.frame.status != Status::Up
     }
 
-    /// The network, and each process that is drawn with its index.
+    /// Draws the network, and separately each visible process, which is paired with its index.
     pub fn draw_parts(&self, boxes: &[NodeBox], size: Point) -> (Drawing, Vec<(usize, Drawing)>) {
         let mut placer = LabelPlacer::new(boxes, size);
         for link in &self.network.links {
@@ -137,58 +110,96 @@ impl Cluster {
                 message_path(&boxes[usize::from(link.from)], &boxes[usize::from(link.to)]);
             placer.avoid_line(from, to);
         }
-        let middle = (
-            size.0 / 2.0,
-            boxes.iter().map(|node| node.centre.1).sum::<f32>() / boxes.len() as f32,
-        );
+
+        let mean_y = boxes.iter().map(|node| node.centre.1).sum::<f32>() / boxes.len() as f32;
+        let middle = (size.0 / 2.0, mean_y);
         let sizes = NodeSizes::for_process_count(boxes.len());
-        let drawn = (0..boxes.len()).filter(|i| self.is_drawn(*i));
-        let processes = drawn
-            .map(|i| {
-                (
-                    i,
-                    self.processes[i].draw(&boxes[i], sizes, middle, &mut placer),
-                )
-            })
-            .collect();
-        (self.draw_network(boxes, size, &mut placer), processes)
+        let mut processes = Vec::new();
+        for (i, node) in boxes.iter().enumerate() {
+            if self.is_drawn(i) {
+                let drawing = self.processes[i].draw(node, sizes, middle, &mut placer);
+                processes.push((i, drawing));
+            }
+        }
+
+        // The links come last, so their labels get only the room that the processes leave.
+        let network = self.draw_network(boxes, size, &mut placer);
+        (network, processes)
     }
 
     /// All parts in one picture, with a legend.
     pub(crate) fn draw_still(&self, messages: &[MessageMarker], room: Point) -> Drawing {
         let timers = TimerArc::all(self.processes.iter().map(|process| &process.frame));
-        let legend = symbols::legend(messages, !timers.is_empty(), room.0.min(STILL_SIZE_MAX.0));
-        let size = self.size_in((
-            room.0.min(STILL_SIZE_MAX.0),
-            (room.1 - legend.height).min(STILL_SIZE_MAX.1),
-        ));
+        let width = room.0.min(STILL_SIZE_MAX.0);
+        let legend = symbols::legend(messages, !timers.is_empty(), width);
+        let height = (room.1 - legend.height).min(STILL_SIZE_MAX.1);
+        let size = self.size_in((width, height));
         let boxes = self.node_boxes(size, &[]);
+        let now_us = self.now_us as f64;
+
+        // From back to front: the network, timers, processes and messages.
         let (mut drawing, processes) = self.draw_parts(&boxes, size);
         for timer in timers {
-            drawing.place(
-                timer.draw(&boxes[timer.process], self.now_us as f64),
-                (0.0, 0.0),
-            );
+            drawing.place(timer.draw(&boxes[timer.process], now_us), ORIGIN);
         }
         for (_, process) in processes {
-            drawing.place(process, (0.0, 0.0));
+            drawing.place(process, ORIGIN);
         }
         for message in messages {
             let (from, to) = message.path(&boxes);
-            // A still picture cannot show the direction by moving.
+            // Each message gets an arrow, since a still picture cannot show direction by moving.
             drawing.arrow(from, to, 0.8, ColourRole::ink(message.hue));
-            drawing.place(
-                message.symbol(),
-                lerp(from, to, 0.1 + 0.7 * message.progress(self.now_us as f64)),
-            );
+            // The symbol stays between 10 % and 80 % of the way, clear of the arrow's ends.
+            let fraction = 0.1 + 0.7 * message.progress(now_us);
+            drawing.place(message.symbol(), lerp(from, to, fraction));
         }
+
         drawing.append(legend, 0.0);
         drawing
     }
 }
 
 impl Process {
-    /// Outline, fill and label all show its status.
+    fn new(
+        run: &Run,
+        index: &DiagramIndex,
+        node: NodeId,
+        frame: &ProcessFrame,
+        is_idle_client: bool,
+    ) -> Process {
+        let coloured_band = index
+            .band_hint(node, run.position())
+            .filter(|band| !matches!(band.hue, Hue::Grey | Hue::Black));
+        let (hue, wordings) = match (frame.status, coloured_band) {
+            (Status::Up, Some(band)) => {
+                let wordings = band.wordings.iter();
+                let labels = wordings.map(|words| cluster_label(run, words).into());
+                (band.hue, labels.collect())
+            }
+            (Status::Up, None) => (Hue::Black, Vec::new()),
+            (status, _) => {
+                let is_crashed = status == Status::Crashed;
+                let hue = if is_crashed { Hue::Red } else { Hue::Amber };
+                (hue, vec![capitalised(status.name())])
+            }
+        };
+
+        let mut frame = frame.clone();
+        for timer in &mut frame.timers {
+            timer.name = run.timer_name(&timer.name).into();
+        }
+
+        Process {
+            frame,
+            name: run.display_names()[usize::from(node)].clone(),
+            hue,
+            wordings,
+            is_idle_client,
+        }
+    }
+
+    /// Draws the process, whose status shows in its outline, fill and label. `middle` is the centre
+    /// of the cluster, from which labels point away.
     fn draw(
         &self,
         node: &NodeBox,
@@ -198,43 +209,40 @@ impl Process {
     ) -> Drawing {
         let rect = node.rect();
         let ink = ColourRole::ink(self.hue);
-        let font = Font::NAME
+        let label_font = Font::NAME
             .sized(sizes.label_font_px)
             .centred()
             .with_halo()
             .in_ink(ink);
-        // The label chooses first, since badges have more places.
+
+        // Place the label before the badges, which have more positions to choose from.
         let label = self.wordings.iter().find_map(|words| {
-            let size = (font.width(words), font.size);
+            let size = (label_font.width(words), label_font.size);
             let at = placer.place_box(size, label_candidates(node, size, middle))?;
             Some((at, words))
         });
         let mut drawing = self.draw_badges(node, middle, placer);
+
         let is_solid = self.hue == Hue::Green;
-        drawing.fill(
-            rect,
-            sizes.radius,
-            if is_solid {
-                ink
-            } else {
-                ColourRole::tint(self.hue)
-            },
-        );
+        let (fill, name_ink) = if is_solid {
+            (ink, ColourRole::Paper)
+        } else {
+            (ColourRole::tint(self.hue), ink)
+        };
+        drawing.fill(rect, sizes.radius, fill);
         if self.frame.status != Status::Up {
             drawing.dashed_outline(rect, sizes.radius, ink);
         }
-        drawing.text(
-            node.centre,
-            &layout::name_in_box(&self.name, node, sizes),
-            Font::NAME
-                .sized(sizes.name_font_px)
-                .centred()
-                .in_ink(if is_solid { ColourRole::Paper } else { ink }),
-        );
+
+        let name = layout::name_in_box(&self.name, node, sizes);
+        let name_font = Font::NAME.sized(sizes.name_font_px).centred();
+        drawing.text(node.centre, &name, name_font.in_ink(name_ink));
         if let Some((at, words)) = label {
-            drawing.text(at, words, font);
+            drawing.text(at, words, label_font);
         }
+
         if self.frame.waiting > 0 {
+            // A counter in the top right corner.
             let at = (rect.x + rect.w - 2.0, rect.y + 1.0);
             drawing.add(Shape::Disc { at, r: 8.0 }, ColourRole::ink(Hue::Amber));
             drawing.text(
@@ -243,27 +251,28 @@ impl Process {
                 BADGE_FONT.bold().in_ink(ColourRole::Paper),
             );
         }
+
         drawing.alternative.push(self.describe());
         drawing
     }
 
-    /// Draws nothing if they have no room.
+    /// Draws the badges in a box that a line joins to the process, or nothing if there is no room.
     fn draw_badges(&self, node: &NodeBox, middle: Point, placer: &mut LabelPlacer) -> Drawing {
         let mut drawing = Drawing::default();
         let badges = &self.frame.badges;
-        let step = largest(
-            badges
-                .iter()
-                .map(|badge| BADGE_FONT.width(&badge.name) + 4.0),
-        )
-        .max(13.0);
+        if badges.is_empty() {
+            return drawing;
+        }
+
+        let widths = badges
+            .iter()
+            .map(|badge| BADGE_FONT.width(&badge.name) + 4.0);
+        let step = largest(widths).max(13.0);
         let size = (badges.len() as f32 * step + 4.0, 27.0);
-        let Some(centre) = badges
-            .first()
-            .and_then(|_| placer.place_box(size, badge_candidates(node, size.0, middle)))
-        else {
+        let Some(centre) = placer.place_box(size, badge_candidates(node, size.0, middle)) else {
             return drawing;
         };
+
         let rect = Rect::around(centre, size.0, size.1);
         drawing.line(node.centre, centre, 1.5, ColourRole::Lane);
         drawing.fill(rect, 5.0, ColourRole::Paper);
@@ -278,27 +287,18 @@ impl Process {
 
     fn describe(&self) -> String {
         let frame = &self.frame;
-        let mut parts = vec![join_parts(&[
-            &self.name,
-            frame.status.name(),
-            &frame.band.map(|band| band.text()).unwrap_or_default(),
-        ])];
+        let band = frame.band.map(|band| band.text()).unwrap_or_default();
+        let mut parts = vec![join_parts(&[&self.name, frame.status.name(), &band])];
         if frame.waiting > 0 {
             parts.push(format!("{} waiting", frame.waiting));
         }
-        parts.extend(symbols::next_timer(frame).map(|timer| {
-            format!(
-                "{} timer expires at {}",
-                timer.name,
-                format_ms(timer.due_us)
-            )
-        }));
-        parts.extend(
-            frame
-                .badges
-                .iter()
-                .map(|badge| format!("{}: {}", badge.says, badge.sign.name())),
-        );
+        if let Some(timer) = symbols::next_timer(frame) {
+            let due = format_ms(timer.due_us);
+            parts.push(format!("{} timer expires at {due}", timer.name));
+        }
+        for badge in &frame.badges {
+            parts.push(format!("{}: {}", badge.says, badge.sign.name()));
+        }
         parts.join(", ")
     }
 }

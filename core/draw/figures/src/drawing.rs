@@ -112,6 +112,7 @@ impl Drawing {
     /// `along` is the direction of writing, as a unit vector.
     pub(crate) fn text_along(&mut self, at: Point, along: Option<Point>, text: &str, font: Font) {
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
+        // Move from the middle of the line to its baseline.
         let at = (at.0 - dy * font.size * 0.35, at.1 + dx * font.size * 0.35);
         if !text.is_empty() {
             let line = text.replace(char::is_control, " ");
@@ -148,6 +149,7 @@ impl Drawing {
         (dash, gap): (f32, f32),
         ink: ColourRole,
     ) {
+        // How far into the pattern a segment starts, so that dashes continue around corners.
         let mut phase = 0.0;
         for pair in points.windows(2) {
             let length = distance(pair[0], pair[1]).max(0.001);
@@ -163,32 +165,30 @@ impl Drawing {
     }
 
     pub(crate) fn fill(&mut self, rect: Rect, radius: f32, ink: ColourRole) {
-        let is_circle = rect.w.max(rect.h) <= 2.0 * radius;
-        self.add(
-            if is_circle {
-                Shape::Disc {
-                    at: (rect.x + radius, rect.y + radius),
-                    r: radius,
-                }
-            } else {
-                rounded_rect(rect, radius)
-            },
-            ink,
-        );
+        let shape = if is_circle(rect, radius) {
+            Shape::Disc {
+                at: (rect.x + radius, rect.y + radius),
+                r: radius,
+            }
+        } else {
+            rounded_rect(rect, radius)
+        };
+        self.add(shape, ink);
     }
 
     pub(crate) fn outline(&mut self, rect: Rect, radius: f32, width: f32, ink: ColourRole) {
-        let shape = match rect.w.max(rect.h) <= 2.0 * radius {
-            true => Shape::Ring {
+        let shape = if is_circle(rect, radius) {
+            Shape::Ring {
                 at: (rect.x + radius, rect.y + radius),
                 r: radius,
                 width,
                 filled: false,
-            },
-            false => Shape::Path {
+            }
+        } else {
+            Shape::Path {
                 points: outline_points(rect, radius),
                 width,
-            },
+            }
         };
         self.add(shape, ink);
     }
@@ -246,13 +246,16 @@ impl Drawing {
     /// centred on y = 0.
     pub(crate) fn legend(entries: Vec<(Drawing, String)>, width: f32) -> Drawing {
         let mut legend = Drawing::default();
-        let (mut x, mut y) = (0.0, LEGEND_ROW_PX / 2.0);
+        let mut x = 0.0;
+        let mut y = LEGEND_ROW_PX / 2.0;
         for (mut entry, meaning) in entries {
             entry.text((entry.width + 5.0, 0.0), &meaning, Font::MUTED);
             entry.width += 5.0 + Font::MUTED.width(&meaning);
             entry.height = LEGEND_ROW_PX / 2.0;
+
             if x > 0.0 && x + entry.width > width {
-                (x, y) = (0.0, y + LEGEND_ROW_PX);
+                x = 0.0;
+                y += LEGEND_ROW_PX;
             }
             let next_x = x + entry.width + 13.0;
             legend.place(entry, (x, y));
@@ -284,6 +287,11 @@ impl Drawing {
             ..Scene::default()
         }
     }
+}
+
+/// Whether corners of this radius leave no straight side.
+fn is_circle(rect: Rect, radius: f32) -> bool {
+    rect.w.max(rect.h) <= 2.0 * radius
 }
 
 fn scale_rect(rect: &mut Rect, factor: f32) {

@@ -16,11 +16,11 @@ const AXIS_PX: f32 = 44.0;
 const HOTSPOT_PX: f32 = 10.0;
 /// The height of a further row of labels on the horizontal axis.
 const LABEL_ROW_PX: f32 = 16.0;
-/// More would take the room of the chart.
+/// More footnotes would leave too little room for the chart.
 const FOOTNOTES_MAX: usize = 8;
 const LABEL_CHARS_MAX: usize = 24;
 /// 100 %, in thousandths.
-const ALL: u64 = 100_000;
+const ALL_RUNS: u64 = 100_000;
 const SPREAD_PERCENTILES: [usize; 2] = [5, 95];
 
 /// A title, and labels at fractions of the axis's length.
@@ -95,6 +95,8 @@ impl Axis {
             .map(|level| Some(level.amount? as f32))
             .collect();
         let needs_all_labels = amounts.is_none();
+
+        // Named levels are spaced evenly, and numbers according to their values.
         let mut places = Vec::from_iter((0..count).map(|i| (i as f32 + 0.5) / count as f32));
         if let Some(mut amounts) = amounts
             && count > 1
@@ -107,6 +109,8 @@ impl Axis {
                 amounts = amounts.into_iter().map(f32::ln).collect();
                 title += ", logarithmic scale";
             }
+
+            // Leave 3 % of the axis free at each end.
             let min = amounts.iter().copied().fold(f32::MAX, f32::min);
             let span = (largest(amounts.iter().copied()) - min).max(f32::EPSILON);
             places = amounts
@@ -114,6 +118,7 @@ impl Axis {
                 .map(|amount| 0.03 + 0.94 * (amount - min) / span)
                 .collect();
         }
+
         let labels = factor
             .levels
             .iter()
@@ -131,10 +136,12 @@ struct Plot<'a> {
     measure: usize,
     drawing: Drawing,
     area: Rect,
+    /// The squares of [`HOTSPOT_PX`] that already have a hotspot.
     occupied_cells: BTreeSet<(i32, i32)>,
 }
 
 impl Plot<'_> {
+    /// Converts fractions of the axes to a point in the drawing.
     fn point(&self, x: f32, y: f32) -> Point {
         (
             self.area.x + x * self.area.w,
@@ -148,6 +155,7 @@ impl Plot<'_> {
         if footnote.height > 0.0 {
             legend.append(footnote, 2.0);
         }
+
         self.drawing.append_paragraph(&y.title, Font::PLAIN);
         let left = 10.0 + largest(y.ticks.iter().map(|(_, label)| Font::MUTED.width(label)));
         let top = self.drawing.height + 12.0;
@@ -157,22 +165,21 @@ impl Plot<'_> {
             w: self.drawing.width - left - 22.0,
             h: (height - top - AXIS_PX - legend.height).max(110.0),
         };
+
         for (place, label) in &y.ticks {
             let from = self.point(0.0, *place);
             let to = self.point(1.0, *place);
-            self.drawing.line(
-                from,
-                to,
-                1.0,
-                if *place == 0.0 {
-                    ColourRole::Muted
-                } else {
-                    ColourRole::Grid
-                },
-            );
+            let is_axis = *place == 0.0;
+            let ink = if is_axis {
+                ColourRole::Muted
+            } else {
+                ColourRole::Grid
+            };
+            self.drawing.line(from, to, 1.0, ink);
             self.drawing
                 .text((left - 8.0, from.1), label, Font::MUTED.right_aligned());
         }
+
         let rows = self.draw_ticks(x);
         let (centre, bottom) = self.point(0.5, 0.0);
         let bottom = bottom + rows.saturating_sub(1) as f32 * LABEL_ROW_PX;
@@ -181,7 +188,7 @@ impl Plot<'_> {
         self.drawing.place(legend, (0.0, bottom + AXIS_PX));
     }
 
-    /// Returns how many rows the labels take.
+    /// Draws the ticks of the horizontal axis, and returns how many rows their labels take.
     fn draw_ticks(&mut self, axis: &Axis) -> usize {
         // The centre and half the width of each label.
         let mut rows: Vec<Vec<(f32, f32)>> = vec![Vec::new()];
@@ -189,6 +196,9 @@ impl Plot<'_> {
             let (x, y) = self.point(*place, 0.0);
             self.drawing
                 .line((x, y), (x, y + 4.0), 1.0, ColourRole::Muted);
+
+            // A label goes in the first row with room. If there is none, a name starts a new row,
+            // while a number is left out.
             let half = Font::MUTED.width(label) / 2.0 + 3.0;
             let has_room = |row: &Vec<(f32, f32)>| {
                 row.iter()
@@ -248,36 +258,33 @@ impl Plot<'_> {
             if first_factor > 0 {
                 symbol.add(marker((19.0, 0.0), curve), line_ink(curve));
             }
-            entries.push((
-                symbol,
-                shorten(
-                    &self.results.labels(curve)[first_factor..].join(", "),
-                    2 * LABEL_CHARS_MAX,
-                ),
-            ));
+            let label = self.results.labels(curve)[first_factor..].join(", ");
+            entries.push((symbol, shorten(&label, 2 * LABEL_CHARS_MAX)));
         }
         Drawing::legend(entries, self.drawing.width)
     }
 
+    /// Lets the user open a run from its point, unless a nearby point already has a hotspot.
     fn add_hotspot(&mut self, (x, y): Point, (value, run): (u64, usize)) {
-        if self
-            .occupied_cells
-            .insert(((x / HOTSPOT_PX) as i32, (y / HOTSPOT_PX) as i32))
-        {
-            let amount = format_amount(value, &self.results.measures[self.measure].unit);
-            let label = format!("{}: {amount}", self.results.labels(run).join(", "));
-            let side = 1.4 * HOTSPOT_PX;
-            self.drawing.hotspots.push(Hotspot {
-                rect: Rect {
-                    x: x - side / 2.0,
-                    y: y - side / 2.0,
-                    w: side,
-                    h: side,
-                },
-                label: label.trim_start_matches(": ").into(),
-                action: Some(HotspotAction::OpenRun(run)),
-            });
+        let cell = ((x / HOTSPOT_PX) as i32, (y / HOTSPOT_PX) as i32);
+        let was_free = self.occupied_cells.insert(cell);
+        if !was_free {
+            return;
         }
+
+        let amount = format_amount(value, &self.results.measures[self.measure].unit);
+        let label = format!("{}: {amount}", self.results.labels(run).join(", "));
+        let side = 1.4 * HOTSPOT_PX;
+        self.drawing.hotspots.push(Hotspot {
+            rect: Rect {
+                x: x - side / 2.0,
+                y: y - side / 2.0,
+                w: side,
+                h: side,
+            },
+            label: label.trim_start_matches(": ").into(),
+            action: Some(HotspotAction::OpenRun(run)),
+        });
     }
 
     /// The axis of the measure, for each group's values between two percentiles.
@@ -296,6 +303,7 @@ impl Plot<'_> {
                     .filter_map(|&percent| Some(values.percentile(percent)?.0)),
             );
         }
+
         let mut title = self.results.measures[self.measure].axis_title();
         let max = ends.last().copied().unwrap_or(0);
         match ends.first() {
@@ -309,22 +317,21 @@ impl Plot<'_> {
     fn draw_distributions(&mut self, height: f32) {
         let (x, scale) =
             self.value_axis([0, 100], self.drawing.width / 60.0, self.results.log_axes.x);
-        let (y, _) = Axis::linear("Runs with at most this value (%)".into(), ALL, 5.0);
+        let (y, _) = Axis::linear("Runs with at most this value (%)".into(), ALL_RUNS, 5.0);
         self.draw_frame([&x, &y], self.legend(0, self.results.group_count()), height);
+
         for group in 0..self.results.group_count() {
             let values = self.results.distribution(self.measure, group);
             let mut points = Vec::new();
-            // From the end, so that the extreme runs are the first to get hotspots.
-            for (rank, &sample) in values.samples.iter().enumerate().rev() {
-                let at = |rank: usize| {
-                    self.point(
-                        scale.fraction(sample.0),
-                        rank as f32 / values.run_count as f32,
-                    )
-                };
-                points.extend([at(rank + 1), at(rank)]);
-                self.add_hotspot(at(rank + 1), sample);
+            // Each run is a step up. Start from the top, so that extreme runs get hotspots first.
+            for (rank, &(value, run)) in values.samples.iter().enumerate().rev() {
+                let x = scale.fraction(value);
+                let top = self.point(x, (rank + 1) as f32 / values.run_count as f32);
+                let bottom = self.point(x, rank as f32 / values.run_count as f32);
+                points.extend([top, bottom]);
+                self.add_hotspot(top, (value, run));
             }
+            // Drop points that are less than half a pixel apart.
             points.dedup_by(|a, b| (a.0 - b.0).abs() + (a.1 - b.1).abs() < 0.5);
             draw_line(&mut self.drawing, points, group);
         }
@@ -333,63 +340,80 @@ impl Plot<'_> {
     fn draw_medians(&mut self, height: f32) {
         let results = self.results;
         let factor = self.results.factors.first();
-        let x = factor.map_or(
-            Axis {
+        let x = match factor {
+            Some(factor) => Axis::of_factor(factor, results.log_axes.x),
+            None => Axis {
                 title: String::new(),
                 ticks: vec![(0.5, "All runs".into())],
                 needs_all_labels: true,
             },
-            |factor| Axis::of_factor(factor, results.log_axes.x),
-        );
+        };
         let (mut y, scale) = self.value_axis(SPREAD_PERCENTILES, height / 50.0, results.log_axes.y);
         if results.run_count > results.group_count() {
             y.title += ": median of the runs, with 5th to 95th percentile";
         }
         let curve_count = results.group_count() / x.ticks.len();
         self.draw_frame([&x, &y], self.legend(1, curve_count), height);
-        // A line between choices would suggest values between them.
+
+        // Only numeric levels are joined by a line, which suggests values between them. Other
+        // levels show their groups side by side.
         let is_numeric =
             factor.is_some_and(|factor| factor.levels.iter().all(|level| level.amount.is_some()));
+        let spacing_px = if is_numeric { 0.0 } else { 14.0 };
         for curve in 0..curve_count {
             let ink = line_ink(curve);
+            let curves_from_middle = curve as f32 - (curve_count - 1) as f32 / 2.0;
+            let shift = curves_from_middle * spacing_px / self.area.w;
             let mut medians = Vec::new();
-            let shift = (curve as f32 - (curve_count - 1) as f32 / 2.0)
-                * if is_numeric { 0.0 } else { 14.0 }
-                / self.area.w;
             for (level, (place, _)) in x.ticks.iter().enumerate() {
                 let values = results.distribution(self.measure, level * curve_count + curve);
-                let Some(median) = values.percentile(50) else {
-                    continue;
-                };
-                let centre = self.point(place + shift, scale.fraction(median.0));
-                self.add_hotspot(centre, median);
-                medians.push(centre);
-                if caveat(&values).is_some() {
-                    self.drawing
-                        .text((centre.0 + 5.0, centre.1 - 6.0), "*", TITLE_FONT);
-                }
-                let ends = SPREAD_PERCENTILES
-                    .iter()
-                    .filter_map(|percent| values.percentile(*percent));
-                for sample in ends.filter(|sample| sample.0 != median.0) {
-                    let (x, y) = self.point(place + shift, scale.fraction(sample.0));
-                    self.drawing.line(centre, (x, y), 1.0, ink);
-                    self.drawing.line((x - 4.0, y), (x + 4.0, y), 1.0, ink);
-                    self.add_hotspot((x, y), sample);
+                if let Some(median) = self.draw_spread(&values, place + shift, scale, ink) {
+                    medians.push(median);
                 }
             }
+
             medians.sort_by(|a, b| a.0.total_cmp(&b.0));
             if is_numeric {
                 draw_line(&mut self.drawing, medians.clone(), curve);
             }
-            medians
-                .into_iter()
-                .for_each(|at| self.drawing.add(marker(at, curve), ink));
+            for at in medians {
+                self.drawing.add(marker(at, curve), ink);
+            }
         }
+    }
+
+    /// Draws a group's whiskers at the fraction `place` of the horizontal axis. Returns the point
+    /// of its median, or `None` if it has no values.
+    fn draw_spread(
+        &mut self,
+        values: &Distribution,
+        place: f32,
+        scale: Scale,
+        ink: ColourRole,
+    ) -> Option<Point> {
+        let (median, median_run) = values.percentile(50)?;
+        let centre = self.point(place, scale.fraction(median));
+        self.add_hotspot(centre, (median, median_run));
+        if caveat(values).is_some() {
+            self.drawing
+                .text((centre.0 + 5.0, centre.1 - 6.0), "*", TITLE_FONT);
+        }
+
+        for percent in SPREAD_PERCENTILES {
+            if let Some((value, run)) = values.percentile(percent)
+                && value != median
+            {
+                let (x, y) = self.point(place, scale.fraction(value));
+                self.drawing.line(centre, (x, y), 1.0, ink);
+                self.drawing.line((x - 4.0, y), (x + 4.0, y), 1.0, ink);
+                self.add_hotspot((x, y), (value, run));
+            }
+        }
+        Some(centre)
     }
 }
 
-/// Why a group's values say less than they seem to.
+/// A warning if some of a group's runs have no value, or only a bound on it.
 fn caveat(values: &Distribution) -> Option<String> {
     let runs = values.run_count;
     let mut parts = Vec::new();
@@ -408,6 +432,7 @@ fn caveat(values: &Distribution) -> Option<String> {
 
 /// A disc, triangle, square or diamond, which is hollow from the fifth curve on.
 fn marker((x, y): Point, curve: usize) -> Shape {
+    // Each is a regular polygon. `turn` rotates it by that fraction of the angle between corners.
     let (corners, radius, turn) =
         [(16, 3.8, 0.0), (3, 5.5, 0.0), (4, 4.8, 0.5), (4, 5.0, 0.0)][curve % 4];
     let corner = |i: u8| {
@@ -434,7 +459,7 @@ pub fn draw_chart(results: &Results, measure: usize, (width, height): Point) -> 
         ChartKind::Distribution => plot.draw_distributions(height),
         _ => plot.draw_medians(height),
     }
-    // Where hotspots overlap, the last one gets the pointer.
+    // Where hotspots overlap, the last one gets the pointer, so put the earliest last.
     plot.drawing.hotspots.reverse();
     plot.drawing
 }

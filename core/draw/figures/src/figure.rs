@@ -45,15 +45,14 @@ pub struct ViewFigure {
 }
 
 impl ViewFigure {
+    /// The width inside the margins, if the user has chosen a preset or a width.
     fn fixed_width(&self) -> Option<f32> {
-        let slide = (self.preset == Some(FigurePreset::Slide) && self.moment == Moment::EveryStep)
-            .then_some(SERIES_WIDTH_DEFAULT);
-        Some(
-            slide
-                .or(self.preset.map(FigurePreset::width))
-                .or(self.width)?
-                - 2.0 * MARGIN,
-        )
+        let width = match self.preset {
+            Some(FigurePreset::Slide) if self.moment == Moment::EveryStep => SERIES_WIDTH_DEFAULT,
+            Some(preset) => preset.width(),
+            None => self.width?,
+        };
+        Some(width - 2.0 * MARGIN)
     }
 
     /// Fails with a clause for the user if the run lacks the step, or has too many.
@@ -64,6 +63,7 @@ impl ViewFigure {
             Moment::Step(number) => self.draw_step(source, &story, number)?,
             Moment::EveryStep => self.draw_series(source, &story)?,
         };
+
         let mut content = Drawing::new(body.width, 0.0);
         if self.has_title {
             let when = if self.moment == Moment::EveryStep {
@@ -78,6 +78,7 @@ impl ViewFigure {
             content.append_paragraph(&story.describe_setup(), Font::MUTED);
             content.height += 8.0;
         }
+
         content.append(body, 0.0);
         content.height += 6.0;
         content.append_paragraph(&description, Font::MUTED);
@@ -86,20 +87,16 @@ impl ViewFigure {
 
     fn draw_single(&self, view: View) -> (Drawing, String) {
         let room = self.fixed_width().unwrap_or(WIDTH_DEFAULT);
-        let drawing = view.draw((
-            room,
-            if self.preset == Some(FigurePreset::Slide) {
-                room * 0.5
-            } else {
-                HEIGHT_MAX
-            },
-        ));
-        let mut body = Drawing::new(
-            self.fixed_width()
-                .unwrap_or(TEXT_WIDTH_MIN)
-                .max(drawing.width),
-            0.0,
-        );
+        let height = if self.preset == Some(FigurePreset::Slide) {
+            room * 0.5
+        } else {
+            HEIGHT_MAX
+        };
+        let drawing = view.draw((room, height));
+
+        // The view is centred above its conclusion, which may be wider.
+        let text_width = self.fixed_width().unwrap_or(TEXT_WIDTH_MIN);
+        let mut body = Drawing::new(text_width.max(drawing.width), 0.0);
         let x = (body.width - drawing.width) / 2.0;
         body.place(drawing, (x, 0.0));
         body.height += 6.0;
@@ -121,19 +118,16 @@ impl ViewFigure {
             )
         };
         let step = steps.get(number.wrapping_sub(1)).ok_or_else(missing)?;
+
         let mut run = source.run.fork();
         run.seek(step.end);
-        let (mut body, description) = self.draw_single(
-            ViewSource {
-                run: &run,
-                ..source
-            }
-            .view(&self.view),
-        );
-        body.append(
-            draw_sentence(number, &step.event.step.says, Font::PLAIN, body.width),
-            6.0,
-        );
+        let at_step = ViewSource {
+            run: &run,
+            ..source
+        };
+        let (mut body, description) = self.draw_single(at_step.view(&self.view));
+        let sentence = draw_sentence(number, &step.event.step.says, Font::PLAIN, body.width);
+        body.append(sentence, 6.0);
         Ok((body, description))
     }
 
@@ -148,31 +142,48 @@ impl ViewFigure {
             .into_iter()
             .chain(steps.iter().map(|step| step.end));
         let (mut views, note) = views_at(source, &self.view, ends);
+
         // The start is worth a picture only if the first step changes it.
         let start = Some(views.remove(0)).filter(|start| start.is_changed_in(&views[0]));
-        let mut sentences = Vec::from_iter(start.is_some().then_some((0, "At the start.")));
+        let mut sentences = Vec::new();
+        if start.is_some() {
+            sentences.push((0, "At the start."));
+        }
         sentences.extend((1..).zip(steps.iter().map(|step| step.event.step.says.as_str())));
+
+        // A picture is narrowed by up to a fifth if two then fit side by side.
         let room = self.fixed_width().unwrap_or(SERIES_WIDTH_DEFAULT);
         let draw = |view: &View| {
             let (width, height) = view.compact_size();
             let half = (room - CELL_GAP) / 2.0;
-            view.draw((
-                width.min(if half > 0.8 * width { half } else { room }),
-                height,
-            ))
+            let width_max = if half > 0.8 * width { half } else { room };
+            view.draw((width.min(width_max), height))
         };
         let drawings = Vec::from_iter(start.iter().chain(&views).map(draw));
+        let mut grid = self.draw_grid(&drawings, &sentences, room);
+        grid.height += 6.0;
+
+        // A description that changes between steps is left out, since it is about only one of them.
+        let first = views[0].description.as_str();
+        let is_constant = views.iter().all(|view| view.description == first);
+        let description = if is_constant { first } else { "" };
+        Ok((grid, format!("{description} {note}")))
+    }
+
+    /// Arranges pictures in rows, each above its numbered sentence.
+    fn draw_grid(&self, drawings: &[Drawing], sentences: &[(usize, &str)], room: f32) -> Drawing {
+        // Use as few rows as possible, and then fill them evenly.
         let widest = largest(drawings.iter().map(|drawing| drawing.width)).max(CELL_WIDTH_MIN);
         let columns_max = (((room + CELL_GAP + 0.5) / (widest + CELL_GAP)) as usize).max(1);
-        let columns = drawings
-            .len()
-            .div_ceil(drawings.len().div_ceil(columns_max));
-        let share = (room + CELL_GAP) / columns as f32 - CELL_GAP;
-        let cell_width = widest.max(if self.fixed_width().is_some() {
-            share
-        } else {
-            share.min(TEXT_WIDTH_MIN)
-        });
+        let row_count = drawings.len().div_ceil(columns_max);
+        let columns = drawings.len().div_ceil(row_count);
+
+        let mut share = (room + CELL_GAP) / columns as f32 - CELL_GAP;
+        if self.fixed_width().is_none() {
+            share = share.min(TEXT_WIDTH_MIN);
+        }
+        let cell_width = widest.max(share);
+
         let mut grid = Drawing::default();
         let mut top = 0.0;
         for (row, cells) in drawings.chunks(columns).enumerate() {
@@ -186,16 +197,13 @@ impl ViewFigure {
                     (x_of(column), sentence_y),
                 );
             }
+
             for x in (1..cells.len()).map(|column| x_of(column) - CELL_GAP / 2.0) {
                 grid.line((x, top), (x, grid.height), 1.0, ColourRole::Grid);
             }
             top = grid.height + CELL_GAP;
         }
-        // A description that changes is about one of the steps.
-        let description = Some(views[0].description.as_str())
-            .filter(|first| views.iter().all(|view| view.description == *first));
-        grid.height += 6.0;
-        Ok((grid, format!("{} {note}", description.unwrap_or_default())))
+        grid
     }
 }
 

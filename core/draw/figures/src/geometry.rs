@@ -6,6 +6,9 @@ use lightcone_diagram::scene::{Point, Rect};
 
 /// Sample points per quarter of the ring.
 const SAMPLES_PER_QUARTER: usize = 48;
+const SAMPLES: usize = 4 * SAMPLES_PER_QUARTER;
+/// Gap between a node and the end of a message's path.
+const MESSAGE_GAP_PX: f32 = 3.0;
 /// Offset of messages to the right of their link.
 const MESSAGE_OFFSET_PX: f32 = 4.5;
 /// Width of the strip along a line that labels avoid.
@@ -37,40 +40,44 @@ pub fn is_left_of_line(p: Point, a: Point, b: Point) -> bool {
     (b.0 - a.0) * (p.1 - a.1) - (b.1 - a.1) * (p.0 - a.0) < 0.0
 }
 
+/// One of [`SAMPLES`] points on the unit circle, clockwise from the top.
+fn unit_circle_sample(index: usize) -> Point {
+    // Rational parametrisation of a quarter circle.
+    let t = (index % SAMPLES_PER_QUARTER) as f32 / SAMPLES_PER_QUARTER as f32;
+    let denominator = 1.0 + t * t;
+    let sin = 2.0 * t / denominator;
+    let cos = (1.0 - t * t) / denominator;
+    match index / SAMPLES_PER_QUARTER % 4 {
+        0 => (sin, -cos),
+        1 => (cos, sin),
+        2 => (-sin, cos),
+        _ => (-cos, -sin),
+    }
+}
+
 /// Equally spaced points on an ellipse, clockwise from the top. Two points go left and right.
 pub(crate) fn points_on_ellipse(count: usize, centre: Point, radii: Point) -> Vec<Point> {
     if count == 1 {
         return vec![centre];
     }
-    // Rational parametrisation of a quarter circle.
-    let quarter = |i: usize| {
-        let t = i as f32 / SAMPLES_PER_QUARTER as f32;
-        let d = 1.0 + t * t;
-        (2.0 * t / d, (1.0 - t * t) / d)
-    };
-    let unit = |i: usize| {
-        let (s, c) = quarter(i % SAMPLES_PER_QUARTER);
-        match i / SAMPLES_PER_QUARTER % 4 {
-            0 => (s, -c),
-            1 => (c, s),
-            2 => (-s, c),
-            _ => (-c, -s),
-        }
-    };
+
+    // Equal angles give unequal arcs on an ellipse, so measure the length along a polygon.
     let first = if count == 2 {
         3 * SAMPLES_PER_QUARTER
     } else {
         0
     };
     let point = |i: usize| {
-        let (x, y) = unit(first + i);
+        let (x, y) = unit_circle_sample(first + i);
         (centre.0 + x * radii.0, centre.1 + y * radii.1)
     };
     let mut lengths = vec![0.0];
-    for i in 1..=4 * SAMPLES_PER_QUARTER {
+    for i in 1..=SAMPLES {
         lengths.push(lengths[i - 1] + distance(point(i - 1), point(i)));
     }
-    let total = lengths[4 * SAMPLES_PER_QUARTER];
+
+    // Interpolate each point between the two samples around its share of the length.
+    let total = lengths[SAMPLES];
     let place = |k: usize| {
         let goal = total * k as f32 / count as f32;
         let after = lengths.partition_point(|&length| length < goal).max(1);
@@ -85,12 +92,18 @@ pub(crate) fn points_on_ellipse(count: usize, centre: Point, radii: Point) -> Ve
 pub fn message_path(a: &NodeBox, b: &NodeBox) -> (Point, Point) {
     let total = distance(a.centre, b.centre).max(0.001);
     let (ux, uy) = direction(a.centre, b.centre);
-    let edge = |node: &NodeBox| {
+
+    // The path starts and ends just outside the nodes, but neither end passes the middle.
+    let inset = |node: &NodeBox| {
         let (half_width, radius) = node.half_size;
-        (radius + (half_width - radius) * ux.abs()).min(radius / uy.abs().max(0.001)) + 3.0
+        let to_round_end = radius + (half_width - radius) * ux.abs();
+        let to_flat_side = radius / uy.abs().max(0.001);
+        to_round_end.min(to_flat_side) + MESSAGE_GAP_PX
     };
-    let start = edge(a).min(total / 2.0);
-    let end = edge(b).min(total / 2.0);
+    let start = inset(a).min(total / 2.0);
+    let end = inset(b).min(total / 2.0);
+
+    // The offset keeps the paths in the two directions apart.
     let sx = -uy * MESSAGE_OFFSET_PX;
     let sy = ux * MESSAGE_OFFSET_PX;
     (
@@ -126,7 +139,8 @@ impl LabelPlacer {
         }
     }
 
-    /// Takes the first candidate centre where a slanted text fits, as a row of small squares.
+    /// Reserves the first candidate centre where a slanted text fits. The text is approximated by a
+    /// row of small squares, because the placer knows only upright rectangles.
     pub(crate) fn place_along(
         &mut self,
         (w, h): Point,
@@ -139,7 +153,9 @@ impl LabelPlacer {
         };
         let is_free = |square: Rect| self.0.cover(&square) < FORBIDDEN;
         let centre = *candidates.iter().find(|at| squares(**at).all(is_free))?;
-        squares(centre).for_each(|square| self.0.reserve(square));
+        for square in squares(centre) {
+            self.0.reserve(square);
+        }
         Some(centre)
     }
 
@@ -158,7 +174,7 @@ impl LabelPlacer {
     }
 }
 
-/// The centre of a box that stands just to the right of a line, at a fraction of its length.
+/// The centre of a box that lies just to the right of a line, at a fraction of its length.
 pub(crate) fn beside_line(from: Point, to: Point, fraction: f32, (width, height): Point) -> Point {
     let (x, y) = lerp(from, to, fraction);
     let (dx, dy) = direction(from, to);

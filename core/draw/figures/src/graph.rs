@@ -17,11 +17,16 @@ const MARGIN_Y: f32 = NODE_RADIUS + 18.0;
 /// Room beside a grid, for the labels of its outer arrows.
 const GRID_MARGIN_X: f32 = 62.0;
 const WIDTH_MAX: f32 = 480.0;
+const WIDTH_MIN: f32 = 290.0;
+/// An arrow is diagonal if both components of its direction exceed this.
+const SLANT_MIN: f32 = 0.1;
+/// Where an arrow's label may go, as fractions of the arrow's length, best first.
 const LABEL_POSITIONS: [f32; 5] = [0.5, 0.35, 0.65, 0.22, 0.78];
 /// Diagonals cross in the middle, so their labels prefer the upper end.
 const DIAGONAL_LABEL_POSITIONS: [f32; 7] = [0.24, 0.32, 0.4, 0.5, 0.6, 0.7, 0.8];
 
 pub(crate) fn draw_graph(nodes: &[GraphNode], edges: &[GraphEdge], room: Point) -> Drawing {
+    // The nodes lie on a grid only if every one has a position.
     let grid: Option<Vec<(u8, u8)>> = nodes.iter().map(|node| node.at).collect();
     let height = match nodes.len() {
         ..=2 if grid.is_none() => 2.0 * MARGIN_Y + 10.0,
@@ -30,11 +35,12 @@ pub(crate) fn draw_graph(nodes: &[GraphNode], edges: &[GraphEdge], room: Point) 
         _ if grid.is_some() => room.1.clamp(224.0, 360.0),
         count => room.1.min(360.0).max(count as f32 * 34.0),
     };
-    let size = (room.0.clamp(290.0, WIDTH_MAX), height);
-    let centres = grid.as_ref().map_or_else(
-        || circle_centres(nodes, size),
-        |grid| grid_centres(grid, size),
-    );
+    let size = (room.0.clamp(WIDTH_MIN, WIDTH_MAX), height);
+
+    let centres = match &grid {
+        Some(grid) => grid_centres(grid, size),
+        None => circle_centres(nodes, size),
+    };
     let boxes = Vec::from_iter(nodes.iter().zip(centres).map(|(node, centre)| NodeBox {
         centre,
         half_size: (half_width(node), NODE_RADIUS),
@@ -45,13 +51,16 @@ pub(crate) fn draw_graph(nodes: &[GraphNode], edges: &[GraphEdge], room: Point) 
         boxes,
         is_grid: grid.is_some(),
     };
+
     let mut merged = merge_parallel_edges(edges);
-    merged.iter().for_each(|edge| graph.draw_edge(edge));
-    nodes
-        .iter()
-        .enumerate()
-        .for_each(|(index, node)| graph.draw_node(index, node));
-    // Highlighted edges choose first, and then the short ones, which have few places for a label.
+    for edge in &merged {
+        graph.draw_edge(edge);
+    }
+    for (index, node) in nodes.iter().enumerate() {
+        graph.draw_node(index, node);
+    }
+
+    // Label highlighted edges first, and then the short ones, which have few places for a label.
     sort_by_key(&mut merged, |edge| {
         let (from, to) = graph.ends(edge);
         (edge.mark == Highlight::Plain, distance(from, to) as u32)
@@ -59,6 +68,8 @@ pub(crate) fn draw_graph(nodes: &[GraphNode], edges: &[GraphEdge], room: Point) 
     for edge in &merged {
         graph.label_edge(edge, &merged);
     }
+
+    // The text alternative lists parallel edges separately.
     for edge in edges {
         let ends = format!(
             "{} → {}",
@@ -123,8 +134,8 @@ fn grid_centres(grid: &[(u8, u8)], (width, height): Point) -> Vec<Point> {
         Some(last @ 1..) => margin + (length - 2.0 * margin) * f32::from(index) / f32::from(last),
         _ => length / 2.0,
     };
-    let last_column = grid.iter().map(|at| at.0).max();
-    let last_row = grid.iter().map(|at| at.1).max();
+    let last_column = grid.iter().map(|&(column, _)| column).max();
+    let last_row = grid.iter().map(|&(_, row)| row).max();
     let margin_y = if height < 180.0 {
         NODE_RADIUS + 8.0
     } else {
@@ -140,6 +151,7 @@ fn grid_centres(grid: &[(u8, u8)], (width, height): Point) -> Vec<Point> {
         .collect()
 }
 
+/// Joins edges with the same start and end into one, which has all their labels.
 fn merge_parallel_edges(edges: &[GraphEdge]) -> Vec<GraphEdge> {
     let mut merged: Vec<GraphEdge> = Vec::new();
     for edge in edges {
@@ -164,13 +176,12 @@ struct GraphLayout {
 impl GraphLayout {
     /// The start and the tip of an arrow. A loop lies on the outer side of its node.
     fn ends(&self, edge: &GraphEdge) -> (Point, Point) {
-        let (from, to) = (
-            &self.boxes[usize::from(edge.from)],
-            &self.boxes[usize::from(edge.to)],
-        );
+        let from = &self.boxes[usize::from(edge.from)];
+        let to = &self.boxes[usize::from(edge.to)];
         if edge.from != edge.to {
             return message_path(from, to);
         }
+
         let (x, y) = from.centre;
         let side = (x - self.drawing.width / 2.0).signum();
         (
@@ -181,59 +192,38 @@ impl GraphLayout {
 
     fn draw_edge(&mut self, edge: &GraphEdge) {
         let (from, to) = self.ends(edge);
-        let (ink, width) =
-            highlight_ink(edge.mark).map_or((ColourRole::Lane, 1.3), |ink| (ink, 2.6));
+        let (ink, width) = match highlight_ink(edge.mark) {
+            Some(ink) => (ink, 2.6),
+            None => (ColourRole::Lane, 1.3),
+        };
         if edge.from == edge.to {
-            self.drawing.path(
-                vec![(to.0, to.1 - 12.0), (from.0, from.1 - 22.0), from],
-                width,
-                ink,
-            );
+            // The arrow is only the last side of a loop. These are the other two.
+            let sides = vec![(to.0, to.1 - 12.0), (from.0, from.1 - 22.0), from];
+            self.drawing.path(sides, width, ink);
         }
         self.drawing.arrow(from, to, width, ink);
         self.placer.avoid_line(from, to);
     }
 
     fn draw_node(&mut self, index: usize, node: &GraphNode) {
-        let NodeBox {
-            centre: (x, y),
-            half_size: (half_width, _),
-        } = self.boxes[index];
-        let rect = self.boxes[index].rect();
-        let hue = match node.mark {
-            Highlight::Bad => Hue::Red,
-            Highlight::Held => Hue::Amber,
-            _ => node
-                .tone
-                .filter(|_| self.is_grid)
-                .map_or(Hue::Black, state_hue),
+        let node_box = self.boxes[index];
+        let rect = node_box.rect();
+        let hue = match (node.mark, node.tone) {
+            (Highlight::Bad, _) => Hue::Red,
+            (Highlight::Held, _) => Hue::Amber,
+            (_, Some(tone)) if self.is_grid => state_hue(tone),
+            _ => Hue::Black,
         };
+
         self.drawing.fill(rect, NODE_RADIUS, ColourRole::tint(hue));
         if node.mark != Highlight::Plain {
             self.drawing
                 .outline(rect, NODE_RADIUS, 2.2, ColourRole::ink(hue));
         }
-        self.drawing
-            .text((x, y), &node.label, Font::NAME.centred().in_hue(hue));
-        let font = if self.is_grid || node.mark == Highlight::Bad {
-            Font::MUTED.bold().in_hue(hue)
-        } else {
-            Font::MUTED
-        };
-        // Outwards, where no arrows end.
-        let dy = (NODE_RADIUS + 10.0).copysign(y + 1.0 - self.drawing.height / 2.0);
-        let dx = (half_width + 5.0 + font.width(&node.says) / 2.0)
-            .copysign(x - self.drawing.width / 2.0);
-        self.write(
-            &node.says,
-            font,
-            &[
-                (x, y + dy),
-                (x + dx, y),
-                (x + dx * 0.5, y - dy),
-                (x, y - dy),
-            ],
-        );
+        let name_font = Font::NAME.centred().in_hue(hue);
+        self.drawing.text(node_box.centre, &node.label, name_font);
+        self.write_caption(node, &node_box, hue);
+
         if node.why.is_some() {
             self.drawing.hotspot(
                 rect.padded(-8.0, -7.0),
@@ -248,6 +238,27 @@ impl GraphLayout {
         ]));
     }
 
+    fn write_caption(&mut self, node: &GraphNode, node_box: &NodeBox, hue: Hue) {
+        let font = if self.is_grid || node.mark == Highlight::Bad {
+            Font::MUTED.bold().in_hue(hue)
+        } else {
+            Font::MUTED
+        };
+
+        // Prefer the sides that face away from the middle, where no arrows end.
+        let (x, y) = node_box.centre;
+        let dy = (NODE_RADIUS + 10.0).copysign(y + 1.0 - self.drawing.height / 2.0);
+        let dx = (node_box.half_size.0 + 5.0 + font.width(&node.says) / 2.0)
+            .copysign(x - self.drawing.width / 2.0);
+        let places = [
+            (x, y + dy),
+            (x + dx, y),
+            (x + dx * 0.5, y - dy),
+            (x, y - dy),
+        ];
+        self.write(&node.says, font, &places);
+    }
+
     fn label_edge(&mut self, edge: &GraphEdge, all: &[GraphEdge]) {
         let (from, to) = self.ends(edge);
         let plain = if self.is_grid {
@@ -256,51 +267,68 @@ impl GraphLayout {
             Font::PLAIN
         };
         let font = highlight_ink(edge.mark).map_or(plain, |ink| plain.bold().in_ink(ink));
+
         let (dx, dy) = direction(from, to);
+        let is_diagonal = dx.abs() > SLANT_MIN && dy.abs() > SLANT_MIN;
         if edge.from == edge.to {
-            self.write(
-                &edge.label,
-                font,
-                &[(from.0, from.1 + 15.0), (from.0, from.1 - 37.0)],
-            );
-        } else if self.is_grid && dx.abs() > 0.1 && dy.abs() > 0.1 {
-            let (top, bottom) = if dy > 0.0 { (from, to) } else { (to, from) };
-            // A label is above its arrow, unless the opposite arrow is there.
+            let below = (from.0, from.1 + 15.0);
+            let above = (from.0, from.1 - 37.0);
+            self.write(&edge.label, font, &[below, above]);
+        } else if self.is_grid && is_diagonal {
             let has_opposite = all
                 .iter()
                 .any(|other| (other.to, other.from) == (edge.from, edge.to));
-            let offset = if dx < 0.0 || has_opposite { 8.0 } else { -8.0 };
-            let places = DIAGONAL_LABEL_POSITIONS
-                .map(|fraction| lerp(top, bottom, fraction))
-                .map(|(x, y)| (x - offset * dy, y + offset * dx));
-            let along = if dx < 0.0 { (-dx, -dy) } else { (dx, dy) };
-            let size = (font.width(&edge.label), font.size);
-            if let Some(at) = self.placer.place_along(size, along, &places) {
-                let font = font.centred().with_halo();
-                self.drawing.text_along(at, Some(along), &edge.label, font);
-            }
+            self.write_along(&edge.label, font, from, to, has_opposite);
         } else {
-            let lines = font.wrap(
-                &edge.label,
-                if self.is_grid && dx.abs() < 0.1 {
-                    GRID_MARGIN_X - 6.0
-                } else {
-                    WIDTH_MAX
-                },
-            );
-            for (n, line) in lines.iter().enumerate() {
-                let shift = (n as f32 - (lines.len() - 1) as f32 / 2.0) * (font.size + 2.5);
-                let places = LABEL_POSITIONS
-                    .map(|fraction| beside_line(from, to, fraction, (font.width(line), font.size)));
-                self.write(line, font, &places.map(|(x, y)| (x, y + shift)));
-            }
+            self.write_beside(&edge.label, font, from, to);
         }
     }
 
-    /// Writes a text at the first free place. Without one, only the text alternative has it.
+    /// Writes a label parallel to a diagonal arrow.
+    fn write_along(&mut self, label: &str, font: Font, from: Point, to: Point, has_opposite: bool) {
+        let (dx, dy) = direction(from, to);
+        let (top, bottom) = if dy > 0.0 { (from, to) } else { (to, from) };
+        // A label is above its arrow, unless the opposite arrow is there.
+        let offset = if dx < 0.0 || has_opposite { 8.0 } else { -8.0 };
+        let places = DIAGONAL_LABEL_POSITIONS
+            .map(|fraction| lerp(top, bottom, fraction))
+            .map(|(x, y)| (x - offset * dy, y + offset * dx));
+
+        // The text runs from left to right, whichever way the arrow points.
+        let along = if dx < 0.0 { (-dx, -dy) } else { (dx, dy) };
+        let size = (font.width(label), font.size);
+        if let Some(at) = self.placer.place_along(size, along, &places) {
+            let font = font.centred().with_halo();
+            self.drawing.text_along(at, Some(along), label, font);
+        }
+    }
+
+    /// Writes a horizontal label beside an arrow.
+    fn write_beside(&mut self, label: &str, font: Font, from: Point, to: Point) {
+        // The label of a vertical arrow is wrapped to fit into the margin beside the grid.
+        let (dx, _) = direction(from, to);
+        let width_max = if self.is_grid && dx.abs() < SLANT_MIN {
+            GRID_MARGIN_X - 6.0
+        } else {
+            WIDTH_MAX
+        };
+        let lines = font.wrap(label, width_max);
+
+        for (n, line) in lines.iter().enumerate() {
+            let lines_from_middle = n as f32 - (lines.len() - 1) as f32 / 2.0;
+            let shift = lines_from_middle * (font.size + 2.5);
+            let places = LABEL_POSITIONS
+                .map(|fraction| beside_line(from, to, fraction, (font.width(line), font.size)));
+            self.write(line, font, &places.map(|(x, y)| (x, y + shift)));
+        }
+    }
+
+    /// Writes a text at the first free place, moved to lie inside the picture. If no place is free,
+    /// the text appears only in the text alternative.
     fn write(&mut self, text: &str, font: Font, places: &[Point]) {
         let size = (font.width(text), font.size);
-        let (margin_x, margin_y) = (size.0 / 2.0 + 1.1, size.1 / 2.0 + 1.1);
+        let margin_x = size.0 / 2.0 + 1.1;
+        let margin_y = size.1 / 2.0 + 1.1;
         let inside = places.iter().map(|(x, y)| {
             (
                 x.min(self.drawing.width - margin_x).max(margin_x),

@@ -11,6 +11,8 @@ const HEADER_PX: f32 = 17.0;
 const ROW_PX: std::ops::RangeInclusive<f32> = 20.0..=38.0;
 const COLUMN_PX_PREFERRED: f32 = 38.0;
 const STATUS_GAP: f32 = 14.0;
+const CELL_CORNER_RADIUS: f32 = 4.0;
+const HATCH_SPACING_PX: usize = 6;
 const INDEX_HEADING: &str = "Index";
 const STATUS_FONT: Font = Font::PLAIN.bold();
 
@@ -26,10 +28,12 @@ pub(crate) struct Matrix {
     changes: Vec<(usize, usize)>,
 }
 
-/// Each cell with its first column.
+/// Each cell that has something to show, with the first column that it covers.
 fn cells_of(row: &MatrixRow) -> impl Iterator<Item = (usize, &MatrixCell)> {
-    let all = row.cells.iter().scan(0, |next, cell| {
-        Some((std::mem::replace(next, *next + span(cell)), cell))
+    let all = row.cells.iter().scan(0, |next_column, cell| {
+        let column = *next_column;
+        *next_column += span(cell);
+        Some((column, cell))
     });
     all.filter(|(_, cell)| cell.look != CellStyle::Empty || cell.was.is_some())
 }
@@ -39,20 +43,30 @@ fn span(cell: &MatrixCell) -> usize {
 }
 
 fn describe_cell(cell: &MatrixCell) -> String {
-    join_parts(&[
-        &cell.text,
-        &cell.word,
-        &cell
-            .was
-            .as_ref()
-            .map(|was| format!("was {was}"))
-            .unwrap_or_default(),
-    ])
+    let was = match &cell.was {
+        Some(was) => format!("was {was}"),
+        None => String::new(),
+    };
+    join_parts(&[&cell.text, &cell.word, &was])
+}
+
+/// The text after a row, with its colour.
+fn status_of(row: &MatrixRow, crashed: &[&str]) -> (String, Hue) {
+    if crashed.contains(&row.head.as_str()) {
+        return ("Crashed".into(), Hue::Red);
+    }
+    let hue = match row.tone {
+        None | Some(0) => Hue::Grey,
+        Some(tone) => state_hue(tone),
+    };
+    (capitalised(&row.says), hue)
 }
 
 impl Matrix {
     pub(crate) fn new(columns: &[String], rows: &[MatrixRow], crashed: &[&str]) -> Matrix {
         let is_log = columns.iter().all(|column| column.parse::<u64>().is_ok());
+
+        // A log ends at its last used column. Any matrix grows if its cells need more columns.
         let used = rows
             .iter()
             .flat_map(cells_of)
@@ -63,15 +77,11 @@ impl Matrix {
         if is_log || used > columns.len() {
             columns.resize(used, String::new());
         }
-        let status = |row: &MatrixRow| match row.tone {
-            _ if crashed.contains(&row.head.as_str()) => ("Crashed".into(), Hue::Red),
-            None | Some(0) => (capitalised(&row.says), Hue::Grey),
-            Some(tone) => (capitalised(&row.says), state_hue(tone)),
-        };
+
         Matrix {
             columns,
             rows: rows.to_vec(),
-            statuses: rows.iter().map(status).collect(),
+            statuses: rows.iter().map(|row| status_of(row, crashed)).collect(),
             is_log,
             changes: Vec::new(),
         }
@@ -89,15 +99,18 @@ impl Matrix {
                     cell.look = CellStyle::Open;
                 }
             }
+
+            // Columns are matched by their headings, and rows by their names.
             for (column, cell) in cells_of(row) {
                 let mut earlier = previous
                     .rows
                     .iter()
                     .filter(|other| other.head == row.head)
                     .flat_map(cells_of);
-                if !earlier.any(|(at, other)| {
+                let existed = earlier.any(|(at, other)| {
                     previous.columns[at] == self.columns[column] && other.text == cell.text
-                }) {
+                });
+                if !existed {
                     self.changes.push((index, column));
                 }
             }
@@ -109,10 +122,12 @@ impl Matrix {
         if drawing.width <= room.0 {
             return drawing;
         }
-        // A narrow pane shows the ends of the rows, so the names must be there too.
+
+        // A narrow pane shows only the ends of the rows, so repeat each name in the row's status.
         let mut named = self.clone();
         for ((status, _), row) in named.statuses.iter_mut().zip(&self.rows) {
-            *status = join_parts(&[&row.head, status.split(',').next().unwrap_or_default()]);
+            let first_part = status.split(',').next().unwrap_or_default();
+            *status = join_parts(&[&row.head, first_part]);
         }
         Drawing {
             alternative: drawing.alternative,
@@ -121,79 +136,82 @@ impl Matrix {
     }
 
     fn draw_rows(&self, (width, height): Point) -> Drawing {
-        let names = largest(self.rows.iter().map(|row| Font::NAME.width(&row.head)));
-        let left = names.max(Font::MUTED.width(INDEX_HEADING)) + 10.0;
-        let right = STATUS_GAP
-            + largest(
-                self.statuses
-                    .iter()
-                    .map(|(text, _)| STATUS_FONT.width(text)),
-            );
+        // The cells share the width between the names on the left and the statuses on the right.
+        let name_widths = self.rows.iter().map(|row| Font::NAME.width(&row.head));
+        let status_widths = self
+            .statuses
+            .iter()
+            .map(|(text, _)| STATUS_FONT.width(text));
+        let left = largest(name_widths).max(Font::MUTED.width(INDEX_HEADING)) + 10.0;
+        let right = STATUS_GAP + largest(status_widths);
         let count = self.columns.len() as f32;
         let column_px = ((width - left - right) / count)
             .floor()
             .min(COLUMN_PX_PREFERRED)
             .max(self.column_width_min());
+
         let legend = self.legend(width);
         let row_px = ((height - HEADER_PX - legend.height) / self.rows.len() as f32)
             .floor()
             .clamp(*ROW_PX.start(), *ROW_PX.end());
+
         let mut drawing = Drawing::new(left + count * column_px + right, HEADER_PX);
-        drawing.text(
-            (0.0, HEADER_PX / 2.0),
-            if self.is_log { INDEX_HEADING } else { "" },
-            Font::MUTED,
-        );
-        for (column, heading) in self.columns.iter().enumerate() {
-            drawing.text(
-                (left + (column as f32 + 0.5) * column_px, HEADER_PX / 2.0),
-                heading,
-                Font::MUTED.centred(),
-            );
+        let header_y = HEADER_PX / 2.0;
+        if self.is_log {
+            drawing.text((0.0, header_y), INDEX_HEADING, Font::MUTED);
         }
+        for (column, heading) in self.columns.iter().enumerate() {
+            let x = left + (column as f32 + 0.5) * column_px;
+            drawing.text((x, header_y), heading, Font::MUTED.centred());
+        }
+
+        let first_column = Rect {
+            x: left,
+            y: 0.0,
+            w: column_px,
+            h: row_px,
+        };
         for row in 0..self.rows.len() {
-            drawing.append(
-                self.draw_row(
-                    row,
-                    Rect {
-                        x: left,
-                        y: 0.0,
-                        w: column_px,
-                        h: row_px,
-                    },
-                ),
-                0.0,
-            );
+            drawing.append(self.draw_row(row, first_column), 0.0);
         }
         drawing.append(legend, 0.0);
         drawing
     }
 
+    /// The width at which every cell and heading has room for its text.
     fn column_width_min(&self) -> f32 {
         let cells = self
             .rows
             .iter()
             .flat_map(cells_of)
             .map(|(_, cell)| (Font::NAME.width(&cell.text) + 12.0) / span(cell) as f32);
-        largest(
-            cells.chain(
-                self.columns
-                    .iter()
-                    .map(|heading| Font::MUTED.width(heading) + 4.0),
-            ),
-        )
+        let headings = self
+            .columns
+            .iter()
+            .map(|heading| Font::MUTED.width(heading) + 4.0);
+        largest(cells.chain(headings))
     }
 
-    /// `first` is the area of the row's first column.
+    fn cell_hue(&self, cell: &MatrixCell) -> Hue {
+        match cell.tone {
+            None => Hue::Grey,
+            Some(term) if self.is_log => Hue::of_entry(term),
+            Some(state) => state_hue(state),
+        }
+    }
+
+    /// Draws a row's name, cells, pins and status. `first` is the area of its first column.
     fn draw_row(&self, index: usize, first: Rect) -> Drawing {
         let row = &self.rows[index];
-        let (status, hue) = &self.statuses[index];
+        let (status, status_hue) = &self.statuses[index];
         let x_of = |column: usize| first.x + column.min(self.columns.len()) as f32 * first.w;
-        let mut drawing = Drawing::new(0.0, first.h);
         let middle = first.h / 2.0 - 1.0;
-        let gap = if first.h < 24.0 { 4.0 } else { 6.0 };
-        let mut words = vec![join_parts(&[&row.head, status])];
+
+        let mut drawing = Drawing::new(0.0, first.h);
+        let mut description = vec![join_parts(&[&row.head, status])];
         drawing.text((0.0, middle), &row.head, Font::NAME);
+
+        let gap = if first.h < 24.0 { 4.0 } else { 6.0 };
         for (column, cell) in cells_of(row) {
             let rect = Rect {
                 x: x_of(column) + 3.0,
@@ -201,97 +219,96 @@ impl Matrix {
                 w: span(cell) as f32 * first.w - 6.0,
                 h: first.h - gap,
             };
-            let hue = cell.tone.map_or(
-                Hue::Grey,
-                if self.is_log {
-                    Hue::of_entry
-                } else {
-                    state_hue
-                },
-            );
-            draw_cell(
-                &mut drawing,
-                cell,
-                rect,
-                hue,
-                self.changes.contains(&(index, column)),
-            );
-            drawing.hotspot(rect, &describe_cell(cell), cell.why);
-            words.push(format!("{}: {}", self.columns[column], describe_cell(cell)));
+            let is_changed = self.changes.contains(&(index, column));
+            draw_cell(&mut drawing, cell, rect, self.cell_hue(cell), is_changed);
+            let tooltip = describe_cell(cell);
+            drawing.hotspot(rect, &tooltip, cell.why);
+            description.push(format!("{}: {tooltip}", self.columns[column]));
         }
+
+        let pin_height = first.h - 2.0;
         for pin in &row.pins {
-            draw_pin(
-                &mut drawing,
-                pin.look,
-                (x_of(pin.before.into()), first.h - 2.0),
-                first.h - 2.0,
-            );
-            words.push(pin.says.clone());
+            let foot = (x_of(pin.before.into()), pin_height);
+            draw_pin(&mut drawing, pin.look, foot, pin_height);
+            description.push(pin.says.clone());
         }
+
         let x = x_of(self.columns.len()) + STATUS_GAP;
-        let font = STATUS_FONT.in_hue(*hue).bold_if(*hue != Hue::Grey);
+        let font = STATUS_FONT
+            .in_hue(*status_hue)
+            .bold_if(*status_hue != Hue::Grey);
         drawing.text((x, middle), status, font);
         if row.why.is_some() {
-            drawing.hotspot(
-                Rect {
-                    x,
-                    y: middle - 9.0,
-                    w: font.width(status),
-                    h: 18.0,
-                },
-                status,
-                row.why,
-            );
+            let area = Rect {
+                x,
+                y: middle - 9.0,
+                w: font.width(status),
+                h: 18.0,
+            };
+            drawing.hotspot(area, status, row.why);
         }
-        drawing.alternative.push(words.join("; "));
+
+        drawing.alternative.push(description.join("; "));
         drawing
     }
 
-    /// Names each kind of pin, and a struck cell, by its label without the value.
+    /// Explains each kind of pin that occurs, and struck cells.
     fn legend(&self, width: f32) -> Drawing {
-        let entry = |(style, at): (PinStyle, Point)| {
-            let pin = self
-                .rows
-                .iter()
-                .flat_map(|row| &row.pins)
-                .find(|pin| pin.look == style)?;
-            let mut symbol = Drawing::new(if style == PinStyle::Line { 4.0 } else { 10.0 }, 0.0);
-            draw_pin(&mut symbol, style, at, 12.0);
-            Some((
-                symbol,
-                pin.says
+        let mut entries = Vec::new();
+        for style in [PinStyle::Line, PinStyle::Filled, PinStyle::Open] {
+            let mut pins = self.rows.iter().flat_map(|row| &row.pins);
+            if let Some(pin) = pins.find(|pin| pin.look == style) {
+                // The last word of a pin's label is its value, which differs between rows.
+                let name = pin
+                    .says
                     .rsplit_once(' ')
-                    .map_or(pin.says.as_str(), |(name, _)| name)
-                    .into(),
-            ))
-        };
-        let styles = [
-            (PinStyle::Line, (2.0, 6.0)),
-            (PinStyle::Filled, (11.0, 0.0)),
-            (PinStyle::Open, (-1.0, 0.0)),
-        ];
-        let struck = self
-            .rows
-            .iter()
-            .flat_map(cells_of)
-            .find(|(_, cell)| cell.look == CellStyle::Struck)
-            .map(|(_, cell)| {
-                let mut symbol = Drawing::new(10.0, 0.0);
-                symbol.line((0.0, 5.0), (10.0, -5.0), 1.2, ColourRole::Bad);
-                (
-                    symbol,
-                    cell.word.split(':').next().unwrap_or_default().into(),
-                )
-            });
-        let legend = Drawing::legend(
-            styles.into_iter().filter_map(entry).chain(struck).collect(),
-            width,
-        );
-        // The rows keep their height when the first entry appears.
+                    .map_or(pin.says.as_str(), |(name, _)| name);
+                entries.push((pin_symbol(style), name.into()));
+            }
+        }
+
+        let mut cells = self.rows.iter().flat_map(cells_of);
+        if let Some((_, cell)) = cells.find(|(_, cell)| cell.look == CellStyle::Struck) {
+            let mut symbol = Drawing::new(10.0, 0.0);
+            symbol.line((0.0, 5.0), (10.0, -5.0), 1.2, ColourRole::Bad);
+            let meaning = cell.word.split(':').next().unwrap_or_default();
+            entries.push((symbol, meaning.into()));
+        }
+
+        // Even an empty legend takes a line, so the rows keep their height when an entry appears.
+        let legend = Drawing::legend(entries, width);
         Drawing {
             height: legend.height.max(HEADER_PX),
             ..legend
         }
+    }
+}
+
+/// A pin for the legend, centred in its own width.
+fn pin_symbol(style: PinStyle) -> Drawing {
+    let (width, foot) = match style {
+        PinStyle::Line => (4.0, (2.0, 6.0)),
+        PinStyle::Filled => (10.0, (11.0, 0.0)),
+        PinStyle::Open => (10.0, (-1.0, 0.0)),
+    };
+    let mut symbol = Drawing::new(width, 0.0);
+    draw_pin(&mut symbol, style, foot, 12.0);
+    symbol
+}
+
+/// Fills a rectangle with diagonal lines.
+fn draw_hatching(drawing: &mut Drawing, Rect { x, y, w, h }: Rect) {
+    // Each line joins the points whose offsets from the top left corner add up to `reach`.
+    for reach in (HATCH_SPACING_PX..(w + h) as usize).step_by(HATCH_SPACING_PX) {
+        let reach = reach as f32;
+        let start = (reach - h).max(0.0);
+        let end = reach.min(w);
+        drawing.line(
+            (x + start, y + reach - start),
+            (x + end, y + reach - end),
+            1.5,
+            ColourRole::tint(Hue::Black),
+        );
     }
 }
 
@@ -301,25 +318,16 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
     match cell.look {
         CellStyle::Empty => {}
         CellStyle::Solid => {
-            drawing.fill(rect, 4.0, ColourRole::ink(hue));
+            drawing.fill(rect, CELL_CORNER_RADIUS, ColourRole::ink(hue));
             font.ink = ColourRole::Paper;
         }
         CellStyle::Open | CellStyle::Struck => {
-            drawing.fill(rect, 4.0, ColourRole::tint(hue));
-            drawing.dashed_outline(rect, 4.0, ColourRole::ink(hue));
+            drawing.fill(rect, CELL_CORNER_RADIUS, ColourRole::tint(hue));
+            drawing.dashed_outline(rect, CELL_CORNER_RADIUS, ColourRole::ink(hue));
         }
         CellStyle::Hatched => {
-            for reach in (6..(w + h) as usize).step_by(6).map(|reach| reach as f32) {
-                let start = (reach - h).max(0.0);
-                let end = reach.min(w);
-                drawing.line(
-                    (x + start, y + reach - start),
-                    (x + end, y + reach - end),
-                    1.5,
-                    ColourRole::tint(Hue::Black),
-                );
-            }
-            drawing.outline(rect, 4.0, 1.0, ColourRole::Lane);
+            draw_hatching(drawing, rect);
+            drawing.outline(rect, CELL_CORNER_RADIUS, 1.0, ColourRole::Lane);
             font = Font::PLAIN.centred().with_halo().in_ink(ColourRole::Muted);
         }
     }
@@ -331,14 +339,18 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
             ColourRole::Bad,
         );
     }
+
     if is_changed && cell.look != CellStyle::Empty {
-        drawing.outline(rect, 4.0, 3.0, ColourRole::ink(hue));
+        drawing.outline(rect, CELL_CORNER_RADIUS, 3.0, ColourRole::ink(hue));
         // On a filled box, the outline needs a gap to be seen.
         if cell.look == CellStyle::Solid {
             drawing.outline(rect.padded(-2.0, -2.0), 2.5, 1.0, ColourRole::Paper);
         }
     }
+
     drawing.text((x + w / 2.0, y + h / 2.0), &cell.text, font);
+
+    // The previous content goes in the top right corner, struck through.
     if let Some(was) = &cell.was {
         let font = Font::MUTED
             .sized(10.5)
@@ -355,7 +367,8 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
     }
 }
 
-/// A line stands on the point. A filled wedge is to its left, and an open one to its right.
+/// Draws a pin at a point: a line rises from it, a filled wedge lies to its left, and an open wedge
+/// to its right.
 fn draw_pin(drawing: &mut Drawing, style: PinStyle, (x, y): Point, height: f32) {
     let wedge = |tip: f32| vec![(tip, y - 3.0), (tip + 4.0, y + 3.0), (tip - 4.0, y + 3.0)];
     match style {

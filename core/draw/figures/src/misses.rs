@@ -18,6 +18,7 @@ pub fn draw_misses(buckets: &[[u32; 4]], cursor: f32, width: f32) -> Drawing {
     let mut drawing = Drawing::new(width, HEIGHT + 1.0);
     let sum = |counts: &[u32]| counts.iter().sum::<u32>() as f32;
     let misses_max = largest(buckets.iter().map(|bucket| sum(bucket)));
+
     // Whole pixels leave no seams between the bars, and keep a single miss visible.
     let x_of = |bucket: usize| (width * bucket as f32 / buckets.len() as f32).round();
     let y_of = |counts: &[u32]| HEIGHT - (HEIGHT * sum(counts) / misses_max).ceil();
@@ -27,13 +28,15 @@ pub fn draw_misses(buckets: &[[u32; 4]], cursor: f32, width: f32) -> Drawing {
             .enumerate()
             .filter(|(_, bucket)| bucket[cause] > 0)
         {
-            let (x, y) = (x_of(i), y_of(&bucket[..=cause]));
+            let x = x_of(i);
+            let y = y_of(&bucket[..=cause]);
             let w = (x_of(i + 1) - x) * CAUSE_WIDTHS[cause];
             let h = y_of(&bucket[..cause]) - y;
             let bar = Shape::Fill(Rect { x, y, w, h });
             drawing.add_translucent(bar, ColourRole::ink(hue), CAUSE_ALPHAS[cause]);
         }
     }
+
     drawing.line((0.0, HEIGHT), (width, HEIGHT), 1.0, ColourRole::Lane);
     let x = 1.0 + (width - 2.0) * cursor;
     drawing.line((x, 0.0), (x, HEIGHT), 2.0, ColourRole::Text);

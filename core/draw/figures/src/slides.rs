@@ -1,5 +1,5 @@
 //! A run as a deck: one page for each step, with its sentence, the diagram so far and one view.
-//! Files and presentations share it.
+//! Exported files and presentations in the page use the same deck.
 
 mod diagram;
 mod gif;
@@ -32,8 +32,11 @@ const ENLARGED_SHARE: f32 = 0.75;
 const ENLARGEMENT_MAX: f32 = 1.35;
 /// Room for the view's title.
 const VIEW_HEADING_PX: f32 = 17.0;
-/// The largest in which all sentences fit is used.
+/// Font sizes for the sentences. The largest at which all of them fit is used.
 const SENTENCE_SIZES: [f32; 6] = [22.0, 20.0, 18.0, 16.0, 14.0, 12.0];
+/// How long an animation shows a slide: a fixed time, and more for each word of its sentence.
+const SECONDS_PER_SLIDE: f32 = 2.0;
+const SECONDS_PER_WORD: f32 = 0.25;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -80,7 +83,7 @@ pub struct Deck {
     lower: LowerArea,
 }
 
-/// The sentences, and where the view stands in relation to them.
+/// The part of a page below the diagram: the sentence for each page, and the position of the view.
 struct LowerArea {
     sentences: Vec<Drawing>,
     view_at: Point,
@@ -101,17 +104,22 @@ impl Deck {
         let story = Arc::new(story);
         let steps = steps_of(whole.run, &story);
         let stops = stops_of(whole, &steps, opening, &story.outcome);
-        let room = if size.0 < size.1 {
-            (size.0 - 2.0 * MARGIN, 0.6 * LOWER_SHARE * size.1)
+
+        let (width, height) = size;
+        let is_portrait = width < height;
+        let view_room = if is_portrait {
+            (width - 2.0 * MARGIN, 0.6 * LOWER_SHARE * height)
         } else {
-            (VIEW_SHARE * size.0, LOWER_SHARE * size.1)
+            (VIEW_SHARE * width, LOWER_SHARE * height)
         };
-        let (views, _) = views_at(whole, view_title, stops.iter().map(|stop| stop.end));
-        let views = draw_views(&views, view_title, room);
-        let lower = LowerArea::smallest(&stops, steps.len(), &views, size);
+        let (states, _) = views_at(whole, view_title, stops.iter().map(|stop| stop.end));
+        let views = draw_views(&states, view_title, view_room);
+
+        // The diagram gets the height that the sentences and views leave.
+        let lower = LowerArea::fit(&stops, steps.len(), &views, size);
         let diagram_size = (
-            size.0 - 2.0 * MARGIN,
-            size.1 - TITLE_HEIGHT - lower.height - MARGIN,
+            width - 2.0 * MARGIN,
+            height - TITLE_HEIGHT - lower.height - MARGIN,
         );
         Deck {
             stops,
@@ -124,20 +132,20 @@ impl Deck {
         }
     }
 
-    /// A page, or with `now_us` the way to it from the previous one.
+    /// Draws a page. With `now_us`, draws that moment of the animation from the previous page.
     pub fn draw(&mut self, whole: ViewSource<'_>, number: usize, now_us: Option<u64>) -> Scene {
         let (width, height) = self.size;
         let stop = &self.stops[number];
         let now_us = now_us.filter(|us| *us < stop.end_us);
         let diagram = self.diagrams.draw(whole, number, stop, now_us);
+
         let mut page = self.draw_title(number);
-        page.place(
-            Drawing {
-                items: diagram.items,
-                ..Drawing::default()
-            },
-            (MARGIN, TITLE_HEIGHT),
-        );
+        let diagram_drawing = Drawing {
+            items: diagram.items,
+            ..Drawing::default()
+        };
+        page.place(diagram_drawing, (MARGIN, TITLE_HEIGHT));
+
         let top = height - MARGIN / 2.0 - self.lower.height;
         let (view_x, view_y) = self.lower.view_at;
         page.line(
@@ -147,11 +155,17 @@ impl Deck {
             ColourRole::Grid,
         );
         page.place(self.lower.sentences[number].clone(), (MARGIN, top));
-        page.place(
-            self.views[number.saturating_sub(now_us.is_some().into())].clone(),
-            (view_x, top + view_y),
-        );
-        page.items.iter_mut().for_each(|item| item.part = None);
+        // The previous page's view stays until the animation ends.
+        let view_number = if now_us.is_some() {
+            number.saturating_sub(1)
+        } else {
+            number
+        };
+        page.place(self.views[view_number].clone(), (view_x, top + view_y));
+
+        for item in &mut page.items {
+            item.part = None;
+        }
         let clip = diagram.clip.map(|clip| Rect {
             x: clip.x + MARGIN,
             y: clip.y + TITLE_HEIGHT,
@@ -179,6 +193,7 @@ impl Deck {
                 font.sized(font.size * shrink),
             );
         }
+
         if (1..=self.step_count).contains(&number) {
             let at = (self.size.0 - MARGIN, TITLE_HEIGHT * 0.8);
             page.text(
@@ -205,17 +220,20 @@ fn stops_of(whole: ViewSource<'_>, steps: &[Step], opening: &str, outcome: &str)
         notes: step.event.step.notes.clone(),
         remark: String::new(),
     }));
-    // An author's sentence may no longer be true at the end.
+
+    // An automatic last step is extended to the end of the run. An author's sentence may no longer
+    // be true by then, so the end gets its own page.
     let is_automatic = steps.last().is_some_and(|last| last.event.is_automatic());
-    let closing = match stops.pop_if(|_| is_automatic) {
-        Some(last) => Stop {
+    let closing = if is_automatic && let Some(last) = stops.pop() {
+        Stop {
             remark: outcome.into(),
             ..last
-        },
-        None => Stop {
+        }
+    } else {
+        Stop {
             says: format!("At the end: {outcome}"),
             ..Stop::default()
-        },
+        }
     };
     stops.push(Stop {
         end: whole.run.position(),
@@ -226,53 +244,65 @@ fn stops_of(whole: ViewSource<'_>, steps: &[Step], opening: &str, outcome: &str)
 }
 
 impl LowerArea {
-    /// Puts the sentences beside the view or above it, whichever leaves more to the diagram.
-    fn smallest(
+    /// Uses the largest font at which the area fits its share of the page, or else the smallest.
+    fn fit(stops: &[Stop], step_count: usize, views: &[Drawing], page: Point) -> LowerArea {
+        let height_max = LOWER_SHARE * page.1 + 1.0;
+        let [larger @ .., smallest] = SENTENCE_SIZES;
+        for font_size in larger {
+            let area = LowerArea::arrange(stops, step_count, views, page, font_size);
+            if area.height <= height_max {
+                return area;
+            }
+        }
+        LowerArea::arrange(stops, step_count, views, page, smallest)
+    }
+
+    /// Puts the sentences beside the view or above it, whichever leaves more room for the diagram.
+    fn arrange(
         stops: &[Stop],
         step_count: usize,
         views: &[Drawing],
         (width, height): Point,
+        font_size: f32,
     ) -> LowerArea {
-        let view_x = width - MARGIN - largest(views.iter().map(|view| view.width)).max(width / 4.0);
         let view_height = largest(views.iter().map(|view| view.height));
-        let in_size = |size: f32| {
-            let (sentences, text_height) =
-                draw_sentences(stops, step_count, size, width - 2.0 * MARGIN);
-            let above = LowerArea {
-                sentences,
-                view_at: (MARGIN, text_height),
-                height: text_height + view_height,
-            };
-            if width < height {
-                return above;
-            }
-            let (sentences, text_height) =
-                draw_sentences(stops, step_count, size, view_x - 2.0 * MARGIN);
-            let beside = LowerArea {
-                sentences,
-                view_at: (view_x, 0.0),
-                height: text_height.max(view_height),
-            };
-            if above.height < beside.height {
-                above
-            } else {
-                beside
-            }
+        let (sentences, text_height) =
+            draw_sentences(stops, step_count, font_size, width - 2.0 * MARGIN);
+        let above = LowerArea {
+            sentences,
+            view_at: (MARGIN, text_height),
+            height: text_height + view_height,
         };
-        let [larger @ .., least] = SENTENCE_SIZES;
-        let fitting = larger
-            .into_iter()
-            .map(in_size)
-            .find(|area| area.height <= LOWER_SHARE * height + 1.0);
-        fitting.unwrap_or_else(|| in_size(least))
+        let is_portrait = width < height;
+        if is_portrait {
+            return above;
+        }
+
+        let view_width = largest(views.iter().map(|view| view.width)).max(width / 4.0);
+        let view_x = width - MARGIN - view_width;
+        let (sentences, text_height) =
+            draw_sentences(stops, step_count, font_size, view_x - 2.0 * MARGIN);
+        let beside = LowerArea {
+            sentences,
+            view_at: (view_x, 0.0),
+            height: text_height.max(view_height),
+        };
+
+        if above.height < beside.height {
+            above
+        } else {
+            beside
+        }
     }
 }
 
-/// Also returns the greatest height.
+/// Draws each page's sentence and remark, and returns the greatest height too.
 fn draw_sentences(stops: &[Stop], step_count: usize, size: f32, width: f32) -> (Vec<Drawing>, f32) {
-    let draw = |(number, stop): (usize, &Stop)| {
+    let font = Font::PLAIN.sized(size);
+    let mut sentences = Vec::new();
+    for (number, stop) in stops.iter().enumerate() {
         let mut sentence = Drawing::new(width, 4.0);
-        let font = Font::PLAIN.sized(size);
+        // The pages for the start and the end have no number.
         if (1..=step_count).contains(&number) {
             sentence.append(draw_sentence(number, &stop.says, font, width), 0.0);
         } else {
@@ -280,11 +310,15 @@ fn draw_sentences(stops: &[Stop], step_count: usize, size: f32, width: f32) -> (
         }
         sentence.height += 6.0;
         sentence.append_paragraph(&stop.remark, Font::MUTED.sized(size.min(14.0)));
-        sentence
-    };
-    let sentences = Vec::from_iter(stops.iter().enumerate().map(draw));
+        sentences.push(sentence);
+    }
+
     let height = largest(sentences.iter().map(|sentence| sentence.height));
     (sentences, height)
+}
+
+fn seconds_to_read(sentence: &str) -> f32 {
+    SECONDS_PER_SLIDE + SECONDS_PER_WORD * sentence.split_whitespace().count() as f32
 }
 
 /// A page for each step. Fails with a clause for the user if the run has none, or too many.
@@ -298,7 +332,7 @@ pub fn lay_out_slides(
     let mut deck = Deck::new(source, story, view_title, detail, SIZE, "");
     let slides = (1..=deck.step_count).map(|number| Slide {
         scene: deck.draw(source, number, None),
-        seconds: 2.0 + 0.25 * deck.stops[number].says.split_whitespace().count() as f32,
+        seconds: seconds_to_read(&deck.stops[number].says),
     });
     Ok(slides.collect())
 }
@@ -310,27 +344,24 @@ pub fn lay_out_wordless(
     (width, height): Point,
     draw_diagram: impl FnOnce(Point) -> Scene,
 ) -> Scene {
-    let top = height
-        * if titles.is_empty() {
-            1.0
-        } else {
-            1.0 - LOWER_SHARE
-        };
+    let diagram_share = if titles.is_empty() {
+        1.0
+    } else {
+        1.0 - LOWER_SHARE
+    };
+    let top = height * diagram_share;
     let mut scene = draw_diagram((width, top));
+
+    // The views go side by side in columns of equal width.
     let mut lower = Drawing::default();
     lower.line((0.0, top), (width, top), 1.0, ColourRole::Grid);
-    let share = width / titles.len() as f32;
+    let column_width = width / titles.len() as f32;
+    let room = (column_width - MARGIN, height - top - MARGIN / 2.0);
     for (i, title) in titles.iter().enumerate() {
-        let mut views = draw_views(
-            &[source.view(title)],
-            title,
-            (share - MARGIN, height - top - MARGIN / 2.0),
-        );
-        lower.place(
-            views.remove(0),
-            (MARGIN / 2.0 + share * i as f32, top + 4.0),
-        );
+        let view = draw_views(&[source.view(title)], title, room).remove(0);
+        lower.place(view, (MARGIN / 2.0 + column_width * i as f32, top + 4.0));
     }
+
     scene.items.extend(lower.items);
     Scene { height, ..scene }
 }
@@ -344,32 +375,49 @@ pub fn png_name(stem: &str, index: usize, count: usize) -> String {
     )
 }
 
-/// All are scaled alike: they shrink if one is too large, and grow if all are small.
-fn draw_views(views: &[View], title: &str, (width, height): Point) -> Vec<Drawing> {
-    let room = (width, height - VIEW_HEADING_PX);
-    let draw_in = |factor: f32| {
+/// The same view on each page, before scaling.
+struct UnscaledViews {
+    drawings: Vec<Drawing>,
+    /// The greatest share of its room that a drawing takes, in width or height. Above 1, it does
+    /// not fit.
+    fullness: f32,
+}
+
+impl UnscaledViews {
+    /// Lays the views out as if the room were `widening` times as wide.
+    fn new(views: &[View], (width, height): Point, widening: f32) -> UnscaledViews {
         let drawings = Vec::from_iter(
             views
                 .iter()
-                .map(|view| view.draw((factor * room.0, room.1))),
+                .map(|view| view.draw((widening * width, height))),
         );
-        let excesses = drawings
+        let shares = drawings
             .iter()
-            .map(|drawing| (drawing.width / room.0).max(drawing.height / room.1));
-        (largest(excesses), drawings)
-    };
-    let (mut excess, mut drawings) = draw_in(1.0);
-    // A view that has to shrink gains width, in which it may need fewer rows.
-    if excess > 1.0
-        && let wider = draw_in(excess.sqrt())
-        && wider.0 < excess
-    {
-        (excess, drawings) = wider;
+            .map(|drawing| (drawing.width / width).max(drawing.height / height));
+        UnscaledViews {
+            fullness: largest(shares),
+            drawings,
+        }
     }
-    let factor = if excess > 1.0 {
-        1.0 / excess
+}
+
+/// Draws views under a heading, all at the same scale. They shrink if one is too large, and grow if
+/// all are small.
+fn draw_views(views: &[View], title: &str, (width, height): Point) -> Vec<Drawing> {
+    let room = (width, height - VIEW_HEADING_PX);
+    let mut best = UnscaledViews::new(views, room, 1.0);
+    // A view that has to shrink gains width, in which it may need fewer rows.
+    if best.fullness > 1.0 {
+        let wider = UnscaledViews::new(views, room, best.fullness.sqrt());
+        if wider.fullness < best.fullness {
+            best = wider;
+        }
+    }
+
+    let factor = if best.fullness > 1.0 {
+        1.0 / best.fullness
     } else {
-        (ENLARGED_SHARE / excess).clamp(1.0, ENLARGEMENT_MAX)
+        (ENLARGED_SHARE / best.fullness).clamp(1.0, ENLARGEMENT_MAX)
     };
     let with_heading = |drawing: Drawing| {
         let mut headed = Drawing::default();
@@ -377,5 +425,5 @@ fn draw_views(views: &[View], title: &str, (width, height): Point) -> Vec<Drawin
         headed.place(drawing.scaled(factor), (0.0, VIEW_HEADING_PX));
         headed
     };
-    drawings.into_iter().map(with_heading).collect()
+    best.drawings.into_iter().map(with_heading).collect()
 }

@@ -21,36 +21,36 @@ pub(crate) struct Step {
 
 pub(crate) fn steps_of(run: &Run, story: &Story) -> Vec<Step> {
     let resolved = ResolvedSteps::with_story(run, story);
-    let trace = run.trace();
-    let step = |(index, stop): (usize, RecordId)| {
-        let next = resolved
-            .events
-            .get(index + 1)
-            .map_or(trace.len(), |next| next.id);
-        // An author's sentence also tells what the event leads to, unless the next step does.
-        let enclosing = story
-            .step_of(stop)
-            .map(|step| &story.steps[step])
-            .filter(|step| !step.is_folded);
-        let is_continued = next < trace.len() && story.step_of(next) == story.step_of(stop);
-        let is_extended = !is_continued && !resolved.events[index].is_automatic();
-        let stop = enclosing
-            .filter(|_| is_extended)
-            .map_or(stop, |step| step.told_until.max(stop));
-        // What happens in the same instant belongs to it, such as the copies of a broadcast.
-        let end = trace.count_until(trace.record(stop).at_us).min(next);
-        Step {
-            event: resolved.events[index].clone(),
-            end,
-            end_us: trace.record(end - 1).at_us,
-        }
-    };
-    resolved
-        .stops(story)
-        .into_iter()
-        .enumerate()
-        .map(step)
+    let stops = resolved.stops(story).into_iter().enumerate();
+    stops
+        .map(|(index, stop)| step_at(run, story, &resolved.events, index, stop))
         .collect()
+}
+
+/// The step for `events[index]`, which lasts at least until the record `stop`.
+fn step_at(run: &Run, story: &Story, events: &[KeyEvent], index: usize, stop: RecordId) -> Step {
+    let trace = run.trace();
+    let event = &events[index];
+    let next = events.get(index + 1).map_or(trace.len(), |next| next.id);
+
+    // An author's sentence also tells what the event leads to, unless the next step does.
+    let enclosing = story
+        .step_of(stop)
+        .map(|step| &story.steps[step])
+        .filter(|step| !step.is_folded);
+    let is_continued = next < trace.len() && story.step_of(next) == story.step_of(stop);
+    let last = match enclosing {
+        Some(step) if !is_continued && !event.is_automatic() => step.told_until.max(stop),
+        _ => stop,
+    };
+
+    // Records of the same instant belong to the step too, such as the copies of a broadcast.
+    let end = trace.count_until(trace.record(last).at_us).min(next);
+    Step {
+        event: event.clone(),
+        end,
+        end_us: trace.record(end - 1).at_us,
+    }
 }
 
 pub(crate) fn check_step_count(steps: &[Step]) -> Result<(), String> {
@@ -71,7 +71,8 @@ pub(crate) fn start_of(run: &Run, steps: &[Step]) -> RecordId {
         .map_or(initial, |first| initial.min(first.event.id))
 }
 
-/// The view after so many records each, and a sentence on how they mark what has changed.
+/// The view at each of `ends`, which count records, and a sentence that explains how these views
+/// mark changes.
 pub(crate) fn views_at(
     source: ViewSource<'_>,
     title: &str,

@@ -1,11 +1,12 @@
 //! Tables of text and chips. The page shows them as HTML instead, except inside a drawing.
 
 use crate::drawing::{Drawing, Font, largest};
-use lightcone_diagram::scene::{Point, Rect};
+use lightcone_diagram::scene::{Point, Rect, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{Cell, Chip, ChipRow, ChipStyle, Highlight, Panel};
 use lightcone_trace::hints::Hue;
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 use std::iter::once;
 use std::ops::Range;
 
@@ -14,9 +15,12 @@ const ROW_PADDING: f32 = 2.5;
 const CELL_PADDING: f32 = 6.0;
 const CHIP_PADDING: f32 = 6.0;
 const CHIP_GAP: f32 = 4.0;
+const CHIP_CORNER_RADIUS: f32 = 4.0;
 /// Rather than wrap a column more narrowly, the table gets wider.
 const WRAPPED_COLUMN_MIN: f32 = 72.0;
-/// No figure has room for more, so the others need no layout.
+/// By how much the widest columns shrink in each attempt to fit the table.
+const NARROWING_STEP_PX: f32 = 4.0;
+/// Rows farther than this from the current one are ignored, because no figure has room for them.
 const ROWS_MAX: usize = 200;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -37,54 +41,59 @@ fn chips_of(cell: &Cell) -> Vec<Chip> {
     vec![Chip::new(&cell.text, style, hue)]
 }
 
+/// The headings, after an empty one for the column of row names.
+fn with_name_column(headings: &[String]) -> Vec<String> {
+    once(String::new())
+        .chain(headings.iter().cloned())
+        .collect()
+}
+
+fn named_row(name: &str, cells: &[Cell]) -> ChipRow {
+    let name = vec![Chip::bold(name)];
+    ChipRow::new(once(name).chain(cells.iter().map(chips_of)).collect())
+}
+
 impl Table {
     /// `None` if the panel is a drawing.
     pub(crate) fn from_panel(panel: &Panel) -> Option<Table> {
-        let headed =
-            |columns: &[String]| once(String::new()).chain(columns.iter().cloned()).collect();
-        let row = |header: &str, cells: &[Cell]| {
-            ChipRow::new(
-                once(vec![Chip::bold(header)])
-                    .chain(cells.iter().map(chips_of))
-                    .collect(),
-            )
-        };
-        let (columns, rows) = match panel {
-            Panel::Chips { columns, rows, .. } => (columns.clone(), rows.clone()),
-            Panel::Table { columns, rows, .. } => (
-                headed(columns),
-                rows.iter()
-                    .map(|(header, cells)| row(header, cells))
-                    .collect(),
-            ),
-            Panel::Things { columns, rows, .. } => (
-                headed(columns),
-                rows.iter()
-                    .map(|thing| row(&thing.name, &thing.cells))
-                    .collect(),
-            ),
-            Panel::Lists { lists, .. } => {
-                let length = lists
+        let table = match panel {
+            Panel::Chips { columns, rows, .. } => Table {
+                columns: columns.clone(),
+                rows: rows.clone(),
+            },
+            Panel::Table { columns, rows, .. } => Table {
+                columns: with_name_column(columns),
+                rows: rows
                     .iter()
-                    .map(|(_, cells)| cells.len())
-                    .max()
-                    .unwrap_or(0);
-                let row = |i| {
-                    ChipRow::new(
-                        lists
-                            .iter()
-                            .map(|(_, cells)| cells.get(i).map(chips_of).unwrap_or_default())
-                            .collect(),
-                    )
-                };
-                (
-                    lists.iter().map(|(heading, _)| heading.clone()).collect(),
-                    (0..length).map(row).collect(),
-                )
-            }
+                    .map(|(name, cells)| named_row(name, cells))
+                    .collect(),
+            },
+            Panel::Things { columns, rows, .. } => Table {
+                columns: with_name_column(columns),
+                rows: rows
+                    .iter()
+                    .map(|thing| named_row(&thing.name, &thing.cells))
+                    .collect(),
+            },
+            Panel::Lists { lists, .. } => Table::from_lists(lists),
             _ => return None,
         };
-        Some(Table { columns, rows })
+        Some(table)
+    }
+
+    /// Makes each list a column. Shorter lists end in empty cells.
+    fn from_lists(lists: &[(String, Vec<Cell>)]) -> Table {
+        let longest = lists.iter().map(|(_, cells)| cells.len()).max();
+        let rows = (0..longest.unwrap_or(0)).map(|row| {
+            let cells = lists
+                .iter()
+                .map(|(_, cells)| cells.get(row).map(chips_of).unwrap_or_default());
+            ChipRow::new(cells.collect())
+        });
+        Table {
+            columns: lists.iter().map(|(heading, _)| heading.clone()).collect(),
+            rows: rows.collect(),
+        }
     }
 
     /// Highlights the rows that an earlier state lacks, instead of the current one.
@@ -92,102 +101,98 @@ impl Table {
         let texts = |row: &ChipRow| {
             Vec::from_iter(row.cells.iter().flatten().map(|chip| chip.text.clone()))
         };
-        let known = std::collections::BTreeSet::from_iter(previous.rows.iter().map(texts));
+        let known = BTreeSet::from_iter(previous.rows.iter().map(texts));
         for row in &mut self.rows {
             row.is_current = !known.contains(&texts(row));
         }
     }
 
-    /// Returns the area of each drawn row too. If not all rows fit, those up to the current one are
-    /// drawn.
+    /// Draws the table, and returns the area of each drawn row too. If not all rows fit, those
+    /// around the current one are drawn, with a note that says which.
     pub(crate) fn draw(&self, (width, height): Point) -> (Drawing, Vec<Rect>) {
-        let focus = self
+        // Consider only the rows near the current one. From here on, indices refer to `nearby`.
+        let current = self
             .rows
             .iter()
             .rposition(|row| row.is_current)
             .unwrap_or(0);
-        let skipped = focus.saturating_sub(ROWS_MAX);
-        let rows = &self.rows[skipped..self.rows.len().min(focus + ROWS_MAX)];
-        let header = ChipRow::new(
-            self.columns
-                .iter()
-                .map(|column| vec![Chip::muted(column)])
-                .collect(),
-        );
-        let widths = column_widths(&Vec::from_iter(once(&header).chain(rows)), width);
+        let skipped = current.saturating_sub(ROWS_MAX);
+        let nearby = &self.rows[skipped..self.rows.len().min(current + ROWS_MAX)];
+        let focus = current - skipped;
+
+        let headings = self.columns.iter().map(|column| vec![Chip::muted(column)]);
+        let header = ChipRow::new(headings.collect());
+        let widths = column_widths(&Vec::from_iter(once(&header).chain(nearby)), width);
         let mut table = if self.columns.is_empty() {
             Drawing::default()
         } else {
             draw_row(&header, &widths)
         };
-        // Most rows of a long table are never drawn.
-        let drawn = Vec::from_iter(
-            rows.iter()
+
+        // A row is laid out only when its height is needed, since most of a long table never shows.
+        let drawings = Vec::from_iter(
+            nearby
+                .iter()
                 .map(|row| LazyCell::new(|| draw_row(row, &widths))),
         );
-        let shown = rows_that_fit(
-            rows.len(),
-            |i| drawn[i].height,
-            focus - skipped,
-            height - table.height,
-        );
+        let room = height - table.height;
+        let shown = rows_that_fit(nearby.len(), |i| drawings[i].height, focus, room);
         let mut areas = Vec::new();
-        for (row, drawing) in rows[shown.clone()].iter().zip(&drawn[shown.clone()]) {
-            let area = Rect {
-                x: 0.0,
-                y: table.height,
-                w: drawing.width,
-                h: drawing.height,
-            };
-            if row.is_current {
-                table.add_translucent(
-                    lightcone_diagram::scene::Shape::Fill(area),
-                    ColourRole::tint(Hue::Blue),
-                    0.45,
-                );
-            }
-            table.line(
-                (0.0, area.y),
-                (area.w, area.y),
-                1.0,
-                ColourRole::tint(Hue::Black),
-            );
-            table.append(Drawing::clone(drawing), 0.0);
-            areas.push(area);
+        for i in shown.clone() {
+            areas.push(append_row(&mut table, &drawings[i], nearby[i].is_current));
         }
+
         if shown.len() < self.rows.len() {
-            let note = format!(
-                "Rows {} to {} of {}",
-                skipped + shown.start + 1,
-                skipped + shown.end,
-                self.rows.len()
-            );
+            let first = skipped + shown.start + 1;
+            let last = skipped + shown.end;
+            let note = format!("Rows {first} to {last} of {}", self.rows.len());
             table.append_paragraph(&note, Font::MUTED);
         }
         (table, areas)
     }
 }
 
+/// Adds a row below a thin rule, and returns the row's area.
+fn append_row(table: &mut Drawing, row: &Drawing, is_current: bool) -> Rect {
+    let area = Rect {
+        x: 0.0,
+        y: table.height,
+        w: row.width,
+        h: row.height,
+    };
+    if is_current {
+        table.add_translucent(Shape::Fill(area), ColourRole::tint(Hue::Blue), 0.45);
+    }
+    let rule_ink = ColourRole::tint(Hue::Black);
+    table.line((0.0, area.y), (area.w, area.y), 1.0, rule_ink);
+    table.append(row.clone(), 0.0);
+    area
+}
+
+/// Chooses the rows to show in a height of `room`. Row `focus` is always among them.
 fn rows_that_fit(
     count: usize,
-    height: impl Fn(usize) -> f32,
+    height_of: impl Fn(usize) -> f32,
     focus: usize,
     room: f32,
 ) -> Range<usize> {
-    let fits_in = |range: Range<usize>, room| {
-        range.len() as f32 * LINE_PX <= room && range.map(&height).sum::<f32>() <= room
+    // Every row has at least one line. Checking that first avoids laying out rows in vain.
+    let fits = |rows: Range<usize>, room| {
+        rows.len() as f32 * LINE_PX <= room && rows.map(&height_of).sum::<f32>() <= room
     };
-    if count == 0 || fits_in(0..count, room) {
+    if count == 0 || fits(0..count, room) {
         return 0..count;
     }
-    let fits = |range| fits_in(range, room - LINE_PX);
+
+    // Take as many rows before the focus as possible, then fill the rest with later ones.
+    let room_above_note = room - LINE_PX;
     let start = (0..focus)
-        .find(|&start| fits(start..focus + 1))
+        .find(|&start| fits(start..focus + 1, room_above_note))
         .unwrap_or(focus);
-    start
-        ..(focus + 1..=count)
-            .rfind(|&end| fits(start..end))
-            .unwrap_or(focus + 1)
+    let end = (focus + 1..=count)
+        .rfind(|&end| fits(start..end, room_above_note))
+        .unwrap_or(focus + 1);
+    start..end
 }
 
 /// Narrows the widest columns until all fit.
@@ -199,34 +204,30 @@ fn column_widths(rows: &[&ChipRow], room: f32) -> Vec<f32> {
             .map(|chip| chip_width(chip, &chip.text) + CHIP_GAP)
             .sum()
     };
-    let natural = Vec::from_iter((0..count).map(|column| {
-        largest(
-            rows.iter()
-                .filter_map(|row| row.cells.get(column))
-                .map(cell_width),
-        )
+    let unwrapped = Vec::from_iter((0..count).map(|column| {
+        let cells = rows.iter().filter_map(|row| row.cells.get(column));
+        largest(cells.map(cell_width))
     }));
-    let mut limit = room;
-    while limit > WRAPPED_COLUMN_MIN
-        && natural
+
+    let table_width = |limit: f32| -> f32 {
+        let padded = unwrapped
             .iter()
-            .map(|width| width.min(limit) + 2.0 * CELL_PADDING)
-            .sum::<f32>()
-            > room
-    {
-        limit -= 4.0;
+            .map(|width| width.min(limit) + 2.0 * CELL_PADDING);
+        padded.sum()
+    };
+    let mut limit = room;
+    while limit > WRAPPED_COLUMN_MIN && table_width(limit) > room {
+        limit -= NARROWING_STEP_PX;
     }
-    natural.iter().map(|width| width.min(limit)).collect()
+    unwrapped.iter().map(|width| width.min(limit)).collect()
 }
 
 fn draw_row(row: &ChipRow, widths: &[f32]) -> Drawing {
     let mut drawing = Drawing::new(0.0, ROW_PADDING + LINE_PX);
     let mut x = 0.0;
     for (column, width) in widths.iter().enumerate() {
-        drawing.place(
-            draw_chips(row.cells.get(column).map_or(&[], Vec::as_slice), *width),
-            (x + CELL_PADDING, ROW_PADDING),
-        );
+        let chips = row.cells.get(column).map_or(&[][..], Vec::as_slice);
+        drawing.place(draw_chips(chips, *width), (x + CELL_PADDING, ROW_PADDING));
         x += width + 2.0 * CELL_PADDING;
     }
     Drawing {
@@ -256,7 +257,7 @@ fn chip_width(chip: &Chip, text: &str) -> f32 {
     chip_font(chip).width(text) + 2.0 * chip_padding(chip)
 }
 
-/// Sets chips like the words of a paragraph.
+/// Draws chips from left to right, wrapping at `width` like the words of a paragraph.
 pub(crate) fn draw_chips(chips: &[Chip], width: f32) -> Drawing {
     let mut drawing = Drawing::new(0.0, LINE_PX);
     let mut x = 0.0;
@@ -267,29 +268,34 @@ pub(crate) fn draw_chips(chips: &[Chip], width: f32) -> Drawing {
                 x = 0.0;
                 drawing.height += LINE_PX;
             }
+
             let rect = Rect {
                 x,
                 y: drawing.height - LINE_PX + 0.5,
                 w,
                 h: LINE_PX - 1.0,
             };
-            match chip.style {
-                ChipStyle::Soft => drawing.fill(rect, 4.0, ColourRole::tint(chip.hue)),
-                ChipStyle::Filled => drawing.fill(rect, 4.0, ColourRole::ink(chip.hue)),
-                ChipStyle::Dashed => drawing.dashed_outline(rect, 4.0, ColourRole::ink(chip.hue)),
-                ChipStyle::Text | ChipStyle::Bold => {}
-            }
-            drawing.text(
-                (x + chip_padding(chip), rect.y + rect.h / 2.0),
-                &line,
-                chip_font(chip),
-            );
-            if chip.why.is_some() {
-                drawing.hotspot(rect, &chip.text, chip.why);
-            }
+            draw_chip_line(&mut drawing, chip, &line, rect);
+
             drawing.width = drawing.width.max(x + w);
             x += w + CHIP_GAP;
         }
     }
     drawing
+}
+
+/// Draws one line of a chip's text on its background.
+fn draw_chip_line(drawing: &mut Drawing, chip: &Chip, line: &str, rect: Rect) {
+    let radius = CHIP_CORNER_RADIUS;
+    match chip.style {
+        ChipStyle::Soft => drawing.fill(rect, radius, ColourRole::tint(chip.hue)),
+        ChipStyle::Filled => drawing.fill(rect, radius, ColourRole::ink(chip.hue)),
+        ChipStyle::Dashed => drawing.dashed_outline(rect, radius, ColourRole::ink(chip.hue)),
+        ChipStyle::Text | ChipStyle::Bold => {}
+    }
+    let at = (rect.x + chip_padding(chip), rect.y + rect.h / 2.0);
+    drawing.text(at, line, chip_font(chip));
+    if chip.why.is_some() {
+        drawing.hotspot(rect, &chip.text, chip.why);
+    }
 }

@@ -155,12 +155,24 @@ impl<'a> ViewSource<'a> {
             .builtin()
             .filter(|builtin| !builtin.is_introduction())
             .map_or(&[][..], |builtin| builtin.lesson);
-        let first_pane = panel(screen.panes[0]).or(panels
-            .first()
-            .filter(|_| !screen.panes.contains(&CLOCK_TABLE_VIEW)));
-        // A ring with one key that never moves would be the same on every slide.
-        let is_still = matches!(first_pane, Some(Panel::Ring { keys, moves, .. }) if keys.len() < 2 && moves.is_empty());
-        let main = panel(screen.table).filter(|_| is_still).or(first_pane);
+
+        let mut first_pane = panel(screen.panes[0]);
+        if first_pane.is_none() && !screen.panes.contains(&CLOCK_TABLE_VIEW) {
+            first_pane = panels.first();
+        }
+
+        // A ring with one key that never moves would be the same on every slide, so the lab's table
+        // replaces it.
+        let is_still = match first_pane {
+            Some(Panel::Ring { keys, moves, .. }) => keys.len() < 2 && moves.is_empty(),
+            _ => false,
+        };
+        let main = if is_still {
+            panel(screen.table).or(first_pane)
+        } else {
+            first_pane
+        };
+
         lesson
             .iter()
             .find_map(|title| panel(title))

@@ -17,6 +17,13 @@ use std::collections::BTreeMap;
 
 /// With more processes, only links with their own settings are drawn.
 const WIRED_PROCESSES_MAX: usize = 10;
+/// Where a link's label may go, as fractions of the link's length, best first.
+const LABEL_POSITIONS: [f32; 5] = [0.5, 0.36, 0.64, 0.24, 0.76];
+/// Lengths of a dash and of a gap, in pixels.
+const CUSTOM_LINK_DASH: (f32, f32) = (7.0, 4.0);
+const BLOCKED_LINK_DASH: (f32, f32) = (2.0, 3.0);
+const BORDER_DASH: (f32, f32) = (5.0, 4.0);
+/// The colours of the sides of a partition.
 const SIDE_HUES: [Hue; 4] = [Hue::Grey, Hue::Amber, Hue::Blue, Hue::Purple];
 
 impl Cluster {
@@ -45,76 +52,81 @@ impl Cluster {
     ) -> Drawing {
         let mut drawing = Drawing::new(size.0, size.1);
         if let Some(groups) = &self.network.groups {
-            let (cells, borders) = voronoi_cells(boxes, groups, size);
-            for (group, cell) in groups
-                .iter()
-                .zip(cells)
-                .filter(|(_, cell)| !cell.is_empty())
-            {
-                drawing.add_translucent(
-                    Shape::Polygon(cell),
-                    ColourRole::tint(SIDE_HUES[usize::from(*group) % SIDE_HUES.len()]),
-                    0.35,
-                );
-            }
-            for (from, to) in borders {
-                drawing.add(
-                    Shape::Line {
-                        from,
-                        to,
-                        width: 1.6,
-                        dash: Some((5.0, 4.0)),
-                    },
-                    ColourRole::Muted,
-                );
-            }
+            draw_partition(&mut drawing, boxes, groups, size);
         }
+
         for (i, j) in self.connected_pairs() {
-            drawing.line(
-                boxes[i].centre,
-                boxes[j].centre,
-                1.0,
-                ColourRole::tint(Hue::Black),
-            );
+            let ink = ColourRole::tint(Hue::Black);
+            drawing.line(boxes[i].centre, boxes[j].centre, 1.0, ink);
         }
-        let draw_link = |drawing: &mut Drawing, (from, to): (u16, u16), dash, ink| {
-            let (from, to) = message_path(&boxes[usize::from(from)], &boxes[usize::from(to)]);
-            drawing.add(
-                Shape::Line {
-                    from,
-                    to,
-                    width: 2.2,
-                    dash: Some(dash),
-                },
-                ink,
-            );
-            drawing.add(arrowhead(from, to, 9.5), ink);
-            (from, to)
-        };
+
+        let path =
+            |from: u16, to: u16| message_path(&boxes[usize::from(from)], &boxes[usize::from(to)]);
         for link in &self.network.links {
-            let (from, to) = draw_link(
+            let (start, end) = path(link.from, link.to);
+            draw_link(
                 &mut drawing,
-                (link.from, link.to),
-                (7.0, 4.0),
+                start,
+                end,
+                CUSTOM_LINK_DASH,
                 ColourRole::Muted,
             );
-            let label = describe_link(link);
-            let font = Font::PLAIN.centred().with_halo();
-            let size = (font.width(&label), font.size);
-            let fractions = [0.5, 0.36, 0.64, 0.24, 0.76];
-            let places = fractions
-                .map(|fraction| beside_line(from, to, fraction, size))
-                .into_iter()
-                .chain(fractions.map(|fraction| lerp(from, to, fraction)));
-            if let Some(at) = placer.place_box(size, places) {
-                drawing.text(at, &label, font);
-            }
+            label_link(&mut drawing, start, end, &describe_link(link), placer);
         }
-        for &link in &self.network.blocked {
-            let (from, to) = draw_link(&mut drawing, link, (2.0, 3.0), ColourRole::Bad);
-            draw_cross(&mut drawing, lerp(from, to, 0.5), 5.0);
+        for &(from, to) in &self.network.blocked {
+            let (start, end) = path(from, to);
+            draw_link(&mut drawing, start, end, BLOCKED_LINK_DASH, ColourRole::Bad);
+            draw_cross(&mut drawing, lerp(start, end, 0.5), 5.0);
         }
         drawing
+    }
+}
+
+/// Tints the area around each process by its group, and draws the borders between groups.
+fn draw_partition(drawing: &mut Drawing, boxes: &[NodeBox], groups: &[u16], size: Point) {
+    let (cells, borders) = voronoi_cells(boxes, groups, size);
+    for (group, cell) in groups.iter().zip(cells) {
+        if !cell.is_empty() {
+            let hue = SIDE_HUES[usize::from(*group) % SIDE_HUES.len()];
+            drawing.add_translucent(Shape::Polygon(cell), ColourRole::tint(hue), 0.35);
+        }
+    }
+    for (from, to) in borders {
+        let border = Shape::Line {
+            from,
+            to,
+            width: 1.6,
+            dash: Some(BORDER_DASH),
+        };
+        drawing.add(border, ColourRole::Muted);
+    }
+}
+
+fn draw_link(drawing: &mut Drawing, from: Point, to: Point, dash: (f32, f32), ink: ColourRole) {
+    let line = Shape::Line {
+        from,
+        to,
+        width: 2.2,
+        dash: Some(dash),
+    };
+    drawing.add(line, ink);
+    drawing.add(arrowhead(from, to, 9.5), ink);
+}
+
+/// Writes a label beside a link, or else on it, or not at all if there is no room.
+fn label_link(
+    drawing: &mut Drawing,
+    from: Point,
+    to: Point,
+    label: &str,
+    placer: &mut LabelPlacer,
+) {
+    let font = Font::PLAIN.centred().with_halo();
+    let size = (font.width(label), font.size);
+    let beside = LABEL_POSITIONS.map(|fraction| beside_line(from, to, fraction, size));
+    let on_top = LABEL_POSITIONS.map(|fraction| lerp(from, to, fraction));
+    if let Some(at) = placer.place_box(size, beside.into_iter().chain(on_top)) {
+        drawing.text(at, label, font);
     }
 }
 
@@ -147,36 +159,40 @@ pub fn describe_network(network: &NetworkFrame, names: &[String]) -> String {
             sides.join(" | ")
         ));
     }
-    sentences.extend(
-        network
-            .blocked
-            .iter()
-            .map(|&(a, b)| format!("The link from {} to {} is blocked.", name(a), name(b))),
-    );
-    sentences.extend(network.links.iter().map(|l| {
-        format!(
-            "From {} to {}: {}.",
-            name(l.from),
-            name(l.to),
-            describe_link(l)
-        )
-    }));
+    for &(from, to) in &network.blocked {
+        sentences.push(format!(
+            "The link from {} to {} is blocked.",
+            name(from),
+            name(to)
+        ));
+    }
+    for link in &network.links {
+        let settings = describe_link(link);
+        sentences.push(format!(
+            "From {} to {}: {settings}.",
+            name(link.from),
+            name(link.to)
+        ));
+    }
     sentences.join(" ")
 }
 
 /// Describes a link's own settings.
 fn describe_link(link: &LinkFrame) -> String {
     let percent = |ppm: u32| format!("{} %", format_number(ppm as f32 / 10_000.0));
-    let delay = link.delay.as_deref().and_then(parse_delay);
-    let mut parts: Vec<String> = delay.map(format_delay).into_iter().collect();
-    parts.extend(link.loss_ppm.map(|ppm| format!("{} loss", percent(ppm))));
-    parts.extend(
-        link.duplicate_ppm
-            .map(|ppm| format!("{} duplicated", percent(ppm))),
-    );
-    parts.extend(
-        link.fifo
-            .map(|fifo| if fifo { "FIFO" } else { "unordered" }.to_string()),
-    );
+    let mut parts = Vec::new();
+    if let Some(delay) = link.delay.as_deref().and_then(parse_delay) {
+        parts.push(format_delay(delay));
+    }
+    if let Some(ppm) = link.loss_ppm {
+        parts.push(format!("{} loss", percent(ppm)));
+    }
+    if let Some(ppm) = link.duplicate_ppm {
+        parts.push(format!("{} duplicated", percent(ppm)));
+    }
+    if let Some(is_fifo) = link.fifo {
+        let order = if is_fifo { "FIFO" } else { "unordered" };
+        parts.push(order.to_string());
+    }
     parts.join(", ")
 }

@@ -10,6 +10,7 @@ use lightcone_diagram::{DiagramIndex, kind_of_message, message_style_index};
 use lightcone_engine::Run;
 use lightcone_trace::frame::{BadgeStatus, InFlightFrame, ProcessFrame, Status, TimerFrame};
 use lightcone_trace::hints::Hue;
+use std::collections::BTreeMap;
 use std::f32::consts::PI;
 
 /// From the centre of a message to the tip of its arrow.
@@ -85,20 +86,22 @@ impl MessageMarker {
     }
 
     pub fn symbol(&self) -> Drawing {
-        message_symbol(
-            (!self.flight.link).then_some(self.style),
-            self.hue,
-            self.flight.copy > 1,
-        )
+        let style = if self.flight.link {
+            None
+        } else {
+            Some(self.style)
+        };
+        let is_duplicate = self.flight.copy > 1;
+        message_symbol(style, self.hue, is_duplicate)
     }
 }
 
-/// A link-layer frame has no style. A duplicate is hollow.
+/// The symbol for a message. A link-layer frame, which has no style, is a small dot. A duplicate is
+/// hollow.
 pub fn message_symbol(style: Option<usize>, hue: Hue, is_duplicate: bool) -> Drawing {
-    let shape = match (
-        style.map(|style| style % (MESSAGE_POLYGONS.len() + 1)),
-        is_duplicate,
-    ) {
+    // Shape 0 is the disc, and the polygons follow.
+    let shape_index = style.map(|style| style % (MESSAGE_POLYGONS.len() + 1));
+    let shape = match (shape_index, is_duplicate) {
         (None, _) => Shape::Disc { at: ORIGIN, r: 2.2 },
         (Some(0), false) => Shape::Disc { at: ORIGIN, r: 4.8 },
         (Some(0), true) => Shape::Ring {
@@ -107,12 +110,13 @@ pub fn message_symbol(style: Option<usize>, hue: Hue, is_duplicate: bool) -> Dra
             width: 2.0,
             filled: true,
         },
-        (Some(style), false) => Shape::Polygon(MESSAGE_POLYGONS[style - 1].into()),
-        (Some(style), true) => Shape::Outline {
-            points: MESSAGE_POLYGONS[style - 1].into(),
+        (Some(index), false) => Shape::Polygon(MESSAGE_POLYGONS[index - 1].into()),
+        (Some(index), true) => Shape::Outline {
+            points: MESSAGE_POLYGONS[index - 1].into(),
             width: 2.0,
         },
     };
+
     let mut symbol = Drawing::default();
     symbol.add(shape, ColourRole::ink(hue));
     symbol
@@ -171,11 +175,10 @@ pub fn badge_symbol(status: BadgeStatus) -> Drawing {
 }
 
 pub(super) fn next_timer(process: &ProcessFrame) -> Option<&TimerFrame> {
-    if process.status != Status::Crashed {
-        process.timers.iter().min_by_key(|timer| timer.due_us)
-    } else {
-        None
+    if process.status == Status::Crashed {
+        return None;
     }
+    process.timers.iter().min_by_key(|timer| timer.due_us)
 }
 
 /// A process's next timer, drawn as a rim that shortens.
@@ -200,32 +203,36 @@ impl TimerArc {
 
     /// The length of the rim that is left, in pixels.
     pub fn remaining_px(&self, node: &NodeBox, now_us: f64) -> f32 {
-        let fraction =
-            (self.due_us as f64 - now_us) / self.due_us.saturating_sub(self.armed_us).max(1) as f64;
+        let duration_us = self.due_us.saturating_sub(self.armed_us).max(1);
+        let fraction = (self.due_us as f64 - now_us) / duration_us as f64;
+
+        // The whole rim consists of two half circles and two straight sides.
         let (half_width, radius) = node.half_size;
-        fraction.clamp(0.0, 1.0) as f32
-            * (2.0 * PI * (radius + TIMER_RIM_PX) + 4.0 * (half_width - radius))
+        let rim_px = 2.0 * PI * (radius + TIMER_RIM_PX) + 4.0 * (half_width - radius);
+        fraction.clamp(0.0, 1.0) as f32 * rim_px
     }
 
     pub fn draw(&self, node: &NodeBox, now_us: f64) -> Drawing {
         let (x, y) = node.centre;
         let radius = node.half_size.1 + TIMER_RIM_PX;
         let top = (x, y - radius);
-        let reach = node.half_size.0 - node.half_size.1;
+        let half_straight = node.half_size.0 - node.half_size.1;
+        let right_end = half_circle((x + half_straight, y), radius, 0.0);
+        let left_end = half_circle((x - half_straight, y), radius, PI);
+
+        // Follow the rim clockwise from the top until the remaining length is used up.
         let mut points = vec![top];
-        let mut left = self.remaining_px(node, now_us);
-        for next in half_circle((x + reach, y), radius, 0.0)
-            .chain(half_circle((x - reach, y), radius, PI))
-            .chain([top])
-        {
+        let mut remaining = self.remaining_px(node, now_us);
+        for next in right_end.chain(left_end).chain([top]) {
             let last = points[points.len() - 1];
             let length = distance(last, next).max(0.001);
-            points.push(lerp(last, next, (left / length).min(1.0)));
-            left -= length;
-            if left <= 0.0 {
+            points.push(lerp(last, next, (remaining / length).min(1.0)));
+            remaining -= length;
+            if remaining <= 0.0 {
                 break;
             }
         }
+
         let mut drawing = Drawing::default();
         drawing.path(points, 2.4, ColourRole::Lane);
         drawing
@@ -238,28 +245,28 @@ pub(super) fn legend(messages: &[MessageMarker], has_timers: bool, width: f32) -
         placed.place(symbol, (7.0, 0.0));
         (placed, capitalised(meaning))
     };
-    let kinds = std::collections::BTreeMap::from_iter(
-        messages.iter().map(|message| (message.style, message.kind)),
-    );
-    let mut entries = Vec::from_iter(
-        kinds
-            .into_iter()
-            .map(|(style, kind)| entry(message_symbol(Some(style), Hue::Grey, false), kind)),
-    );
-    let rim = TimerArc {
+
+    let kinds = BTreeMap::from_iter(messages.iter().map(|message| (message.style, message.kind)));
+    let mut entries = Vec::new();
+    for (style, kind) in kinds {
+        entries.push(entry(message_symbol(Some(style), Hue::Grey, false), kind));
+    }
+    if has_timers {
+        entries.push(entry(timer_symbol(), "Time left on the next timer"));
+    }
+    Drawing::legend(entries, width)
+}
+
+/// The rim of a timer with three quarters of its time left, around a process of no size.
+fn timer_symbol() -> Drawing {
+    let timer = TimerArc {
         process: 0,
         armed_us: 0,
         due_us: 4,
-    }
-    .draw(
-        &NodeBox {
-            centre: ORIGIN,
-            half_size: ORIGIN,
-        },
-        1.0,
-    );
-    if has_timers {
-        entries.push(entry(rim, "Time left on the next timer"));
-    }
-    Drawing::legend(entries, width)
+    };
+    let point = NodeBox {
+        centre: ORIGIN,
+        half_size: (0.0, 0.0),
+    };
+    timer.draw(&point, 1.0)
 }

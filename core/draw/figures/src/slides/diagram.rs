@@ -20,11 +20,13 @@ pub(super) struct DiagramSeries {
     story: Arc<Story>,
     steps: Vec<Step>,
     base: DiagramView,
-    /// With all steps closed.
+    /// The framing with all steps closed.
     framing: Framing,
-    /// That of the page drawn last, with its number, since an animation draws it again and again.
-    latest: (usize, Framing),
-    /// The legend of the whole run. One for each page would vary in height, and move the lanes.
+    /// The page drawn last. Its framing is kept, since an animation draws it again and again.
+    latest_number: usize,
+    latest_framing: Framing,
+    /// The legend of the whole run. Legends for single pages would vary in height, which would move
+    /// the lanes.
     footer: Scene,
     /// A second run, which knows nothing of later steps.
     run: Run,
@@ -49,10 +51,13 @@ impl DiagramSeries {
         };
         base.excerpt.events = steps.iter().map(|step| step.event.clone()).collect();
         base.excerpt.numbered = true;
+
         let request = DetailRequest::new(detail.unwrap_or_default(), Vec::new());
         let framing = Framing::with_detail(whole.run, whole.index, base.clone(), story, &request);
-        // Otherwise each opened step would search the whole run for them again.
+        // Remember the idle lanes, or each opened step would search the whole run for them again.
         base.left_out.clone_from(&framing.idle_lanes);
+
+        // Lay out the whole run once, only to get its legend.
         let complete = lay_out(
             whole.run,
             whole.index,
@@ -67,14 +72,15 @@ impl DiagramSeries {
         };
         add_footer(&mut footer);
         base.height -= footer.height;
-        footer
-            .items
-            .iter_mut()
-            .for_each(|item| item.shape.shift(0.0, base.height));
+        for item in &mut footer.items {
+            item.shape.shift(0.0, base.height);
+        }
+
         let run = Run::new(whole.run.scenario().clone());
         DiagramSeries {
             story: Arc::clone(story),
-            latest: (0, framing.clone()),
+            latest_number: 0,
+            latest_framing: framing.clone(),
             steps,
             base,
             framing,
@@ -92,23 +98,24 @@ impl DiagramSeries {
         stop: &Stop,
         moving_us: Option<u64>,
     ) -> Scene {
-        if number < self.latest.0 {
+        // To go back to an earlier page, start a new run, which knows nothing of later steps.
+        if number < self.latest_number {
             self.run = Run::new(whole.run.scenario().clone());
             self.index = DiagramIndex::of(&self.run);
         }
-        if number != self.latest.0 {
-            self.latest = (
-                number,
-                self.opened_framing(whole, number)
-                    .unwrap_or_else(|| self.framing.clone()),
-            );
+        if number != self.latest_number {
+            let opened = self.opened_framing(whole, number);
+            self.latest_framing = opened.unwrap_or_else(|| self.framing.clone());
+            self.latest_number = number;
         }
+
         let now_us = moving_us.unwrap_or(stop.end_us);
         let end = moving_us.map_or(stop.end, |us| whole.run.trace().count_until(us));
         self.run.seek(end);
         self.index.update(&self.run);
         let frame = self.run.frame();
-        let framing = &self.latest.1;
+
+        let framing = &self.latest_framing;
         let cursor_px = framing.scale.as_ref().map_or(0.0, |scale| {
             scale.px_of_cursor(self.run.trace(), frame.event, now_us)
         });
@@ -119,21 +126,19 @@ impl DiagramSeries {
             ..framed(&self.base, framing, cursor_px)
         };
         view.excerpt.events.retain(|event| event.id < end);
-        // Their sentences are gone, so their numbers would only crowd the lanes.
-        for earlier in view
-            .excerpt
-            .events
-            .iter_mut()
-            .take(number.saturating_sub(1))
-        {
+        // Hide the numbers of earlier steps. Without their sentences, they only crowd the lanes.
+        let earlier_count = number.saturating_sub(1);
+        for earlier in view.excerpt.events.iter_mut().take(earlier_count) {
             earlier.step.figure = false;
         }
+
         let mut scene = lay_out(&self.run, &self.index, &view, &frame);
         scene.items.extend(self.footer.items.iter().cloned());
         scene
     }
 
-    /// In an overview the step is open, unless it is a repetition.
+    /// The framing in which the page's step is open. `None` if the diagram is not an overview, or
+    /// if the step is a folded repetition.
     fn opened_framing(&self, whole: ViewSource<'_>, number: usize) -> Option<Framing> {
         let id = self.steps.get(number.checked_sub(1)?)?.event.id;
         let is_folded = self
@@ -159,6 +164,7 @@ impl DiagramSeries {
     }
 }
 
+/// The view in a framing, scrolled to show the cursor.
 fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView {
     let Framing {
         scale,
