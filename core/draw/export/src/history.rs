@@ -325,6 +325,10 @@ impl LockTracker {
             "released" => has_run_work && effect.get("left").is_none(),
             _ => false,
         };
+        if !ends {
+            return None;
+        }
+
         let end = |token| LockExpiry {
             process: process.clone(),
             resource: resource.clone(),
@@ -332,7 +336,11 @@ impl LockTracker {
         };
         // During `work`, the lock's token may differ from the one an operation returned. End both
         // this token and whatever else the client holds there.
-        let tokens = [has_run_work.then_some(None), Some(Some(token))];
-        ends.then(|| tokens.into_iter().flatten().map(end).collect())
+        let mut expiries = Vec::new();
+        if has_run_work {
+            expiries.push(end(None));
+        }
+        expiries.push(end(Some(token)));
+        Some(expiries)
     }
 }

@@ -50,6 +50,7 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
             ' Lost messages end in a cross and cannot be slanted. ";
     out += &format!("{} are omitted.\n", sequence.omitted());
     let header_end = out.len();
+
     out += SLANT_FUNCTION;
     out += "hide footbox\n";
     if !scenario.title.is_empty() {
@@ -63,47 +64,12 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
         );
     }
     for row in &sequence.rows {
-        match row {
-            SequenceRow::Note(node, lines) => {
-                let lines = escape_lines(lines);
-                out += &match node {
-                    Some(node) => format!("note over {} : {lines}\n", participant_id(*node)),
-                    None => format!("note across : {lines}\n"),
-                };
-            }
-            SequenceRow::Step(text) => {
-                out += &format!(
-                    "note across #E3EDFB : {}\n",
-                    escape_lines(&sequence.step_lines(text))
-                )
-            }
-            SequenceRow::Bar(ends, text) => {
-                out += &format!(
-                    "hnote over {} : {}\n",
-                    ends.map(participant_id).join(", "),
-                    escape(text)
-                );
-            }
-            SequenceRow::Sent(flight) => {
-                out += &format_arrow(sequence, *flight);
-            }
-            SequenceRow::Ended(flight) => {
-                let f = &sequence.flights[*flight];
-                if f.send_row.is_none() {
-                    out += &format_arrow(sequence, *flight);
-                } else if f.outcome == FlightOutcome::Received
-                    && sequence.receiver_acts_in_flight(f)
-                {
-                    out += &format!(
-                        "note over {} : {} arrives\n",
-                        participant_id(f.to),
-                        escape(&f.label)
-                    );
-                }
-            }
-        }
+        out += &format_row(sequence, row);
     }
-    if out.lines().filter(|line| line.contains(" : ")).count() * ROW_PX > PNG_PX_MAX {
+
+    // Estimate the height from the notes and arrows, which are the lines with a label.
+    let labelled_lines = out.lines().filter(|line| line.contains(" : ")).count();
+    if labelled_lines * ROW_PX > PNG_PX_MAX {
         let warning = format!(
             "' PlantUML may crop a PNG of this at {PNG_PX_MAX} pixels: use -tsvg, raise \
              PLANTUML_LIMIT_SIZE or export less.\n"
@@ -111,6 +77,42 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
         out.insert_str(header_end, &warning);
     }
     out + "@enduml\n"
+}
+
+/// The line for one row, or nothing if the row needs none.
+fn format_row(sequence: &SequenceDiagram, row: &SequenceRow) -> String {
+    match row {
+        SequenceRow::Note(node, lines) => {
+            let lines = escape_lines(lines);
+            match node {
+                Some(node) => format!("note over {} : {lines}\n", participant_id(*node)),
+                None => format!("note across : {lines}\n"),
+            }
+        }
+        SequenceRow::Step(text) => {
+            let lines = escape_lines(&sequence.step_lines(text));
+            format!("note across #E3EDFB : {lines}\n")
+        }
+        SequenceRow::Bar(ends, text) => {
+            let ends = ends.map(participant_id).join(", ");
+            format!("hnote over {ends} : {}\n", escape(text))
+        }
+        SequenceRow::Sent(flight) => format_arrow(sequence, *flight),
+        SequenceRow::Ended(index) => {
+            let flight = &sequence.flights[*index];
+            if flight.send_row.is_none() {
+                // The send is not in the diagram, so the arrow is drawn where it ends.
+                format_arrow(sequence, *index)
+            } else if flight.outcome == FlightOutcome::Received
+                && sequence.receiver_acts_in_flight(flight)
+            {
+                let receiver = participant_id(flight.to);
+                format!("note over {receiver} : {} arrives\n", escape(&flight.label))
+            } else {
+                String::new()
+            }
+        }
+    }
 }
 
 fn format_arrow(sequence: &SequenceDiagram, flight: usize) -> String {
@@ -142,7 +144,8 @@ pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for (i, &c) in chars.iter().enumerate() {
         let first = out.trim().is_empty();
-        let doubled = chars.get(i + 1) == Some(&c) || i > 0 && chars[i - 1] == c;
+        let repeats_previous = i > 0 && chars[i - 1] == c;
+        let doubled = repeats_previous || chars.get(i + 1) == Some(&c);
         let is_special = match c {
             '\\' | '~' | '<' | '>' | '&' | '%' | '[' | ']' | '|' | '$' | '!' | '^' | '@' => true,
             // Doubled, these are text styles or embedded diagrams; at the start, headings or lists.
@@ -150,10 +153,12 @@ pub fn escape(text: &str) -> String {
             '#' | '=' | '.' | ':' | ';' | '+' => first,
             _ => false,
         };
-        match c {
-            c if is_control_or_line_break(c) => out.push(' '),
-            c if is_special => out += &format!("<U+{:04X}>", u32::from(c)),
-            c => out.push(c),
+        if is_control_or_line_break(c) {
+            out.push(' ');
+        } else if is_special {
+            out += &format!("<U+{:04X}>", u32::from(c));
+        } else {
+            out.push(c);
         }
     }
     // PlantUML treats a blank text as missing.

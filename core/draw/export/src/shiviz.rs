@@ -85,11 +85,17 @@ fn group_into_events(run: &Run, ids: &[RecordId]) -> Vec<ShivizEvent> {
             });
             continue;
         }
-        match last[node].filter(|_| record.kind != RecordKind::Request) {
-            Some(position) => events[position].text += &format!("; {text}"),
-            None => pending_text[node] += &format!("{text}; "),
+
+        // A request joins the process's next event. Other records join its previous one, if any.
+        if record.kind != RecordKind::Request
+            && let Some(position) = last[node]
+        {
+            events[position].text += &format!("; {text}");
+        } else {
+            pending_text[node] += &format!("{text}; ");
         }
     }
+
     // Requests with no following event join the last one.
     for (node, text) in pending_text
         .iter()

@@ -48,49 +48,26 @@ impl From<lightcone_base::table::TextTable> for TextTable {
 impl TextTable {
     /// `None` for a picture.
     pub fn from_panel(panel: &Panel) -> Option<TextTable> {
-        let after_row_headers =
-            |columns: &[String]| once(String::new()).chain(columns.iter().cloned()).collect();
-        let row = |header: &String, cells: &[Cell]| {
-            once(header)
-                .chain(cells.iter().map(|c| &c.text))
-                .cloned()
-                .collect()
-        };
         let (columns, mut rows): (Vec<String>, Vec<Vec<String>>) = match panel {
             Panel::Graph { .. } | Panel::Ring { .. } => return None,
             Panel::Table { columns, rows, .. } => (
-                after_row_headers(columns),
+                with_name_column(columns),
                 rows.iter()
-                    .map(|(header, cells)| row(header, cells))
+                    .map(|(header, cells)| named_row(header, cells))
                     .collect(),
             ),
             Panel::Things { columns, rows, .. } => (
-                after_row_headers(columns),
+                with_name_column(columns),
                 rows.iter()
-                    .map(|thing| row(&thing.name, &thing.cells))
+                    .map(|thing| named_row(&thing.name, &thing.cells))
                     .collect(),
             ),
-            Panel::Lists { lists, .. } => {
-                let length = lists
-                    .iter()
-                    .map(|(_, cells)| cells.len())
-                    .max()
-                    .unwrap_or(0);
-                let item = |cells: &[Cell], i: usize| {
-                    cells
-                        .get(i)
-                        .map(|cell| cell.text.clone())
-                        .unwrap_or_default()
-                };
-                let rows =
-                    (0..length).map(|i| lists.iter().map(|(_, cells)| item(cells, i)).collect());
-                (
-                    lists.iter().map(|(heading, _)| heading.clone()).collect(),
-                    rows.collect(),
-                )
-            }
+            Panel::Lists { lists, .. } => (
+                lists.iter().map(|(heading, _)| heading.clone()).collect(),
+                rows_across_lists(lists),
+            ),
             Panel::Matrix { columns, rows, .. } => (
-                after_row_headers(columns),
+                with_name_column(columns),
                 rows.iter().map(matrix_row).collect(),
             ),
             Panel::Caches {
@@ -115,8 +92,12 @@ impl TextTable {
                 (columns.clone(), rows.collect())
             }
         };
-        rows.iter_mut()
-            .for_each(|row| row.resize(columns.len(), String::new()));
+
+        // Give each row exactly one cell for every column.
+        for row in &mut rows {
+            row.resize(columns.len(), String::new());
+        }
+
         let conclusion = if let Panel::Chips { conclusion, .. } = panel {
             conclusion.clone()
         } else {
@@ -143,11 +124,13 @@ impl TextTable {
         } else {
             format!("{table}\n{conclusion}\n")
         };
-        if format == TableFormat::Latex {
-            text.insert_str(0, alphabet_macros(&text));
+        if format != TableFormat::Latex {
+            return text;
         }
+
+        text.insert_str(0, alphabet_macros(&text));
         // `tex_escape` writes this command for characters that the standard fonts lack.
-        if format == TableFormat::Latex && text.contains(r"\lcunknown") {
+        if text.contains(r"\lcunknown") {
             return format!("\\providecommand\\lcunknown[1]{{{{\\tiny U+#1}}}}\n{text}");
         }
         text
@@ -178,36 +161,19 @@ impl TextTable {
     }
 
     fn markdown(&self) -> String {
-        let line = |cells: &Vec<String>| {
-            cells.iter().fold("|".to_string(), |line, cell| {
-                format!("{line} {} |", escape_markdown(cell))
-            }) + "\n"
-        };
-        let rule = "|---".repeat(self.columns.len()) + "|\n";
-        [line(&self.columns), rule]
-            .into_iter()
-            .chain(self.rows.iter().map(line))
-            .collect()
+        let mut text = markdown_row(&self.columns);
+        text += &"|---".repeat(self.columns.len());
+        text += "|\n";
+        for row in &self.rows {
+            text += &markdown_row(row);
+        }
+        text
     }
 
     fn latex(&self) -> String {
-        let line = |cells: &Vec<String>| {
-            let line = cells
-                .iter()
-                .map(|cell| tex_escape(cell))
-                .collect::<Vec<_>>()
-                .join(" & ");
-            // The `\\` that ends the previous row would take these as its arguments.
-            let guard = if line.starts_with(['[', '*']) {
-                "{}"
-            } else {
-                ""
-            };
-            format!("{guard}{line} \\\\\n")
-        };
         let alignment = "l".repeat(self.columns.len().max(1));
-        let header = line(&self.columns);
-        let rows: String = self.rows.iter().map(line).collect();
+        let header = latex_row(&self.columns);
+        let rows: String = self.rows.iter().map(|row| latex_row(row)).collect();
         format!(
             "\\begin{{tabular}}{{{alignment}}}\n\\hline\n{header}\\hline\n{rows}\\hline\n\\\
              end{{tabular}}\n"
@@ -215,23 +181,66 @@ impl TextTable {
     }
 }
 
-/// Commas take the place of the boxes, so that two items cannot be read as one.
+/// The headings, after an empty one for the column of row names.
+fn with_name_column(headings: &[String]) -> Vec<String> {
+    once(String::new())
+        .chain(headings.iter().cloned())
+        .collect()
+}
+
+fn named_row(name: &String, cells: &[Cell]) -> Vec<String> {
+    let texts = cells.iter().map(|cell| &cell.text);
+    once(name).chain(texts).cloned().collect()
+}
+
+/// The rows of a table in which each list is a column. Shorter lists end in empty cells.
+fn rows_across_lists(lists: &[(String, Vec<Cell>)]) -> Vec<Vec<String>> {
+    let longest = lists.iter().map(|(_, cells)| cells.len()).max();
+    let text_at = |cells: &[Cell], row: usize| match cells.get(row) {
+        Some(cell) => cell.text.clone(),
+        None => String::new(),
+    };
+    (0..longest.unwrap_or(0))
+        .map(|row| lists.iter().map(|(_, cells)| text_at(cells, row)).collect())
+        .collect()
+}
+
+fn markdown_row(cells: &[String]) -> String {
+    let mut line = String::from("|");
+    for cell in cells {
+        line += &format!(" {} |", escape_markdown(cell));
+    }
+    line + "\n"
+}
+
+fn latex_row(cells: &[String]) -> String {
+    let line = Vec::from_iter(cells.iter().map(|cell| tex_escape(cell))).join(" & ");
+    // The `\\` that ends the previous row would take these as its arguments.
+    let guard = if line.starts_with(['[', '*']) {
+        "{}"
+    } else {
+        ""
+    };
+    format!("{guard}{line} \\\\\n")
+}
+
+/// Joins chips as text. A chip that has a box is followed by a comma, so that two items cannot be
+/// read as one.
 fn join_chips(chips: &[Chip]) -> String {
     let mut text = String::new();
     for (i, chip) in chips.iter().enumerate() {
         if i > 0 {
-            text += if matches!(chips[i - 1].style, ChipStyle::Text | ChipStyle::Bold) {
-                " "
-            } else {
-                ", "
-            };
+            let follows_plain_text =
+                matches!(chips[i - 1].style, ChipStyle::Text | ChipStyle::Bold);
+            text += if follows_plain_text { " " } else { ", " };
         }
         text += &chip.text;
     }
     text
 }
 
-/// A cell's word says what its look means. A cell that spans columns fills the first of them.
+/// Writes each cell with the meaning of its look, as in "x (committed)". A cell that spans several
+/// columns goes in the first of them.
 fn matrix_row(row: &MatrixRow) -> Vec<String> {
     let with_remark = |text: &str, remark: &str| match (text, remark) {
         (only, "") | ("", only) => only.to_string(),
@@ -252,10 +261,13 @@ pub fn escape_markdown(text: &str) -> String {
     let mut out = String::new();
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     for (i, c) in text.char_indices() {
+        // At the start of a line, "1." or "1)" would begin a numbered list.
         let ends_number = i == digits
             && ".)".contains(c)
             && text[i + 1..].chars().next().is_none_or(char::is_whitespace);
-        if "\\`*_[]<>|#&~$".contains(c) || i == 0 && "+-=".contains(c) || ends_number {
+        let is_special_anywhere = "\\`*_[]<>|#&~$".contains(c);
+        let is_special_at_start = i == 0 && "+-=".contains(c);
+        if is_special_anywhere || is_special_at_start || ends_number {
             out.push('\\');
         }
         out.push(if c.is_control() { ' ' } else { c });

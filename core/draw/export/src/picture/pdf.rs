@@ -380,8 +380,9 @@ fn page_content(scene: &Scene, unit_pt: f32, mut painter: PdfPainter) -> Vec<u8>
         .content
         .rect(0.0, 0.0, scene.width, scene.height)
         .fill_nonzero();
+
     for items in scene.items.chunk_by(|a, b| a.clipped == b.clipped) {
-        let clip = scene.clip.filter(|_| items[0].clipped);
+        let clip = if items[0].clipped { scene.clip } else { None };
         if let Some(clip) = clip {
             painter.begin_clip(&clip);
         }
@@ -461,12 +462,14 @@ impl PdfPainter<'_> {
     }
 
     fn draw_item(&mut self, item: &SceneItem) {
+        // Opacity is part of the graphics state, so it is set only when it changes.
         let alpha = hundredths(item.alpha);
         if alpha != self.alpha {
             self.content
                 .set_parameters(Name(graphics_state_name(alpha).as_bytes()));
             self.alpha = alpha;
         }
+
         match &item.shape {
             Shape::Line {
                 from,
@@ -491,9 +494,9 @@ impl PdfPainter<'_> {
             Shape::Hatched(r) => {
                 self.begin_clip(r);
                 self.set_stroke(ColourRole::Hatch, HATCH_WIDTH);
-                hatch_lines(r)
-                    .into_iter()
-                    .for_each(|(a, b)| self.add_path(&[a, b]));
+                for (from, to) in hatch_lines(r) {
+                    self.add_path(&[from, to]);
+                }
                 self.content.stroke().restore_state();
             }
             Shape::Polygon(p) => {

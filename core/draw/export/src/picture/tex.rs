@@ -86,16 +86,18 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let _ = writeln!(out, "\\begin{{tikzpicture}}[x=1bp,y=-1bp,line join=round]");
     let _ = writeln!(out, "\\useasboundingbox (0,0) rectangle ({w},{h});");
     let _ = writeln!(out, "\\fill[lcpaper] (0,0) rectangle ({w},{h});");
+
     let writer = TikzWriter { unit_pt, theme };
     let mut clipped = false;
     for item in &scene.items {
-        if item.clipped != clipped && scene.clip.is_some() {
+        if item.clipped != clipped
+            && let Some(clip) = scene.clip
+        {
             clipped = item.clipped;
-            match scene.clip.filter(|_| clipped) {
-                Some(clip) => {
-                    let _ = writeln!(out, "\\begin{{scope}}\\clip {};", writer.format_rect(&clip));
-                }
-                None => out += "\\end{scope}\n",
+            if clipped {
+                let _ = writeln!(out, "\\begin{{scope}}\\clip {};", writer.format_rect(&clip));
+            } else {
+                out += "\\end{scope}\n";
             }
         }
         // Nobody could find such a label by its commands.

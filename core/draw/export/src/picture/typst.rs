@@ -184,7 +184,8 @@ impl TypstWriter {
             )
         });
         let lines = lines.collect::<Vec<_>>().join("; ");
-        let (w, h) = (self.format_length(r.w), self.format_length(r.h));
+        let w = self.format_length(r.w);
+        let h = self.format_length(r.h);
         self.format_placed(
             (r.x, r.y),
             &format!("block(width: {w}, height: {h}, clip: true, {{ {lines} }})"),
@@ -196,6 +197,21 @@ impl TypstWriter {
             ", dash: ({}, {})",
             self.format_length(on),
             self.format_length(off)
+        )
+    }
+
+    fn format_path(&self, points: &[Point], stroke: &str) -> String {
+        let Some((first, rest)) = points.split_first() else {
+            return String::new();
+        };
+        let first = self.format_point(*first);
+        let lines: Vec<String> = rest
+            .iter()
+            .map(|p| format!("curve.line({})", self.format_point(*p)))
+            .collect();
+        format!(
+            "  place(curve(stroke: {stroke}, curve.move({first}), {}))\n",
+            lines.join(", ")
         )
     }
 
@@ -220,7 +236,8 @@ impl TypstWriter {
                 )
             }
             Shape::Fill(r) => {
-                let (w, h) = (self.format_length(r.w), self.format_length(r.h));
+                let w = self.format_length(r.w);
+                let h = self.format_length(r.h);
                 self.format_placed(
                     (r.x, r.y),
                     &format!("rect(width: {w}, height: {h}, fill: {ink})"),
@@ -248,21 +265,7 @@ impl TypstWriter {
                 let paint = format!("fill: {fill}, stroke: {}", stroke(*width));
                 self.format_circle(*at, *r, &paint)
             }
-            Shape::Path { points, width } => {
-                let Some((first, rest)) = points.split_first() else {
-                    return String::new();
-                };
-                let rest: Vec<String> = rest
-                    .iter()
-                    .map(|p| format!("curve.line({})", self.format_point(*p)))
-                    .collect();
-                let stroke = stroke(*width);
-                let first = self.format_point(*first);
-                format!(
-                    "  place(curve(stroke: {stroke}, curve.move({first}), {}))\n",
-                    rest.join(", ")
-                )
-            }
+            Shape::Path { points, width } => self.format_path(points, &stroke(*width)),
             Shape::Text {
                 at,
                 size,
@@ -272,6 +275,7 @@ impl TypstWriter {
                 halo,
                 along,
             } => {
+                // Write only the options that differ from the defaults in `TEXT_FUNCTION`.
                 let mut options = String::new();
                 let before = anchor_fraction(*anchor);
                 if before > 0.0 {
@@ -287,6 +291,7 @@ impl TypstWriter {
                 if angle != 0.0 {
                     let _ = write!(options, ", turn: {}deg", format_number(angle));
                 }
+
                 let max_width = self.format_length(font::text_width(text, *size, *bold).max(1.0));
                 let [x, y] = self.coordinates(*at);
                 format!(

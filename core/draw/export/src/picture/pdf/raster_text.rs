@@ -79,7 +79,9 @@ impl RasterText {
                 .chunks(4)
                 .zip(0..)
                 .map(|(rgba, i)| {
-                    u8::from(rgba[2] > 140 || has_emoji && is_coloured(rgba)) << (7 - i)
+                    let is_light = rgba[2] > 140;
+                    let is_emoji = has_emoji && is_coloured(rgba);
+                    u8::from(is_light || is_emoji) << (7 - i)
                 })
                 .sum()
         };
