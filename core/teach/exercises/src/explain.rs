@@ -7,7 +7,7 @@ use lightcone_base::format::pluralize;
 use lightcone_engine::Run;
 use lightcone_spec::ExerciseKind;
 use lightcone_trace::{NodeId, RecordId, RecordKind};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 impl Exercise {
     /// Explains the mistake in a wrong answer. For an empty answer, explains the correct one.
@@ -92,26 +92,19 @@ impl Exercise {
                 join_with_and(&names)
             );
         }
-        let count = |i: usize| correct[i].parse::<u32>().unwrap_or(0);
-        let reason = |i: usize| match (&self.lanes[i].process, count(i)) {
-            (process, count) if process == split_event_id(&question.about[0]).0 => {
-                format!(
-                    "{process} has had {}, counting this one.",
-                    pluralize(count, "event", "events")
-                )
+
+        let mut reasons = Vec::new();
+        for (i, component) in correct.iter().enumerate() {
+            if answer.get(i) != Some(component) {
+                let count = component.parse().unwrap_or(0);
+                reasons.push(explain_component(
+                    &question.about[0],
+                    &self.lanes[i].process,
+                    count,
+                ));
             }
-            (process, 0) => {
-                format!("No chain of messages leads here from {process}, so its component is 0.")
-            }
-            (process, count) => {
-                format!(
-                    "The last event of {process} that happened before this one is \
-                     {process}.{count}."
-                )
-            }
-        };
-        let wrong = (0..correct.len()).filter(|&i| answer.get(i) != Some(&correct[i]));
-        Vec::from_iter(wrong.map(reason)).join(" ")
+        }
+        reasons.join(" ")
     }
 
     fn explain_order(&self, question: &Question, answer: &[String]) -> String {
@@ -253,6 +246,19 @@ fn triggering_input(run: &Run, node: NodeId, record: RecordId) -> Option<RecordI
     })
 }
 
+/// Why the vector clock of `event` has `count` in the component for `process`.
+fn explain_component(event: &str, process: &str, count: u32) -> String {
+    let (own_process, _) = split_event_id(event);
+    if process == own_process {
+        let events = pluralize(count, "event", "events");
+        format!("{process} has had {events}, counting this one.")
+    } else if count == 0 {
+        format!("No chain of messages leads here from {process}, so its component is 0.")
+    } else {
+        format!("The last event of {process} that happened before this one is {process}.{count}.")
+    }
+}
+
 fn sender_name(run: &Run, receipt: RecordId) -> &str {
     let message = run.trace().record(receipt).message;
     &run.names()[usize::from(run.trace().message(message).from)]
@@ -261,9 +267,8 @@ fn sender_name(run: &Run, receipt: RecordId) -> &str {
 /// What the multicasts in `answer` wait for after `event`. The rest of the run shows what releases
 /// them.
 pub(super) fn explain_held_back(run: &Run, event: RecordId, answer: &str) -> String {
-    let trace = run.trace();
     let letters = multicast_names(run);
-    let node = trace.record(event).node;
+    let node = run.trace().record(event).node;
     let process = &run.names()[usize::from(node)];
     if answer == "none" {
         return format!(
@@ -271,31 +276,42 @@ pub(super) fn explain_held_back(run: &Run, event: RecordId, answer: &str) -> Str
              held back."
         );
     }
+
+    let reason = |held: &str| {
+        let missing = awaited_message(run, &letters, event, held);
+        format!("{process} has {held}, but must wait for {missing} before delivering it.")
+    };
+    answer.split(", ").map(reason).collect::<Vec<_>>().join(" ")
+}
+
+/// Describes the message whose arrival lets the process of `event` deliver the multicast `held`.
+fn awaited_message(
+    run: &Run,
+    letters: &BTreeMap<(NodeId, u64), String>,
+    event: RecordId,
+    held: &str,
+) -> String {
+    let trace = run.trace();
+    let node = trace.record(event).node;
     let letter = |id: RecordId| {
         letters
             .get(&run.application_message(id)?)
             .map(String::as_str)
     };
-    let reason = |held: &str| {
-        let delivers = |&id: &RecordId| {
-            trace.record(id).node == node
-                && trace.record(id).kind == RecordKind::Deliver
-                && letter(id) == Some(held)
-        };
-        let release = (event..trace.len())
-            .find(delivers)
-            .and_then(|delivery| triggering_input(run, node, delivery));
-        let missing = match release.filter(|id| trace.record(*id).kind == RecordKind::Receive) {
-            Some(id) => format!(
-                "{} from {}",
-                letter(id).unwrap_or("an acknowledgement"),
-                sender_name(run, id)
-            ),
-            None => "a message that has not arrived".into(),
-        };
-        format!("{process} has {held}, but must wait for {missing} before delivering it.")
+    let delivers_held = |&id: &RecordId| {
+        let record = trace.record(id);
+        record.node == node && record.kind == RecordKind::Deliver && letter(id) == Some(held)
     };
-    answer.split(", ").map(reason).collect::<Vec<_>>().join(" ")
+
+    if let Some(delivery) = (event..trace.len()).find(delivers_held)
+        && let Some(release) = triggering_input(run, node, delivery)
+        && trace.record(release).kind == RecordKind::Receive
+    {
+        let message = letter(release).unwrap_or("an acknowledgement");
+        format!("{message} from {}", sender_name(run, release))
+    } else {
+        "a message that has not arrived".into()
+    }
 }
 
 /// What gave a process the role that it has after `event`.
@@ -310,11 +326,13 @@ pub(super) fn explain_role(run: &Run, event: RecordId) -> Option<String> {
     let change = changes.filter(|change| change.node == node).last()?;
     let process = &run.names()[usize::from(node)];
     let role = lightcone_diagram::tooltips::band_label(run, change.band?);
+
     let Some(cause) = triggering_input(run, node, change.record) else {
         return Some(format!(
             "{process} starts as {role}, and nothing has changed that."
         ));
     };
+
     let input = trace.record(cause);
     let when = match input.kind {
         RecordKind::Timeout => format!("its {} timer expires", run.timer_of(input)?),

@@ -9,7 +9,7 @@ use lightcone_engine::Run;
 pub(super) use lightcone_protocol::episodes::join_with_and;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{NodeId, RecordId, RecordKind, Trace, causality};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A question with more correct orders than this is too easy.
 const ORDERS_MAX: usize = 8;
@@ -241,35 +241,46 @@ pub(super) fn end_of_step(trace: &Trace, event: RecordId) -> Option<RecordId> {
 
 /// Asks which multicasts are held back right after each event.
 pub(super) fn hold_back_questions(run: &Run, given: &GivenEvents) -> Vec<Question> {
-    let trace = run.trace();
     let names = multicast_names(run);
-    let make_question = |&event: &RecordId| {
-        let node = trace.record(event).node;
-        let mut held_back: BTreeSet<&String> = BTreeSet::new();
-        for id in (0..end_of_step(trace, event)?).filter(|id| trace.record(*id).node == node) {
-            let Some(name) = run
-                .application_message(id)
-                .and_then(|item| names.get(&item))
-            else {
-                continue;
-            };
-            match trace.record(id).kind {
-                RecordKind::Deliver => drop(held_back.remove(name)),
-                _ => drop(held_back.insert(name)),
-            }
-        }
-        let list: Vec<&str> = held_back.into_iter().map(String::as_str).collect();
-        let accept = if list.is_empty() {
-            "none".into()
-        } else {
-            list.join(", ")
+    let question = |&event: &RecordId| hold_back_question(run, given, &names, event);
+    given.records.iter().filter_map(question).collect()
+}
+
+fn hold_back_question(
+    run: &Run,
+    given: &GivenEvents,
+    multicasts: &BTreeMap<(NodeId, u64), String>,
+    event: RecordId,
+) -> Option<Question> {
+    let trace = run.trace();
+    let node = trace.record(event).node;
+
+    // A multicast is held back from the process's first record of it until its delivery.
+    let mut held_back: BTreeSet<&String> = BTreeSet::new();
+    for id in (0..end_of_step(trace, event)?).filter(|id| trace.record(*id).node == node) {
+        let Some(name) = run
+            .application_message(id)
+            .and_then(|item| multicasts.get(&item))
+        else {
+            continue;
         };
-        let name = given.event_names.get(&event)?;
-        let process = &run.names()[usize::from(node)];
-        let text = format!("Which multicasts is {process} holding back right after {name}?");
-        Some(new_question(vec![name.clone()], text, vec![accept]))
+        if trace.record(id).kind == RecordKind::Deliver {
+            held_back.remove(name);
+        } else {
+            held_back.insert(name);
+        }
+    }
+    let list: Vec<&str> = held_back.into_iter().map(String::as_str).collect();
+    let answer = if list.is_empty() {
+        "none".into()
+    } else {
+        list.join(", ")
     };
-    given.records.iter().filter_map(make_question).collect()
+
+    let name = given.event_names.get(&event)?;
+    let process = &run.names()[usize::from(node)];
+    let text = format!("Which multicasts is {process} holding back right after {name}?");
+    Some(new_question(vec![name.clone()], text, vec![answer]))
 }
 
 /// The state of a process before a record.
@@ -302,21 +313,23 @@ fn is_role(run: &Run, band: &Band) -> bool {
 
 /// Asks for the state of each event's process right after the event.
 pub(super) fn state_questions(run: &Run, given: &GivenEvents) -> Vec<Question> {
+    let question = |&event: &RecordId| state_question(run, given, event);
+    given.records.iter().filter_map(question).collect()
+}
+
+fn state_question(run: &Run, given: &GivenEvents, event: RecordId) -> Option<Question> {
     let trace = run.trace();
-    let make_question = |&event: &RecordId| {
-        let node = trace.record(event).node;
-        let state = state_before(trace, node, end_of_step(trace, event)?)
-            .filter(|band| is_role(run, band))?
-            .text();
-        let name = given.event_names.get(&event)?;
-        let process = &run.names()[usize::from(node)];
-        let text = format!(
-            "What are {process}'s role and {} right after {name}?",
-            phase_name(run)
-        );
-        Some(new_question(vec![name.clone()], text, vec![state]))
-    };
-    given.records.iter().filter_map(make_question).collect()
+    let node = trace.record(event).node;
+    let state = state_before(trace, node, end_of_step(trace, event)?)?;
+    if !is_role(run, &state) {
+        return None;
+    }
+
+    let name = given.event_names.get(&event)?;
+    let process = &run.names()[usize::from(node)];
+    let phase = phase_name(run);
+    let text = format!("What are {process}'s role and {phase} right after {name}?");
+    Some(new_question(vec![name.clone()], text, vec![state.text()]))
 }
 
 /// The lab's word for a phase, such as "term".
@@ -336,32 +349,29 @@ pub(super) fn turn_state_questions(
 ) -> Vec<Question> {
     let trace = run.trace();
     let names = join_with_and(nodes.iter().map(|node| &run.names()[usize::from(*node)]));
-    let make_question = |(i, event): (usize, &RecordId)| {
-        let next =
+    let mut questions = Vec::new();
+    for (i, event) in given.records.iter().enumerate() {
+        // A turn lasts until the next given event, or else the next request or the end of the run.
+        let next_given = given.records.get(i + 1).copied();
+        let next_request =
             (event + 1..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Request);
-        let end = given
-            .records
-            .get(i + 1)
-            .copied()
-            .or(next)
-            .unwrap_or(trace.len());
-        // There is only one cache line, so the question need not name it.
+        let end = next_given.or(next_request).unwrap_or(trace.len());
+
         let states: Option<Vec<&str>> = nodes
             .iter()
             .map(|node| Some(state_before(trace, *node, end)?.word))
             .collect();
-        let name = given.event_names.get(event)?;
-        let text = format!("What is the state of the line in {names} after {name}?");
-        Some(new_question(
-            vec![name.clone()],
-            text,
-            vec![states?.join(", ")],
-        ))
-    };
-    given
-        .records
-        .iter()
-        .enumerate()
-        .filter_map(make_question)
-        .collect()
+        if let Some(states) = states
+            && let Some(name) = given.event_names.get(event)
+        {
+            // There is only one cache line, so the question need not name it.
+            let text = format!("What is the state of the line in {names} after {name}?");
+            questions.push(new_question(
+                vec![name.clone()],
+                text,
+                vec![states.join(", ")],
+            ));
+        }
+    }
+    questions
 }

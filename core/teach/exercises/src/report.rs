@@ -14,7 +14,7 @@ use combined::Source;
 use lightcone_base::format::{format_amount, format_ms};
 use lightcone_base::json::millis_text;
 use lightcone_base::table::TextTable;
-use lightcone_diagram::{KeyEvent, ResolvedSteps, tooltips};
+use lightcone_diagram::{ResolvedSteps, tooltips};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_export::picture::Page;
@@ -217,16 +217,20 @@ impl Report<'_> {
     fn step_table(&self) -> TextTable {
         let story = Story::of(self.run);
         let time = |id: RecordId| format_amount(self.run.trace().record(id).at_us, "");
-        let mut numbers = 1_u32..;
-        let row = |event: KeyEvent| {
-            // The numbers are those in the figures, from which an author can exclude a step.
-            let number = event.step.figure.then(|| numbers.next()).flatten();
-            vec![
-                number.map(|number| number.to_string()).unwrap_or_default(),
-                time(event.id),
-                event.step.says,
-            ]
-        };
+
+        // The numbers are those in the figures, from which an author can exclude a step.
+        let mut numbered = 0_u32;
+        let mut rows = Vec::new();
+        for event in ResolvedSteps::with_story(self.run, &story).events {
+            let number = if event.step.figure {
+                numbered += 1;
+                numbered.to_string()
+            } else {
+                String::new()
+            };
+            rows.push(vec![number, time(event.id), event.step.says]);
+        }
+
         TextTable {
             title: "What happens".into(),
             says: self
@@ -237,11 +241,7 @@ impl Report<'_> {
             columns: ["Step", "Time (ms)", "Description"]
                 .map(String::from)
                 .into(),
-            rows: ResolvedSteps::with_story(self.run, &story)
-                .events
-                .into_iter()
-                .map(row)
-                .collect(),
+            rows,
         }
     }
 
@@ -316,31 +316,30 @@ fn event_table(
             clock != [trace.record(id).lamport] && Some(clock) != run.observer_clock(id)
         })
     };
-    let count = 5 + usize::from(events.iter().any(differs));
-    let row = |&id: &RecordId| {
+    let column_count = if events.iter().any(differs) { 6 } else { 5 };
+
+    let mut rows = Vec::new();
+    for &id in events {
         let record = trace.record(id);
-        let sent_at =
-            (record.kind == RecordKind::Receive).then(|| name(trace.message(record.message).send));
-        let sent_at = sent_at
-            .flatten()
-            .map(|send| format!(" (sent at {send})"))
-            .unwrap_or_default();
+        let mut description = tooltips::describe_event(run, id);
+        if record.kind == RecordKind::Receive
+            && let Some(send) = name(trace.message(record.message).send)
+        {
+            description += &format!(" (sent at {send})");
+        }
+        let vector =
+            |clock: Option<Vec<u32>>| clock.as_deref().map(format_vector).unwrap_or_default();
         let cells = [
             name(id).unwrap_or_default(),
             format_time(record.at_us),
-            tooltips::describe_event(run, id) + &sent_at,
+            description,
             record.lamport.to_string(),
-            run.observer_clock(id)
-                .as_deref()
-                .map(format_vector)
-                .unwrap_or_default(),
-            protocol_clock(id)
-                .as_deref()
-                .map(format_vector)
-                .unwrap_or_default(),
+            vector(run.observer_clock(id)),
+            vector(protocol_clock(id)),
         ];
-        cells[..count].to_vec()
-    };
+        rows.push(cells[..column_count].to_vec());
+    }
+
     let columns = [
         "Event",
         "Time (ms)",
@@ -355,8 +354,8 @@ fn event_table(
             "Clocks are shown after each event. Vectors are in the order {}.",
             run.display_names().join(", ")
         ),
-        columns: columns.map(String::from)[..count].to_vec(),
-        rows: events.iter().map(row).collect(),
+        columns: columns.map(String::from)[..column_count].to_vec(),
+        rows,
     }
 }
 

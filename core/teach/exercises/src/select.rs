@@ -71,11 +71,15 @@ impl Exercise {
         } else {
             QUESTIONS_MAX
         };
-        let repeats_max = wanted.div_ceil(if self.kind == ExerciseKind::Cut { 2 } else { 3 });
+
+        // At most half of the questions on cuts should share an answer, and a third of the others.
+        let answers_min = if self.kind == ExerciseKind::Cut { 2 } else { 3 };
+        let repeats_max = wanted.div_ceil(answers_min);
         let repeats = |i: &usize| {
             self.count_same_answer(&self.questions[..*i], &self.questions[*i]) >= repeats_max
         };
         let uneven = (0..self.questions.len()).filter(repeats).count();
+
         let drawn = self
             .lanes
             .iter()
@@ -84,14 +88,17 @@ impl Exercise {
         let omits_lanes = self.protocol_exercise().is_none()
             && attempt < ATTEMPTS_FOR_ALL_LANES
             && drawn < self.scenario.processes().len();
-        let is_sparse = self.events().count() < size
-            || !self.is_turn_based() && self.received_count() * 4 < size;
-        16 * (wanted - self.questions.len() + self.lanes.len() - drawn)
+        let missing = wanted - self.questions.len() + self.lanes.len() - drawn;
+
+        let has_few_messages = !self.is_turn_based() && self.received_count() * 4 < size;
+        let is_sparse = self.events().count() < size || has_few_messages;
+        let is_too_easy = || attempt < ATTEMPTS_FOR_ONE_NONE && self.trivial_question_count() > 1;
+
+        // Missing questions and empty lanes weigh most.
+        16 * missing
             + 4 * uneven
             + 2 * usize::from(is_sparse)
-            + usize::from(
-                omits_lanes || attempt < ATTEMPTS_FOR_ONE_NONE && self.trivial_question_count() > 1,
-            )
+            + usize::from(omits_lanes || is_too_easy())
     }
 
     /// Edition 2: picks questions with answers as different as possible, avoiding those that need

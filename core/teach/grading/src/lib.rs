@@ -132,6 +132,22 @@ fn pending_result(case: &TestCase) -> TestResult {
     }
 }
 
+/// The work for one test. It fails at once if its scenario or the program could not be loaded.
+fn task_for(case: &TestCase, lab: Option<&'static dyn Lab>) -> Task {
+    match (&case.scenario, lab) {
+        (Ok(builtin), Some(lab)) => Task::Scenario {
+            scenario: Scenario::parse(&builtin.json(), &[lab])
+                .expect("loading has checked the scenario"),
+            options: case.options.clone(),
+            coverage: Coverage::default(),
+        },
+        (scenario, _) => Task::Finish(TestStatus::Failed {
+            explain: scenario.clone().err().unwrap_or_default(),
+            run: None,
+        }),
+    }
+}
+
 impl TestRunner {
     /// `processes` is `setup.processes` of an anysystem program without a tests file.
     pub fn new(
@@ -153,18 +169,8 @@ impl TestRunner {
             }
             (Ok(lab), _) => test_cases(*lab),
         };
-        let task = |case: &TestCase| match (&case.scenario, &loaded) {
-            (Ok(builtin), Ok(lab)) => Task::Scenario {
-                scenario: Scenario::parse(&builtin.json(), &[*lab])
-                    .expect("loading has checked the scenario"),
-                options: case.options.clone(),
-                coverage: Coverage::default(),
-            },
-            (scenario, _) => Task::Finish(TestStatus::Failed {
-                explain: scenario.clone().err().unwrap_or_default(),
-                run: None,
-            }),
-        };
+
+        let task = |case: &TestCase| task_for(case, loaded.as_ref().ok().copied());
         let mut runner = TestRunner {
             report: TestReport {
                 tests: cases.iter().map(pending_result).collect(),

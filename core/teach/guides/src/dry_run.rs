@@ -5,7 +5,7 @@ use crate::guide::{
     CommonMistake, Guide, GuideLink, GuideQuestion, GuideStep, GuideTask, LinkTarget,
     LocatedCommand, check_known_name, load_scenario,
 };
-use crate::language::{Answer, CLUSTER_VIEW, EventRef, Query, StepCommand};
+use crate::language::{Answer, CLUSTER_VIEW, EventRef, Query, SeekTarget, StepCommand};
 use crate::task::{
     DiagramSelection, TaskCheck, TaskCondition, TaskVerdict, check_process_names, cut_after,
 };
@@ -224,40 +224,16 @@ impl<'a> SimulatedPage<'a> {
         for event in command.events() {
             self.check_event_exists(event)?;
         }
+
         match command {
             StepCommand::Load(source) => {
-                *self = SimulatedPage::new(
-                    self.labs,
-                    load_scenario(self.labs, source)?,
-                    self.records_processed,
-                );
+                let scenario = load_scenario(self.labs, source)?;
+                *self = SimulatedPage::new(self.labs, scenario, self.records_processed);
                 self.simulate_to_end()?;
                 seek_within_limit(&mut self.run, 0)?;
             }
-            StepCommand::Seek(target) | StepCommand::Play(target) => {
-                let (at_us, position) = target.find(&self.complete_run)?;
-                let done = seek_within_limit(&mut self.run, at_us);
-                self.count_pass().and(done)?;
-                self.at_us = at_us;
-                if let Some(position) = position {
-                    self.run.seek(position.max(self.run.names().len() as u32));
-                }
-                if at_us > self.run.scenario().until_us {
-                    self.simulate_to_end()?;
-                }
-            }
-            StepCommand::Act(line) => {
-                let action = self
-                    .run
-                    .scenario()
-                    .read_line(line)
-                    .map_err(|e| e.to_string())?;
-                self.run.apply_action(action, self.at_us);
-                if self.run.frame().mid_step {
-                    seek_within_limit(&mut self.run, self.at_us)?;
-                }
-                self.simulate_to_end()?;
-            }
+            StepCommand::Seek(target) | StepCommand::Play(target) => self.seek(target)?,
+            StepCommand::Act(line) => self.act(line)?,
             StepCommand::Hide(kind, _) => {
                 self.count_pass()?;
                 check_known_name(
@@ -279,6 +255,7 @@ impl<'a> SimulatedPage<'a> {
             {
                 return Err("this lab's protocol has no clock of its own".into());
             }
+            // These change only what the page shows.
             StepCommand::Ring(_)
             | StepCommand::Point(_)
             | StepCommand::View(_)
@@ -287,6 +264,35 @@ impl<'a> SimulatedPage<'a> {
             | StepCommand::Fit => {}
         }
         Ok(())
+    }
+
+    fn seek(&mut self, target: &SeekTarget) -> Result<(), String> {
+        let (at_us, position) = target.find(&self.complete_run)?;
+        let done = seek_within_limit(&mut self.run, at_us);
+        self.count_pass().and(done)?;
+        self.at_us = at_us;
+        if let Some(position) = position {
+            self.run.seek(position.max(self.run.names().len() as u32));
+        }
+
+        // Seeking past the scenario's end makes the complete run longer.
+        if at_us > self.run.scenario().until_us {
+            self.simulate_to_end()?;
+        }
+        Ok(())
+    }
+
+    fn act(&mut self, line: &str) -> Result<(), String> {
+        let action = self
+            .run
+            .scenario()
+            .read_line(line)
+            .map_err(|e| e.to_string())?;
+        self.run.apply_action(action, self.at_us);
+        if self.run.frame().mid_step {
+            seek_within_limit(&mut self.run, self.at_us)?;
+        }
+        self.simulate_to_end()
     }
 
     fn check_task(&mut self, check: &TaskCheck) -> Result<(), GuideError> {

@@ -49,9 +49,12 @@ pub fn looks_like_guide(text: &str) -> bool {
             .any(|tag| text.contains(&format!("\n{FENCE}{tag}")))
     };
     let start = text.trim_start();
-    (start.starts_with("---") && (text.contains("\ntitle:") || has_block())
-        || start.starts_with("# ") && has_block())
-        && text.contains("\n## ")
+    let starts_like_guide = if start.starts_with("---") {
+        text.contains("\ntitle:") || has_block()
+    } else {
+        start.starts_with("# ") && has_block()
+    };
+    starts_like_guide && text.contains("\n## ")
 }
 
 impl Guide {
@@ -141,10 +144,12 @@ fn implied_lab(labs: Labs, sections: &[StepSection<'_>]) -> Option<String> {
         .native
         .iter()
         .filter(|lab| ids.iter().all(|id| lab.spec().scenario(id).is_some()));
-    fitting
-        .next()
-        .filter(|_| fitting.next().is_none())
-        .map(|lab| lab.spec().id.into())
+    let lab = fitting.next()?;
+    let is_ambiguous = fitting.next().is_some();
+    if is_ambiguous {
+        return None;
+    }
+    Some(lab.spec().id.into())
 }
 
 /// The lines of one step.
@@ -303,10 +308,12 @@ impl GuideParser {
             ..GuideStep::default()
         };
         step.html = render_block(&section.text.join("\n"), line + 1, &mut step.links)?;
+
         let mut program_blocks = ProgramBlocks::default();
         for block @ Block { line, tag, lines } in section.blocks {
             let content = || lines.iter().map(|l| l.text).collect::<Vec<_>>().join("\n");
             if matches!(tag, "notes" | "solution") {
+                // The two fences are private too.
                 self.private_lines.extend(line..line + lines.len() + 2);
             }
             match tag {
@@ -319,13 +326,9 @@ impl GuideParser {
                     if !json.starts_with('{') {
                         return fail_at(line, "a scenario block must contain a JSON object");
                     }
-                    step.commands.insert(
-                        0,
-                        LocatedCommand {
-                            line,
-                            command: StepCommand::Load(json),
-                        },
-                    );
+                    // The scenario is opened first, wherever its block is.
+                    let command = StepCommand::Load(json);
+                    step.commands.insert(0, LocatedCommand { line, command });
                 }
                 "do" => {
                     for &SourceLine { line, text } in lines.iter().filter(|l| !l.is_blank()) {
@@ -344,21 +347,26 @@ impl GuideParser {
             }
         }
         program_blocks.add_commands(&mut step)?;
-        for (i, LocatedCommand { line, command }) in step.commands.iter().enumerate() {
-            match command {
-                StepCommand::Load(source) if i == 0 => {
-                    step.start = Some(load_scenario(self.labs, source).map_err(error_at(*line))?)
-                }
-                StepCommand::Load(_) => {
-                    return fail_at(
-                        *line,
-                        "a step may open only one scenario, and must do so first",
-                    );
-                }
-                _ => {}
-            }
-        }
+
+        self.load_start(&mut step)?;
         Ok(step)
+    }
+
+    /// Loads the scenario that the step opens, if it opens one.
+    fn load_start(&self, step: &mut GuideStep) -> Result<(), GuideError> {
+        for (i, LocatedCommand { line, command }) in step.commands.iter().enumerate() {
+            let StepCommand::Load(source) = command else {
+                continue;
+            };
+            if i > 0 {
+                return fail_at(
+                    *line,
+                    "a step may open only one scenario, and must do so first",
+                );
+            }
+            step.start = Some(load_scenario(self.labs, source).map_err(error_at(*line))?);
+        }
+        Ok(())
     }
 
     /// Parses a command, and completes `load ID` to `load LAB/ID`.
@@ -384,6 +392,7 @@ impl GuideParser {
         lines: &[SourceLine<'_>],
         step: &mut GuideStep,
     ) -> Result<TaskCheck, GuideError> {
+        // An indented `show:` would continue the field above it, where students could read it.
         if let Some(SourceLine { line, .. }) =
             lines.iter().find(|l| handout::is_indented_show(l.text))
         {
@@ -391,6 +400,7 @@ impl GuideParser {
                 error_at(*line)("remove the indentation before show:".into())
             });
         }
+
         let mut fields = parse_fields(lines)?;
         let until = take_required(&mut fields, "until", first_line)?;
         let mut check = TaskCheck {
@@ -404,6 +414,7 @@ impl GuideParser {
             done_feedback: String::new(),
             solution_commands: Vec::new(),
         };
+
         let is_programming = check.condition == TaskCondition::Tests;
         if is_programming && !self.guide.is_assignment {
             return fail_at(
@@ -411,6 +422,7 @@ impl GuideParser {
                 "until: tests needs the line kind: assignment in the front matter",
             );
         }
+
         for field in fields {
             let line = field.line;
             let value = &field.value;

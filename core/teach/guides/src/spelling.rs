@@ -27,29 +27,40 @@ pub(crate) fn check_label_spelling(
     let mut unknown: BTreeSet<&str> = split_words(label)
         .filter(|word| word.contains(char::is_alphabetic))
         .collect();
-    let mut is_known_after = |text: &str| {
-        split_words(text).for_each(|word| _ = unknown.remove(word));
+    // Crosses off the words that a text has, and returns whether the label is now known.
+    let mut learn_from_text = |text: &str| {
+        for word in split_words(text) {
+            unknown.remove(word);
+        }
         unknown.is_empty() || text.contains(label)
     };
+
     let lab = complete_run.scenario().lab;
     let spec = lab.spec();
     if spec
         .program
-        .is_some_and(|program| is_known_after(program.source))
+        .is_some_and(|program| learn_from_text(program.source))
     {
         return Ok(());
     }
-    let mut is_known_in = |run: &Run| {
+
+    let mut learn_from_run = |run: &Run| {
         records_processed.update(|records_processed| records_processed + run.trace().len());
-        run.trace().ids().any(|id| is_known_after(&run.label(id)))
+        run.trace().ids().any(|id| learn_from_text(&run.label(id)))
     };
-    let builtins = spec.scenarios.iter().filter(|_| spec.program.is_none());
+    let builtins = if spec.program.is_none() {
+        spec.scenarios
+    } else {
+        &[]
+    };
     let mut samples = builtins
+        .iter()
         .filter_map(|builtin| Scenario::parse(&builtin.json(), &[lab]).ok())
         .map(simulate_sample);
-    if is_known_in(complete_run) || samples.any(|run| is_known_in(&run)) {
+    if learn_from_run(complete_run) || samples.any(|run| learn_from_run(&run)) {
         return Ok(());
     }
+
     let word = unknown.first().unwrap_or(&label);
     Err(format!(
         "no label in this run or in the lab's scenarios has the word “{word}”; check its spelling \

@@ -392,7 +392,13 @@ impl AnswerCandidate {
                     }
                 }
                 Some(_) => others.push(candidate),
-                None => answers.extend(seen.insert(None).then_some(candidate)),
+                None => {
+                    // Only the first link that cannot be unpacked is kept.
+                    let is_first_broken = seen.insert(None);
+                    if is_first_broken {
+                        answers.push(candidate);
+                    }
+                }
             }
         }
         if answers.is_empty() {

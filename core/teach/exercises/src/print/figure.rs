@@ -29,6 +29,8 @@ const AMBIGUOUS: f32 = FORBIDDEN / 2.0;
 const NUMBER_SIZE: f32 = 19.0;
 /// Every other arrow is at least this much further from a label than its own.
 const LABEL_MARGIN: f32 = 5.0;
+/// The penalty for an arrow that passes too close to an event. An ambiguous label adds at least 1.
+const CLOSE_ARROW_PENALTY: usize = 8;
 /// Layouts to try, each with slightly different positions of the events.
 const LAYOUT_ATTEMPTS: u64 = 60;
 
@@ -43,12 +45,14 @@ pub(super) fn draw(exercise: &Exercise) -> Scene {
             figure.penalty
         });
     }
+
     let mut scene = best.painter.finish();
     let mut shapes = best.numbers;
     for line in wrap_lines(&footnotes(exercise), SMALL_SIZE, TEXT_WIDTH) {
         scene.height += SMALL_SIZE * LINE_HEIGHT;
         shapes.text((SIDE_MARGIN, scene.height), SMALL, line);
     }
+
     // Nothing on a sheet scrolls or has a tooltip.
     let items = scene
         .items
@@ -89,6 +93,7 @@ fn footnotes(exercise: &Exercise) -> String {
         .map(|(letter, label)| format!("{letter}: {label}"))
         .collect();
     let mut notes = letters.join(" · ") + "\n";
+
     let has_stub = |lost: bool| {
         exercise
             .messages
@@ -102,12 +107,10 @@ fn footnotes(exercise: &Exercise) -> String {
         notes +=
             "An arrow that stops short is a message still in transit at the end of the figure. ";
     }
-    let idle = exercise.lanes.iter().filter(|lane| lane.events.is_empty());
-    match idle
-        .map(|lane| lane.process.clone())
-        .collect::<Vec<_>>()
-        .as_slice()
-    {
+
+    let idle_lanes = exercise.lanes.iter().filter(|lane| lane.events.is_empty());
+    let idle: Vec<String> = idle_lanes.map(|lane| lane.process.clone()).collect();
+    match idle.as_slice() {
         [] => notes,
         [one] => format!("{notes}{one} has no events and is not drawn."),
         several => format!(
@@ -130,7 +133,8 @@ struct FigureLayout<'a> {
     /// The events, lane by lane, and where they are.
     events: Vec<&'a Event>,
     positions: Vec<Point>,
-    /// Counts against arrows that pass too close to an event, and labels without a clear place.
+    /// Grows with each arrow that passes too close to an event, and each label without a clear
+    /// place. The layout with the least is drawn.
     penalty: usize,
 }
 
@@ -141,21 +145,23 @@ impl<'a> FigureLayout<'a> {
             .iter()
             .filter(|lane| !lane.events.is_empty())
             .collect();
-        let wanted = if exercise.messages.is_empty() {
-            60.0
+
+        // Arrows need more height than events alone.
+        let (wanted_spacing, padding) = if exercise.messages.is_empty() {
+            (60.0, 30.0)
         } else {
-            LANE_SPACING_MIN + LANE_SPACING_PER_EVENT * exercise.events().count() as f32
+            let event_count = exercise.events().count() as f32;
+            (
+                LANE_SPACING_MIN + LANE_SPACING_PER_EVENT * event_count,
+                38.0,
+            )
         };
-        let lane_spacing = wanted
+        let lane_spacing = wanted_spacing
             .min(HEIGHT_MAX / (lanes.len() as f32 - 1.0))
             .max(LANE_SPACING_MIN);
-        let padding = if exercise.messages.is_empty() {
-            30.0
-        } else {
-            38.0
-        };
         let height = lane_spacing * (lanes.len() as f32 - 1.0) + 2.0 * padding;
         let width = TEXT_WIDTH + 2.0 * SIDE_MARGIN;
+
         let names = NameColumn::new(
             &Vec::from_iter(lanes.iter().map(|lane| lane.process.as_str())),
             width,
@@ -175,6 +181,9 @@ impl<'a> FigureLayout<'a> {
         let lane_ys = stack_lanes(padding, lanes.iter().map(|_| lane_spacing));
         let mut painter =
             Painter::new((width, height), plot, bounds, lane_ys.clone(), lane_spacing);
+
+        // Draw the lanes and place the events. After the first attempt, each event is shifted at
+        // random by up to 0.15 steps.
         let events: Vec<&Event> = exercise.events().collect();
         let step = (TEXT_WIDTH - left - 24.0) / events.len() as f32;
         let mut places = Vec::new();
@@ -200,6 +209,7 @@ impl<'a> FigureLayout<'a> {
                 places.push((left + step * (event.place as f32 - 0.4 + jitter), y));
             }
         }
+
         let mut figure = FigureLayout {
             exercise,
             painter,
@@ -209,8 +219,11 @@ impl<'a> FigureLayout<'a> {
             penalty: 0,
         };
         let arrows = figure.route_arrows(step);
-        arrows.iter().for_each(|arrow| figure.draw_arrow(arrow));
+        for arrow in &arrows {
+            figure.draw_arrow(arrow);
+        }
         figure.draw_marks(&lanes);
+
         // Whichever labels come first get the better places, so try both orders.
         if attempt.is_multiple_of(2) {
             figure.label_events();
@@ -226,6 +239,8 @@ impl<'a> FigureLayout<'a> {
     fn route_arrows(&mut self, step: f32) -> Vec<RoutedArrow<'a>> {
         let exercise = self.exercise;
         let index = |id: &str| self.events.iter().position(|event| event.id == id);
+
+        // A message gets an arrow to each event that receives it.
         let receipts = exercise
             .messages
             .iter()
@@ -242,6 +257,8 @@ impl<'a> FigureLayout<'a> {
             .zip(paths)
             .map(|(message, path)| RoutedArrow { message, path })
             .collect();
+
+        // A message that does not arrive gets a short arrow towards its receiver.
         let mut stubs = Vec::new();
         for message in exercise
             .messages
@@ -277,11 +294,12 @@ impl<'a> FigureLayout<'a> {
 
     fn draw_arrow(&mut self, RoutedArrow { message, path }: &RoutedArrow) {
         if route::clearance(path, &self.positions) < route::CLEARANCE_MIN {
-            self.penalty += 8;
+            self.penalty += CLOSE_ARROW_PENALTY;
         }
         for &[from, to] in path.array_windows() {
             self.painter.placer.add_line(from, to, 1.0, 0);
         }
+
         let end = if message.lost {
             ArrowEnd::Lost
         } else if message.received.is_empty() {
@@ -315,7 +333,7 @@ impl<'a> FigureLayout<'a> {
         }
     }
 
-    /// Takes the cheapest place however bad it is, because a question needs all its labels.
+    /// Reserves the cheapest place however bad it is, because a question needs all its labels.
     fn place(&mut self, places: Vec<(Rect, f32)>) -> Rect {
         let placer = &mut self.painter.placer;
         let (rect, cost) = placer
@@ -360,8 +378,10 @@ impl<'a> FigureLayout<'a> {
                 self.numbers.circled_number(centre(rect), i + 1);
             }
         }
+
         for (event, at) in self.exercise.events().zip(self.positions.clone()) {
-            if let Some(text) = event.says.as_ref().or(by_id.then_some(&event.id)) {
+            let id = if by_id { Some(&event.id) } else { None };
+            if let Some(text) = event.says.as_ref().or(id) {
                 let rect = self.place_beside(at, SMALL.width(text) + 3.0, SMALL_SIZE);
                 self.painter.write(rect, text.clone(), SMALL.with_halo());
             }
@@ -386,7 +406,7 @@ impl<'a> FigureLayout<'a> {
     /// Labels every arrow that arrives. A multicast that arrives nowhere gets one label for all its
     /// short arrows.
     fn label_arrows(&mut self, arrows: &[RoutedArrow]) {
-        // Short arrows come last and have the fewest places for a label.
+        // Start with the short arrows, which come last and have the fewest places for a label.
         for (arrow_index, RoutedArrow { message, .. }) in arrows.iter().enumerate().rev() {
             let is_sibling =
                 |i: usize| message.received.is_empty() && arrows[i].message.sent == message.sent;
@@ -396,6 +416,7 @@ impl<'a> FigureLayout<'a> {
             let Some(text) = self.label_of(message) else {
                 continue;
             };
+            // The first arrow of a group places the label for all of them.
             if group[0] != arrow_index {
                 continue;
             }
@@ -413,25 +434,32 @@ impl<'a> FigureLayout<'a> {
 /// Places beside or on an arrow for a label of width `w`. They cost more the closer another arrow
 /// is.
 fn label_candidates(arrows: &[RoutedArrow], arrow_index: usize, w: f32) -> Vec<(Rect, f32)> {
+    const STEPS: usize = 24;
     let path = &arrows[arrow_index].path;
     let mut candidates = Vec::new();
-    for step in 1..=24_usize {
-        let along = step as f32 / 24.0 * (path.len() - 1) as f32;
+    for step in 1..=STEPS {
+        let along = step as f32 / STEPS as f32 * (path.len() - 1) as f32;
         let segment = (along as usize).min(path.len() - 2);
         let a = path[segment];
         let b = path[segment + 1];
         let fraction = along - segment as f32;
         let (x, y) = lerp(a, b, fraction);
         let (dx, dy) = direction(a, b);
+
+        // Try each side of the arrow, and the arrow itself.
         let side_offset = (w * dy.abs() + SMALL_SIZE * dx.abs()) / 2.0 + 1.0;
         for offset in [side_offset, -side_offset, 0.0] {
             let at = (x + dy * offset, y - dx * offset);
             let others = arrows.iter().enumerate().filter(|(i, _)| *i != arrow_index);
             let distances = others.map(|(_, other)| distance_to_path(at, &other.path));
+            // How much nearer the label is to its own arrow than to any other.
             let lead = distances.fold(99.0, f32::min) - offset.abs();
-            let mut cost = (1.6 - lead / 10.0).max(0.0) + step.abs_diff(12) as f32 / 30.0;
+            let crowding_cost = (1.6 - lead / 10.0).max(0.0);
+            let off_centre_cost = step.abs_diff(STEPS / 2) as f32 / 30.0;
+            let mut cost = crowding_cost + off_centre_cost;
             if lead < LABEL_MARGIN {
-                // It would change the answer, so even covering something is better.
+                // A label that seems to belong to another arrow would change the answer, so even
+                // covering something is better.
                 cost += 3.0 * AMBIGUOUS;
             }
             candidates.push((Rect::around(at, w, SMALL_SIZE), cost));

@@ -63,12 +63,14 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
     let process = || split_event_id(&question.about[0]).0.to_string();
     let blank = |width: f32, text: &str| AnswerField::Blank(width, text.to_string());
     let word = |text: &str| AnswerField::Text(text.to_string());
+    // One blank for each item of a list, with commas between them.
     let blanks = |width: f32, list: &str| {
         let pairs = list
             .split(", ")
             .flat_map(|part| [word(","), blank(width, part)]);
         Vec::from_iter(pairs.skip(1))
     };
+
     let (heading, fields) = match exercise.kind {
         ExerciseKind::Clocks => {
             let mut fields = vec![word("(")];
@@ -77,12 +79,9 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
             (process(), fields)
         }
         ExerciseKind::Order => {
-            let width = question
-                .about
-                .iter()
-                .map(|name| TEXT.bold().width(name))
-                .fold(46.0, f32::max)
-                + 8.0;
+            // All blanks are equally wide, so that their widths do not give the order away.
+            let name_widths = question.about.iter().map(|name| TEXT.bold().width(name));
+            let width = name_widths.fold(46.0, f32::max) + 8.0;
             (question.about.join(", "), blanks(width, answer))
         }
         ExerciseKind::Relation => {
@@ -95,6 +94,7 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
             (String::new(), fields)
         }
         ExerciseKind::Cut => {
+            // An id such as "P1.0" means that the cut has no event of that process.
             let named: Vec<&str> = question
                 .about
                 .iter()
@@ -136,6 +136,7 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
             (process(), fields)
         }
     };
+
     let other_answers = match exercise.kind {
         ExerciseKind::Order | ExerciseKind::Cut => question.accept[1..].join("; "),
         _ => String::new(),

@@ -12,7 +12,9 @@ impl ClassSheets {
     /// The package as a ZIP archive.
     pub fn qti(&self) -> Vec<u8> {
         let mut files = Vec::new();
-        let [mut sections, mut resources, mut dependencies] = [const { String::new() }; 3];
+        let mut sections = String::new();
+        let mut resources = String::new();
+        let mut dependencies = String::new();
         for task in 0..self.spec.tasks.len() {
             let number = task + 1;
             let title = escape(&self.task_heading(task));

@@ -260,6 +260,7 @@ fn parse_plain_list(
                 locate(format!("dates such as {date} are not used as seeds"))
             });
         }
+
         let is_header = || {
             text.starts_with("sep=")
                 || line
@@ -272,13 +273,8 @@ fn parse_plain_list(
             && !headers::is_summary_row(&name)
             && !(entries.is_empty() && is_header())
         {
-            entries.push((
-                number,
-                Student {
-                    name,
-                    seed: line.seed().map_err(locate)?,
-                },
-            ));
+            let seed = line.seed().map_err(locate)?;
+            entries.push((number, Student { name, seed }));
         }
     }
     warnings.extend(date_warning);

@@ -86,27 +86,25 @@ impl StepCommand {
             }
         };
         let events = || EventRef::parse_list(&tokenize(argument()?)?);
-        Ok(match word {
+
+        let command = match word {
             "load" => StepCommand::Load(argument()?.to_string()),
             "act" => StepCommand::Act(argument()?.to_string()),
             "seek" => StepCommand::Seek(SeekTarget::parse(argument()?)?),
-            "play" => StepCommand::Play(SeekTarget::parse(
-                rest.strip_prefix("to ").unwrap_or(argument()?),
-            )?),
+            "play" => {
+                let target = rest.strip_prefix("to ").unwrap_or(argument()?);
+                StepCommand::Play(SeekTarget::parse(target)?)
+            }
             "ring" => StepCommand::Ring(events()?),
             "cut" => StepCommand::Cut(events()?),
-            "point" => StepCommand::Point(
-                argument()?
-                    .split_whitespace()
-                    .map(parse_panel)
-                    .collect::<Result<_, _>>()?,
-            ),
-            "view" => StepCommand::View(
-                argument()?
-                    .split(',')
-                    .map(|title| title.trim().to_string())
-                    .collect(),
-            ),
+            "point" => {
+                let panels = argument()?.split_whitespace().map(parse_panel);
+                StepCommand::Point(panels.collect::<Result<_, _>>()?)
+            }
+            "view" => {
+                let titles = argument()?.split(',').map(|title| title.trim().to_string());
+                StepCommand::View(titles.collect())
+            }
             "choose" => match &events()?[..] {
                 [a] => StepCommand::Choose(a.clone(), None),
                 [a, b] => StepCommand::Choose(a.clone(), Some(b.clone())),
@@ -128,7 +126,8 @@ impl StepCommand {
                     "unknown step command {word}; expected one of {known}"
                 ));
             }
-        })
+        };
+        Ok(command)
     }
 
     /// The events that the command refers to.

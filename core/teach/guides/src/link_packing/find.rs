@@ -33,15 +33,17 @@ pub(crate) fn find_packed_links(text: &str) -> Vec<String> {
                 anchor.is_some_and(|anchor| anchor.contains(&previous.start))
                     || joins_text_and_target(&text[previous.end..start])
             });
+
         // An editor may shorten the text, or make only the first line of a broken link the target.
-        match links
-            .last_mut()
-            .filter(|_| repeats)
-            .map(|last| (unpack(last), unpack(packed), last))
-        {
-            Some((None, _, last)) => *last = packed.into(),
-            Some((first, second, _)) if second.is_none() || first == second => {}
-            _ => links.push(packed.into()),
+        // So of a text and its target, keep whichever unpacks, and both only if they differ.
+        if repeats && let Some(last) = links.last_mut() {
+            match (unpack(last), unpack(packed)) {
+                (None, _) => *last = packed.into(),
+                (Some(first), Some(second)) if first != second => links.push(packed.into()),
+                (Some(_), _) => {}
+            }
+        } else {
+            links.push(packed.into());
         }
     }
     links
@@ -98,7 +100,8 @@ impl CompactText {
                 let (c, bytes) = leading_encoded_char(rest).unwrap_or((first, first.len_utf8()));
                 let is_invisible = c.is_whitespace()
                     || matches!(c, '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}');
-                if !(is_invisible || is_line_start && c == '>') {
+                let is_quote_mark = is_line_start && c == '>';
+                if !is_invisible && !is_quote_mark {
                     text.push(c);
                     is_line_start = false;
                 }

@@ -19,8 +19,8 @@ pub(super) fn is_solution_line(text: &str) -> bool {
     })
 }
 
-/// In a check block, such a line would continue the value above. A mistyped command gives the
-/// solution away too.
+/// Whether a line is an indented `show:`, which in a check block would continue the value above.
+/// The command need not be valid, since a mistyped one gives the solution away too.
 pub(super) fn is_indented_show(text: &str) -> bool {
     text.starts_with([' ', '\t']) && (content(text).starts_with("show:") || is_solution_line(text))
 }
@@ -29,11 +29,11 @@ pub(super) fn is_indented_show(text: &str) -> bool {
 pub(super) fn check_public_line(
     &SourceLine { line, text }: &SourceLine<'_>,
 ) -> Result<(), GuideError> {
-    let tag = content(text)
-        .strip_prefix(FENCE)
-        .filter(|_| !text.starts_with(FENCE))
-        .map(str::trim);
-    if let Some(tag) = tag.filter(|tag| PRIVATE_TAGS.contains(tag)) {
+    // A fence that is not at the start of its line opens no block, so nothing hides its content.
+    if !text.starts_with(FENCE)
+        && let Some(tag) = content(text).strip_prefix(FENCE).map(str::trim)
+        && PRIVATE_TAGS.contains(&tag)
+    {
         fail_at(
             line,
             format!(

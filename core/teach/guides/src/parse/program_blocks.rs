@@ -63,23 +63,32 @@ impl<'a> ProgramBlocks<'a> {
         }
         let tests_source = source(tests);
         list_tests(&tests_source).map_err(|error| locate(tests, error))?;
-        let load = |block: &Block<'_>| {
-            let json = first_scenario_json(&source(block), &tests_source).map_err(|error| {
-                match error_in_tests(&error) {
-                    Some(error) => locate(tests, error),
-                    None => locate(block, error),
-                }
-            })?;
-            Ok(LocatedCommand {
-                line: block.line,
-                command: StepCommand::Load(json),
-            })
-        };
-        step.commands.insert(0, load(starter)?);
-        check
-            .solution_commands
-            .extend(self.find("solution").map(load).transpose()?);
+
+        step.commands
+            .insert(0, load_command(starter, tests, &tests_source)?);
+        if let Some(solution) = self.find("solution") {
+            let load = load_command(solution, tests, &tests_source)?;
+            check.solution_commands.push(load);
+        }
         Ok(())
+    }
+}
+
+/// The command that opens the first scenario of `tests` with the code in `program`.
+fn load_command(
+    program: &Block<'_>,
+    tests: &Block<'_>,
+    tests_source: &str,
+) -> Result<LocatedCommand, GuideError> {
+    match first_scenario_json(&source(program), tests_source) {
+        Ok(json) => Ok(LocatedCommand {
+            line: program.line,
+            command: StepCommand::Load(json),
+        }),
+        Err(error) => match error_in_tests(&error) {
+            Some(error) => Err(locate(tests, error)),
+            None => Err(locate(program, error)),
+        },
     }
 }
 

@@ -147,8 +147,10 @@ fn split_at_known_header<'a>(list: &'a str, selected: &RosterColumns) -> Option<
 /// The number of recognised headers in `rows[i]`, or 0 if the row may be a student or a title.
 fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usize {
     let row = &rows[i];
-    let named = selected.name.iter().chain(&selected.seed);
-    let named = named
+
+    // Count the columns that the user has named, and those with a known header.
+    let selected_headers = selected.name.iter().chain(&selected.seed);
+    let named = selected_headers
         .filter(|header| header_position(row, header).is_some())
         .count();
     let known = row
@@ -156,6 +158,7 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
         .iter()
         .filter(|cell| column_role(cell).is_some())
         .count();
+
     let is_widest_yet = is_wider_than_above(rows, i);
     let is_certain = row
         .cells
@@ -166,10 +169,13 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
     } else if has_data(row) {
         false
     } else if known == 1 && row.cells.iter().any(|cell| is_ambiguous_header(cell)) {
+        // One ambiguous word is a header only in a table whose next row has data.
         is_widest_yet && row.cells.len() > 1 && rows.get(i + 1).is_some_and(has_data)
     } else {
         known > 1 || is_widest_yet
     };
+
+    // A row without known headers may still have likely ones, such as those in other languages.
     let roles = likely_roles(row);
     let is_likely_header = match roles[..] {
         [role] => i == 0 && role == ColumnRole::FullName && known == 0,
@@ -177,7 +183,10 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
         _ if row.cells.iter().all(|cell| cell.len() <= 3) => false,
         _ => roles.len() > 1 && (is_widest_yet || row.cells.len() >= TABLE_COLUMNS_MIN),
     };
-    if is_header && known + named > 0 || is_likely_header && !has_data(row) {
+
+    let has_known_words = is_header && known + named > 0;
+    let has_likely_words = is_likely_header && !has_data(row);
+    if has_known_words || has_likely_words {
         roles.len() + named * row.cells.len()
     } else {
         0
@@ -201,7 +210,8 @@ fn is_unknown_header(rows: &[CsvRow<'_>], i: usize) -> bool {
     let below = &rows[i + 1..];
     // A late student may not have a number yet.
     let fits = |(i, text): (usize, &str)| {
-        is_number_or_email(text) || i >= LEADING_ROWS && (text.is_empty() || is_placeholder(text))
+        let is_missing = text.is_empty() || is_placeholder(text);
+        is_number_or_email(text) || (i >= LEADING_ROWS && is_missing)
     };
     let heads_data = |(column, header): (usize, &String)| {
         header.contains(char::is_alphabetic)

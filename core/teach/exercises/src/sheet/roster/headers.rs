@@ -248,30 +248,31 @@ pub(super) fn likely_column_role(header: &str) -> Option<ColumnRole> {
         FURTHER_HEADERS.iter().flat_map(spellings).collect()
     });
     let lookup = |text: &str| column_role(text).or_else(|| FURTHER.get(&normalise(text)).copied());
-    let shortened = |text: &str| {
-        let words: Vec<String> = words(text)
-            .filter(|word| !is_among(QUESTION_WORDS, word))
-            .collect();
-        let essential = || {
-            words
-                .iter()
-                .filter(|word| !is_among(OWNER_WORDS, word))
-                .cloned()
-                .collect::<String>()
-        };
-        lookup(&words.concat()).or_else(|| lookup(&essential()))
-    };
-    let parts = [header].into_iter().chain(
-        header
-            .split(['/', '\n', '('])
-            .take(2)
-            .filter(|part| *part != header),
-    );
+
+    // Try the whole header, and then each of its first two parts, as in "Name / Nom".
+    let parts = header
+        .split(['/', '\n', '('])
+        .take(2)
+        .filter(|part| *part != header);
+    let mut candidates = [header].into_iter().chain(parts);
     column_role(header).or_else(|| {
-        parts
-            .into_iter()
-            .find_map(|part| lookup(part).or_else(|| shortened(part)))
+        candidates.find_map(|text| lookup(text).or_else(|| role_without_filler(text, &lookup)))
     })
+}
+
+/// Looks a header up without its [`QUESTION_WORDS`], and then without its [`OWNER_WORDS`] too.
+fn role_without_filler(
+    header: &str,
+    lookup: &dyn Fn(&str) -> Option<ColumnRole>,
+) -> Option<ColumnRole> {
+    let mut words: Vec<String> = words(header)
+        .filter(|word| !is_among(QUESTION_WORDS, word))
+        .collect();
+    if let Some(role) = lookup(&words.concat()) {
+        return Some(role);
+    }
+    words.retain(|word| !is_among(OWNER_WORDS, word));
+    lookup(&words.concat())
 }
 
 /// Whether a text in the name column reads like a heading or a footer: "Group A", "Summer 2026",

@@ -196,20 +196,24 @@ impl<'a> RosterTable<'a> {
         self.roles.iter().any(Option::is_some)
     }
 
+    /// Whether a column has no known role, holds only text, and mostly differs between students.
+    fn may_hold_names(&self, column: usize) -> bool {
+        let fits = |(row, text): (usize, &str)| {
+            if text.is_empty() {
+                row >= LEADING_ROWS
+            } else {
+                !is_number_or_email(text) && !text.contains(':')
+            }
+        };
+        self.roles.get(column) == Some(&None)
+            && self.values(column).enumerate().all(fits)
+            && 2 * self.values(column).collect::<BTreeSet<_>>().len() > self.rows.len()
+    }
+
     /// Without a known header for the name, the first unknown column that differs between students,
     /// or else the login.
     fn fallback_name_columns(&self) -> Vec<usize> {
-        let is_text =
-            |cell: &str| !cell.is_empty() && !is_number_or_email(cell) && !cell.contains(':');
-        let may_be_name = |column: usize| {
-            self.roles.get(column) == Some(&None)
-                && self
-                    .values(column)
-                    .enumerate()
-                    .all(|(i, text)| is_text(text) || i >= LEADING_ROWS && text.is_empty())
-                && 2 * self.values(column).collect::<BTreeSet<_>>().len() > self.rows.len()
-        };
-        let Some(first) = (0..self.roles.len()).find(|&column| may_be_name(column)) else {
+        let Some(first) = (0..self.roles.len()).find(|&column| self.may_hold_names(column)) else {
             let roles = if self.has_known_header() {
                 &self.roles
             } else {
@@ -217,38 +221,43 @@ impl<'a> RosterTable<'a> {
             };
             return Vec::from_iter(self.find_column(roles, ColumnRole::Login, |_| true));
         };
-        let is_part =
-            2 * self.values(first).filter(|cell| cell.contains(' ')).count() < self.rows.len();
-        if is_part && !self.has_known_header() && may_be_name(first + 1) {
+
+        // A column of mostly single words is half of the name, and the next may be the other half.
+        let with_spaces = self.values(first).filter(|cell| cell.contains(' ')).count();
+        let is_part = 2 * with_spaces < self.rows.len();
+        if is_part && !self.has_known_header() && self.may_hold_names(first + 1) {
             vec![first, first + 1]
         } else {
             vec![first]
         }
     }
 
+    /// The columns that are not empty and that `roles` marks as seeds or numbers, best first.
+    fn id_columns_by(&self, roles: &Roles) -> Vec<usize> {
+        let preferred = [
+            ColumnRole::Seed,
+            ColumnRole::StudentNumber,
+            ColumnRole::Number,
+        ];
+        let columns = preferred
+            .into_iter()
+            .flat_map(|role| (0..roles.len()).filter(move |&i| roles[i] == Some(role)));
+        columns
+            .filter(|&column| self.values(column).any(|cell| !cell.is_empty()))
+            .collect()
+    }
+
     /// The columns with seeds or student numbers, the best one first.
     fn id_columns(&self, selected: &RosterColumns) -> Vec<usize> {
-        let find = |roles: &Roles| -> Vec<usize> {
-            let preferred = [
-                ColumnRole::Seed,
-                ColumnRole::StudentNumber,
-                ColumnRole::Number,
-            ];
-            let columns = preferred
-                .into_iter()
-                .flat_map(|role| (0..roles.len()).filter(move |&i| roles[i] == Some(role)));
-            columns
-                .filter(|&column| self.values(column).any(|cell| !cell.is_empty()))
-                .collect()
-        };
         // Other lists keep the seeds that follow from their names.
         let has_more_names =
             self.name_columns().len() > self.name_columns_by(&self.roles).len().max(1);
         let needs_likely_roles =
             selected.name.is_empty() && (!self.has_known_header() || has_more_names);
-        let mut columns = find(&self.roles);
+
+        let mut columns = self.id_columns_by(&self.roles);
         if needs_likely_roles {
-            columns.extend(find(&self.likely_roles));
+            columns.extend(self.id_columns_by(&self.likely_roles));
         }
         columns
     }
@@ -344,10 +353,8 @@ impl<'a> RosterTable<'a> {
         for row in &self.rows {
             let words = |column: usize| cell(row, column).split_whitespace();
             let is_nameless = names.iter().all(|&column| words(column).next().is_none());
-            let columns = names
-                .iter()
-                .copied()
-                .chain(identifier.filter(|_| is_nameless));
+            let fallback = if is_nameless { identifier } else { None };
+            let columns = names.iter().copied().chain(fallback);
             let name = columns.flat_map(words).collect::<Vec<_>>().join(" ");
             // The open quotation would swallow the students below.
             if row.source.contains('\n') && row.source.matches('"').count() % 2 == 1 {

@@ -55,7 +55,8 @@ impl<'a> RosterTable<'a> {
             }
         }
         let seed = |(row, name): &Listed<'_, 'a>| {
-            cell_seed(row, name, id, login.filter(|_| repeated.contains(name)))
+            let login = if repeated.contains(name) { login } else { None };
+            cell_seed(row, name, id, login)
         };
         let values = listed.iter().map(seed).collect::<Result<_, _>>()?;
         Ok(Seeds {
@@ -112,9 +113,11 @@ impl<'a> RosterTable<'a> {
     fn describe_sources(&self, line_seeds: &[Option<LineSeed>], id: Option<usize>) -> String {
         let mut sources = Vec::new();
         for seed in line_seeds {
-            let source = match seed.map(|seed| seed.column) {
-                Some(Some(column)) => self.describe_columns(&[column]),
-                Some(None) => "the text of each row".into(),
+            let source = match seed {
+                Some(seed) => match seed.column {
+                    Some(column) => self.describe_columns(&[column]),
+                    None => "the text of each row".into(),
+                },
                 None => self.describe_id(id),
             };
             if !sources.contains(&source) {
@@ -331,11 +334,13 @@ impl<'a> RosterTable<'a> {
         let mut seeds = Vec::new();
         for ((row, name), line_seed) in listed.iter().zip(line_seeds) {
             let is_namesake = !seen.insert(name);
+            let login = if is_namesake { login } else { None };
             let id = ids.iter().copied().find(|&id| !cell(row, id).is_empty());
-            seeds.push(match line_seed {
+            let seed = match line_seed {
                 Some(seed) => seed.value,
-                None => cell_seed(row, name, id, login.filter(|_| is_namesake))?,
-            });
+                None => cell_seed(row, name, id, login)?,
+            };
+            seeds.push(seed);
         }
         Ok(seeds)
     }
