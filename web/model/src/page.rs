@@ -65,7 +65,7 @@ const DIAGRAM_ONLY_NOTICE_MS: u32 = 2_000;
 pub enum PageMode {
     Normal,
     Presentation,
-    /// Lists the parts to show.
+    /// The page is embedded in another one, and shows only the listed parts.
     Embed(Vec<&'static str>),
 }
 
@@ -93,7 +93,7 @@ impl Dialogs {
     }
 }
 
-/// What features share, followed by the state of each feature.
+/// The state that all features share, followed by the state of each feature.
 pub struct Page {
     pub platform: Rc<dyn Platform>,
     pub store: Rc<Store>,
@@ -151,9 +151,8 @@ impl Page {
 
     /// The diagram's size along the time axis in pixels, before presentation zoom.
     pub(crate) fn diagram_length(&self) -> f64 {
-        self.canvases
-            .diagram_length(self.store.read().lane_settings.orientation())
-            / self.zoom()
+        let orientation = self.store.read().lane_settings.orientation();
+        self.canvases.diagram_length(orientation) / self.zoom()
     }
 
     pub(crate) fn toggle_theme(&mut self) {
@@ -162,15 +161,14 @@ impl Page {
         } else {
             Theme::Dark
         };
-        self.platform.storage().write(
-            StorageArea::Local,
-            THEME_STORAGE_KEY,
-            if self.theme == Theme::Dark {
-                "dark"
-            } else {
-                "light"
-            },
-        );
+        let name = if self.theme == Theme::Dark {
+            "dark"
+        } else {
+            "light"
+        };
+        self.platform
+            .storage()
+            .write(StorageArea::Local, THEME_STORAGE_KEY, name);
         self.platform.set_theme(self.theme);
     }
 

@@ -87,6 +87,9 @@ use std::cell::OnceCell;
 use timeline::TimelineKey;
 use undo::RunCache;
 
+/// A run with more processes opens without clock labels.
+const LABELLED_PROCESSES_MAX: usize = 10;
+
 /// A run and its view.
 pub struct Session {
     /// The labs that the run's script may name.
@@ -99,6 +102,7 @@ pub struct Session {
     panels: OnceCell<Vec<Panel>>,
     handlers: HandlerCache,
 
+    /// Whether the run lasts until it has settled. See [`Session::open_ended`].
     is_open_ended: bool,
     pub playback: Playback,
     pub viewport: Viewport,
@@ -126,7 +130,7 @@ pub struct Session {
     run_cache: RunCache,
     /// Whether a guide is making the current changes.
     is_guide_acting: bool,
-    /// Whether a call to `window.lightcone` is.
+    /// Whether a call to `window.lightcone` is making the current changes.
     is_script_acting: bool,
     /// Whether the user has chosen to draw in the diagram.
     drawing: bool,
@@ -136,14 +140,14 @@ pub struct Session {
 }
 
 impl Session {
-    /// Opens a scenario at its beginning, playing. One with a script opens at its end, where the
-    /// next line would go.
+    /// Opens a scenario at its beginning, playing. A scenario with a script opens at its end
+    /// instead, where the next line would go.
     pub fn new(labs: Labs, scenario: Scenario) -> Session {
         Session::from_run(labs, Run::new(scenario))
     }
 
-    /// Opens a scenario as its program defines it, which may be to run until it has settled. A
-    /// saved one has a fixed end.
+    /// Opens a scenario that a program defines, which may ask to run until the system has settled.
+    /// A saved scenario has a fixed end instead.
     pub fn open_ended(labs: Labs, scenario: Scenario) -> Session {
         let mut run = Run::new(scenario);
         run.extend_until_settled();
@@ -161,7 +165,9 @@ impl Session {
         let builtin = run.scenario().builtin().map(|builtin| builtin.id);
         let frame = run.frame();
         let index = DiagramIndex::of(&run);
-        // Other scenarios may be in a course's links, whose text counts on the lab's clocks.
+
+        // Only an introduction opens with the summary's clocks. Other scenarios keep the lab's,
+        // because a course may link to them and refer to those clocks in its text.
         let is_introduction = run
             .scenario()
             .builtin()
@@ -171,11 +177,12 @@ impl Session {
         } else {
             run.scenario().lab.spec().clocks
         };
-        let labels = if frame.processes.len() > 10 {
+        let labels = if frame.processes.len() > LABELLED_PROCESSES_MAX {
             ClockLabels::None
         } else {
             clocks
         };
+
         let mut session = Session {
             labs,
             frame,
@@ -214,6 +221,7 @@ impl Session {
 
             run,
         };
+
         session.viewport.reset_window(&session.run);
         session.update_framing();
         if session.has_script() {
@@ -317,22 +325,22 @@ impl Session {
 
     /// The scenario's title or, for a changed run, one that says what happens.
     pub fn title(&self) -> String {
-        let has_own =
+        let uses_story_title =
             self.is_story_current() && !self.overview.has_guide() && !self.is_guide_acting;
-        if has_own {
+        let title = if uses_story_title {
             &self.story.episodes().title
         } else {
             self.run.scenario().name()
-        }
-        .to_string()
+        };
+        title.to_string()
     }
 
     pub fn program(&self) -> Option<Program> {
         self.lab().spec().program
     }
 
-    /// Whether the program is one of the gallery's algorithms, unchanged. The first steps are there
-    /// to be edited.
+    /// Whether the program is one of the gallery's algorithms, unchanged. The examples of the
+    /// first topic do not count, because they are meant to be edited.
     pub fn is_gallery_algorithm(&self) -> bool {
         const FIRST_STEPS: &str = examples::ALL[0].topic;
         program::Edition::of(self.run.scenario())
@@ -340,7 +348,8 @@ impl Session {
     }
 
     fn run_key(&self) -> RunKey {
-        // The end of a live run moves in every frame, which must not compile its script again.
+        // Leave out the end of a growing run. It moves in every frame, and each new key would
+        // compile the script again.
         let until_us = if self.is_growing() {
             u64::MAX
         } else {
@@ -363,12 +372,12 @@ impl Session {
     /// What a built-in scenario is about, or how things stand at the cursor in any other run.
     pub fn subtitle(&self) -> String {
         let scenario = self.run.scenario();
-        if self.is_holding() && self.lists_held_messages() && scenario.subtitle().is_none() {
-            return "Messages are held. Nothing arrives, and no timer fires, until you choose it."
-                .into();
-        }
         if let Some(subtitle) = scenario.subtitle() {
             return subtitle.into();
+        }
+        if self.is_holding() && self.lists_held_messages() {
+            return "Messages are held. Nothing arrives, and no timer fires, until you choose it."
+                .into();
         }
         if self.is_prepared() || self.story.current_step(&self.run).is_none() {
             let builtin = self.builtin();
@@ -443,5 +452,5 @@ pub struct RecordIdsCacheKey {
     trace_revision: u32,
 }
 
-/// A scenario and its end.
+/// A cache key for a scenario, and the scenario's end in microseconds.
 type RunKey = (ScenarioCacheKey, u64);

@@ -26,10 +26,14 @@ impl<T: 'static> Store<T> {
         self.inner.borrow()
     }
 
+    /// Runs `change`, increments the version and calls `on_change`, even if nothing has changed.
+    /// No result of [`Store::read`] may be alive during the call.
     pub fn change<R>(&self, change: impl FnOnce(&mut T) -> R) -> R {
         let mut inner = self.inner.borrow_mut();
         let result = change(&mut inner);
+        // `on_change` reads the state, so the mutable borrow must end first.
         drop(inner);
+
         self.version.set(self.version.get() + 1);
         (self.on_change)(&self.inner.borrow());
         result

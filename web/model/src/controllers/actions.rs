@@ -13,11 +13,14 @@ use lightcone_spec::LinkChange;
 use lightcone_split::split_point;
 use lightcone_trace::{Action, NodeId};
 
-/// Acts on the run and plays on. Reports a refusal or a new branch.
+/// Applies an action and continues playback. Tells the user if the action was refused or has
+/// created a branch.
 pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
-    if script::refuses_change(page) {
+    if script::refuse_if_draft_has_error(page) {
         return;
     }
+
+    // The action may create a branch, and may pause a live run to go back in time.
     let previous_branch = page.store.read().tree().current().id;
     let was_live = page.store.read().stays_live();
     page.store.change(action);
@@ -25,48 +28,49 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
         page.store.change(Session::resume_live);
     }
     page.dialogs.context_menu = None;
-    let problem = page
-        .store
-        .change(|s| s.script.take_problem())
-        .map(|problem| to_sentence(&problem));
-    let refusal = problem.or_else(|| page.store.read().refusal());
-    match refusal {
-        Some(refusal) => page.notices.error(refusal),
-        None => {
-            let effect = page.store.change(Session::play_consequences);
-            // The panels render for this command, so the next frame only has to paint.
-            page.throttle.mark_rendered(page.platform.now_ms());
-            page.throttle.restart_clock();
-            branches::announce_new_branch(page, previous_branch, effect);
-        }
+
+    // Either the script or the simulator can refuse an action.
+    let refusal = match page.store.change(|s| s.script.take_problem()) {
+        Some(problem) => Some(to_sentence(&problem)),
+        None => page.store.read().refusal(),
+    };
+    if let Some(refusal) = refusal {
+        return page.notices.error(refusal);
     }
+
+    let effect = page.store.change(Session::play_consequences);
+    // The panels render for this command, so the next frame only has to paint.
+    page.throttle.mark_rendered(page.platform.now_ms());
+    page.throttle.restart_clock();
+    branches::announce_new_branch(page, previous_branch, effect);
 }
 
 pub(crate) fn perform_action(page: &mut Page, action: Action) {
-    // A setting may have changed since the request was offered.
+    // Check a request again, because a setting may have changed since it was offered.
     if matches!(action, Action::Request(_)) {
         let s = page.store.read();
-        if let Err(error) = s
-            .run()
-            .scenario()
-            .read_action(&action.json(s.run().names()))
-        {
+        let json = action.json(s.run().names());
+        if let Err(error) = s.run().scenario().read_action(&json) {
             return page.notices.error(error.to_string());
         }
     }
     perform_in_order(page, action);
 }
 
+/// Like [`perform`], but a request may first wait for earlier ones.
 fn perform_in_order(page: &mut Page, action: Action) {
-    // A split vote takes several timeouts at the same instant.
+    // A paused live run stays paused after a timeout, so that the user can fire several timers at
+    // the same instant, as a split vote requires.
     let stays_paused =
         matches!(action, Action::Timeout { .. }) && page.store.read().is_paused_live_run();
+
     perform(page, |s| {
         if matches!(action, Action::Request(_)) {
             s.finish_earlier_requests();
         }
         s.apply_action(action);
     });
+
     if stays_paused && !page.notices.is_error() {
         page.store.change(|s| s.playback.pause());
         page.notices.info(
@@ -97,16 +101,19 @@ pub(crate) fn perform_json(page: &mut Page, json: &str) {
     }
 }
 
-/// Changes all links from now on. A finished example has nothing to lose, so it plays again.
+/// Changes all links from the cursor on. A finished example is replayed from the start instead,
+/// because it contains none of the user's work.
 pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
     let has_messages = page.store.read().run().trace().message_count() > 0;
     if has_messages && page.store.read().is_finished_example() {
         return replay_with_network(page, change, name);
     }
+
     perform(page, |s| {
         s.apply_actions(vec![Action::Network(change)], name)
     });
-    // A notice about a new branch or a refusal matters more.
+
+    // Offer a replay, unless that would replace a notice about a new branch or a refusal.
     if has_messages && page.notices.text().is_none() {
         page.notices.info(format!("The run continues with {name}."));
         page.notices.add_button((
@@ -136,60 +143,68 @@ pub(crate) fn request_from_arrow(
     if !target.exists_in(page.store.read().run()) {
         return None;
     }
-    let before_us = at_us.map(|at_us| {
-        let before_us = page.store.read().playback.view_us();
+
+    // Move the cursor to the arrow's start, and back if the sender cannot take a request there.
+    let previous_us = page.store.read().playback.view_us();
+    if let Some(at_us) = at_us {
         page.store.change(|s| s.go_to_action_time(at_us));
-        before_us
-    });
-    let refusal = {
-        let s = page.store.read();
-        let reason = disabled_reason(s.process_status(usize::from(from)), "request");
-        reason.map(|reason| {
-            format!(
-                "{} cannot take a request at that time. {reason}",
-                s.process_name(from)
-            )
-        })
-    };
+    }
+    let refusal = request_refusal(&page.store.read(), from);
     if let Some(refusal) = refusal {
-        if let Some(before_us) = before_us {
-            page.store.change(|s| s.go_to_action_time(before_us));
+        if at_us.is_some() {
+            page.store.change(|s| s.go_to_action_time(previous_us));
         }
         page.notices.error(refusal);
         return None;
     }
-    let mut offers = requests::options_reaching(&page.store.read(), from, to);
-    match offers.len() {
+
+    let mut options = requests::options_reaching(&page.store.read(), from, to);
+    match options.len() {
         0 => {
-            let text = {
-                let s = page.store.read();
-                let name = |node: NodeId| s.process_name(node);
-                let nothing = format!(
-                    "No request makes {} send a message to {} right now",
-                    name(from),
-                    name(to)
-                );
-                let first_receiver = requests::options_for_node(&s, from)
-                    .first()
-                    .and_then(|offer| requests::first_recipient(&s, from, &offer.action));
-                match first_receiver.filter(|first| *first != to) {
-                    Some(first) => format!("{nothing}: it would contact {} instead.", name(first)),
-                    None => format!("{nothing}."),
-                }
-            };
+            let text = no_request_text(&page.store.read(), from, to);
             page.notices.info(text);
+            None
         }
-        1 => perform(page, |s| {
-            requests::send_along_arrow(s, offers.remove(0).action, arrow)
+        1 => {
+            let request = options.remove(0).action;
+            perform(page, |s| requests::send_along_arrow(s, request, arrow));
+            None
+        }
+        _ => Some(MenuRequest {
+            target,
+            position_px: menu_position,
         }),
-        _ => {
-            return Some(MenuRequest {
-                target,
-                position_px: menu_position,
-            });
-        }
     }
-    None
+}
+
+/// Explains why a process cannot take a request at the cursor. `None` if it can.
+fn request_refusal(s: &Session, node: NodeId) -> Option<String> {
+    let reason = disabled_reason(s.process_status(usize::from(node)), "request")?;
+    Some(format!(
+        "{} cannot take a request at that time. {reason}",
+        s.process_name(node)
+    ))
+}
+
+/// Says that no request leads from `from` to `to`, and where the first request would go instead.
+fn no_request_text(s: &Session, from: NodeId, to: NodeId) -> String {
+    let text = format!(
+        "No request makes {} send a message to {} right now",
+        s.process_name(from),
+        s.process_name(to)
+    );
+    let recipient = requests::options_for_node(s, from)
+        .first()
+        .and_then(|option| requests::first_recipient(s, from, &option.action));
+    match recipient {
+        Some(other) if other != to => {
+            format!(
+                "{text}: it would contact {} instead.",
+                s.process_name(other)
+            )
+        }
+        _ => format!("{text}."),
+    }
 }
 
 /// Triggers the lab's situation with index `index`.
@@ -199,11 +214,13 @@ pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
     let Some(situation) = situations.into_iter().nth(index) else {
         return;
     };
+
     match situation.how {
         SituationSetup::Acts(actions) => {
             perform(page, |s| s.apply_actions(actions, situation.name))
         }
         SituationSetup::Command { settings, .. } if !settings.is_empty() => {
+            // Replay the run with the settings that the situation needs, and then try again.
             let next = page.store.read().replayed_with_settings(&settings);
             match next {
                 Ok(next) => {

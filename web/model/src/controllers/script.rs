@@ -101,13 +101,13 @@ fn shown_view(page: &Page) -> ScriptView {
     } else {
         None
     };
-    let mut notes: Vec<String> = s
-        .script()
-        .iter()
-        .filter(|_| error.is_none())
-        .flat_map(|script| &script.notes)
-        .map(|note| to_sentence(note))
-        .collect();
+
+    let mut notes = Vec::new();
+    if let Ok(script) = s.script()
+        && error.is_none()
+    {
+        notes.extend(script.notes.iter().map(|note| to_sentence(note)));
+    }
     if draft.is_none()
         && let Some(wait) = s.script().ok().and_then(|script| script.waits().next())
     {
@@ -117,13 +117,16 @@ fn shown_view(page: &Page) -> ScriptView {
         ));
     }
     notes.extend(command.as_ref().and_then(|command| s.result_of(command)));
+
     let text = draft.map_or_else(|| s.script_text(), |draft| draft.text.clone());
+    let translation = match draft {
+        Some(draft) if error.is_none() => Some(draft.replaced.clone()),
+        _ => None,
+    };
     ScriptView {
         starts: line_starts(&s, &text).into(),
         text,
-        translation: draft
-            .filter(|_| error.is_none())
-            .map(|draft| draft.replaced.clone()),
+        translation,
         error,
         correction: draft.and_then(|draft| draft.correction.clone()),
         notes,
@@ -272,8 +275,9 @@ fn edit(page: &mut Page, text: String) {
     set_draft(page, is_translated.then_some((text, None)));
 }
 
-/// A click would edit the run's script, and so push aside what the user is typing.
-pub(crate) fn refuses_change(page: &mut Page) -> bool {
+/// If the user's draft of the script has an error, shows it and returns true. The caller must then
+/// leave the run alone, because editing its script would replace the draft.
+pub(crate) fn refuse_if_draft_has_error(page: &mut Page) -> bool {
     let Some(line) = current_draft(page).and_then(|draft| Some(draft.error.as_ref()?.line)) else {
         return false;
     };

@@ -20,7 +20,7 @@ const SEARCH_BUDGET_MS: f64 = 4.0;
 
 /// Simulation time per frame.
 const SLICE_MS: f64 = 8.0;
-/// Interval between repaints.
+/// Interval between repaints during a long seek.
 const REPAINT_INTERVAL_MS: f64 = 120.0;
 
 impl Page {
@@ -33,13 +33,17 @@ impl Page {
         if self.store.read().playback.long_seek_target_us().is_some() {
             return self.on_long_seek_frame(ms);
         }
-        let playing = self.store.read().playback.is_playing();
+
+        // Move the cursor.
+        let was_playing = self.store.read().playback.is_playing();
         let was_live = self.store.read().playback.is_live();
-        let is_moving = playing && !self.is_live_run_suspended();
+        let is_moving = was_playing && !self.is_live_run_suspended();
         let seconds = self.throttle.take_elapsed_seconds(ms, is_moving);
         if is_moving {
             self.advance_playback(seconds);
         }
+
+        // The new position may complete a guide's step or solve a challenge.
         guide::check_progress(self);
         if challenge::check_solved(self) {
             self.paint_canvases();
@@ -47,17 +51,28 @@ impl Page {
             self.platform.request_frame();
             return true;
         }
-        let searching = self.continue_search() | self.continue_rebuild();
+
+        // Give each background task its slice of the frame.
+        let has_searched = self.continue_search();
+        let has_rebuilt = self.continue_rebuild();
+        let has_worked = has_searched || has_rebuilt;
+
         let news = self.store.read().live_news();
         let awaits_action = self.store.read().awaits_action();
-        let moved = self.paint_frame(ms, awaits_action);
+        let has_diagram_moved = self.paint_frame(ms, awaits_action);
+
+        // Request another frame only if it has something to do. The time that a live run spends
+        // waiting for the user must not count as playback time.
         let still_playing = self.store.read().playback.is_playing();
         if awaits_action {
             self.throttle.restart_clock();
         }
-        if (still_playing && !awaits_action) || searching || self.throttle.is_laying_out() {
+        let keeps_moving = still_playing && !awaits_action;
+        if keeps_moving || has_worked || self.throttle.is_laying_out() {
             self.platform.request_frame();
         }
+
+        // Decide whether the panels render. At startup, they wait until the page is laid out.
         if self.throttle.is_laying_out() {
             let is_laid_out = self.throttle.count_layout_frame();
             if is_laid_out {
@@ -65,20 +80,27 @@ impl Page {
             }
             return is_laid_out;
         }
-        if playing
-            && (self.throttle.take_playback_render(ms, news) || !still_playing || awaits_action)
-        {
-            self.throttle.mark_rendered(ms);
-            if !still_playing {
-                self.on_playback_stopped(was_live);
-            }
-            return true;
+
+        // While paused, the panels follow the diagram and the background tasks.
+        if !was_playing {
+            let overlays_need_render = has_diagram_moved && self.throttle.try_render_panels();
+            return overlays_need_render || has_worked;
         }
-        let overlays_need_render = moved && !playing && self.throttle.try_render_panels();
-        overlays_need_render || (searching && !playing)
+
+        // During playback, the panels render at intervals, and always when the cursor stops.
+        let is_render_due = self.throttle.take_playback_render(ms, news);
+        if keeps_moving && !is_render_due {
+            return false;
+        }
+        self.throttle.mark_rendered(ms);
+        if !still_playing {
+            self.on_playback_stopped(was_live);
+        }
+        true
     }
 
-    /// Like [`Page::paint_canvases`], but some frames of a live run only move the cluster's messages.
+    /// Like [`Page::paint_canvases`], but some frames of a live run only move the cluster's
+    /// messages.
     fn paint_frame(&mut self, ms: f64, awaits_action: bool) -> bool {
         let has_next_frame = self.store.read().is_growing() && !awaits_action;
         if has_next_frame && !self.throttle.take_live_paint(ms) {
@@ -130,39 +152,20 @@ impl Page {
         script::after_change(self);
         self.throttle.restart_clock();
         self.schedule_url_write();
-        let newest = {
+
+        let violation = {
             let session = self.store.read();
-            let last = session.frame().event;
+            let current_event = session.frame().event;
             session
                 .run()
                 .violations()
                 .into_iter()
-                .find(|v| Some(v.id) == last)
+                .find(|violation| Some(violation.id) == current_event)
         };
         let first_effect = self.store.change(|s| s.playback.take_effect_description());
-        if let Some(v) = newest {
-            let rule = self.store.read().lab().spec().plain_name(v.rule);
-            // Only an embedded page may lack the section that has the details.
-            let details = if self.mode == PageMode::Normal {
-                String::new()
-            } else {
-                format!(" {}", v.explain)
-            };
-            self.notices.error(format!(
-                "Stopped: the rule “{}” is violated.{details}",
-                rule
-            ));
-            self.expand_section(Section::Rules);
-            if !self.store.read().run().scenario().setup.broken.is_empty()
-                && self.mode == PageMode::Normal
-            {
-                self.notices.add_button((
-                    "Show correct run",
-                    Command::Branch(BranchCommand::CompareWithNew(
-                        CompareTarget::CorrectProtocol,
-                    )),
-                ));
-            }
+
+        if let Some(violation) = violation {
+            self.announce_violation(violation.rule, &violation.explain);
         } else if was_live && self.store.read().is_at_live_limit() {
             let records = with_thousands(LIVE_RECORDS_MAX.into());
             let time = format_amount(TIME_US_MAX / 1_000, "s");
@@ -176,12 +179,36 @@ impl Page {
         }
     }
 
+    /// Says that playback has stopped at a violation of `rule`.
+    fn announce_violation(&mut self, rule: &'static str, explanation: &str) {
+        let rule = self.store.read().lab().spec().plain_name(rule);
+        // In the normal mode, the Rules section has the details. An embedded page may lack it.
+        let details = if self.mode == PageMode::Normal {
+            String::new()
+        } else {
+            format!(" {explanation}")
+        };
+        self.notices
+            .error(format!("Stopped: the rule “{rule}” is violated.{details}"));
+        self.expand_section(Section::Rules);
+
+        let is_broken_variant = !self.store.read().run().scenario().setup.broken.is_empty();
+        if is_broken_variant && self.mode == PageMode::Normal {
+            let compare = BranchCommand::CompareWithNew(CompareTarget::CorrectProtocol);
+            self.notices
+                .add_button(("Show correct run", Command::Branch(compare)));
+        }
+    }
+
     /// Paints the diagrams. Returns whether the lanes moved or the steps changed, so that the
     /// panels must follow.
     fn paint_canvases(&self) -> bool {
-        let Some((w, h)) = self.canvases.visible_size(CanvasId::Diagram) else {
+        let Some((width, height)) = self.canvases.visible_size(CanvasId::Diagram) else {
             return false;
         };
+
+        // Bring the session up to date. Test before each change, because every change gives the
+        // store a new version, and the panels then render again.
         if self.store.read().comparison().is_some() {
             self.store.change(Session::sync_compared_cursor);
         }
@@ -197,6 +224,7 @@ impl Page {
         if is_reframed {
             self.store.change(Session::update_framing);
         }
+
         if !self.store.read().playback.is_playing() {
             self.canvases.invalidate_diagram();
         }
@@ -207,8 +235,9 @@ impl Page {
                 self.zoom(),
             );
         }
+
         let session = &*self.store.read();
-        let mut view = session.diagram_view(w as f32, h as f32);
+        let mut view = session.diagram_view(width as f32, height as f32);
         // A guide has its own steps.
         if has_guide {
             view.excerpt.events.clear();
@@ -218,6 +247,7 @@ impl Page {
             .question
             .ring_upcoming_events(session.run(), session.index(), &mut scene, &view);
         branches::paint_compared_run(self, session, &mut scene, &view);
+
         self.canvases.scene.set_overview(view.overview);
         let moved = self.canvases.paint_diagram(scene, self.theme, 1.0);
         self.platform.animate_cluster(session);
@@ -230,10 +260,11 @@ impl Page {
     /// Continues rebuilding the run after a display-only field has changed.
     fn continue_rebuild(&mut self) -> bool {
         let deadline_ms = self.platform.now_ms() + SLICE_MS;
-        self.store.read().is_rebuilding()
-            && self
-                .store
-                .change(|s| s.continue_rebuild(|| self.platform.now_ms() >= deadline_ms))
+        if !self.store.read().is_rebuilding() {
+            return false;
+        }
+        self.store
+            .change(|s| s.continue_rebuild(|| self.platform.now_ms() >= deadline_ms))
     }
 
     /// A frame during a long seek. Returns whether to render the panels.
@@ -243,6 +274,7 @@ impl Page {
             .store
             .change(|s| s.continue_long_seek(|| self.platform.now_ms() >= deadline_ms));
         self.platform.request_frame();
+
         match seek {
             SeekProgress::InProgress if !self.throttle.is_render_due(ms, REPAINT_INTERVAL_MS) => {
                 return false;
@@ -259,18 +291,19 @@ impl Page {
                 self.notices.add_button(SAVE_FILE_BUTTON);
             }
         }
+
         self.throttle.mark_rendered(ms);
         self.paint_canvases();
         true
     }
 }
 
-/// If this fails, terms are shown without explanations.
+/// Downloads the glossary. If that fails, terms are shown without explanations.
 fn fetch_glossary(page: &Page) {
     let platform = Rc::clone(&page.platform);
     let on_done = move |bytes: Option<Vec<u8>>| {
-        if let Some(Ok(glossary)) =
-            bytes.map(|bytes| Glossary::parse(&String::from_utf8_lossy(&bytes)))
+        if let Some(bytes) = bytes
+            && let Ok(glossary) = Glossary::parse(&String::from_utf8_lossy(&bytes))
         {
             platform.send(Message::GlossaryLoaded(glossary));
         }

@@ -19,15 +19,23 @@ use lightcone_split::split_point;
 
 impl Page {
     pub fn handle_command(&mut self, command: Command) {
-        self.diagram_only &= !needs_panels(&command);
+        if needs_panels(&command) {
+            self.diagram_only = false;
+        }
         let keeps_start = keeps_start_screen(&command);
-        // Panels render only when the session has a new version, and some show state that is kept
-        // beside it.
+
+        // Give the session a new version although it is unchanged. Panels render only for a new
+        // version, and some of them show state that is kept outside the session.
         self.store.change(|_| ());
-        if !(edits_script(&command) && script::refuses_change(self)) {
+
+        let is_refused = edits_script(&command) && script::refuse_if_draft_has_error(self);
+        if !is_refused {
             self.route(command);
         }
-        self.on_start_screen &= keeps_start;
+
+        if !keeps_start {
+            self.on_start_screen = false;
+        }
     }
 
     #[deny(
@@ -125,10 +133,12 @@ impl Page {
             self.guide.clear_animation_goal();
         }
         if matches!(command, Settle | KeepRunning) {
-            // The notice's undo button would now undo the wrong step.
+            // Dismiss the notice, because its undo button would now undo the wrong step.
             self.notices.dismiss();
         }
+
         self.store.change(|s| s.handle(command));
+
         // Hovering must not close the menu: its own backdrop ends the hover.
         if !matches!(command, Hover(_)) {
             self.dialogs.context_menu = None;
@@ -146,6 +156,7 @@ impl Page {
         if !matches!(command, ViewCommand::HoverCompared(_)) {
             self.dialogs.context_menu = None;
         }
+
         self.store.change(|s| s.handle_view_command(command));
         if selects {
             self.follow_selection_on_phone();
@@ -176,7 +187,8 @@ impl Page {
     }
 
     fn set_context_menu(&mut self, menu: Option<MenuRequest>) {
-        // A live run only waits for the menu.
+        // Opening a menu pauses playback. A live run is not paused, because it is suspended while
+        // the menu is open and continues afterwards.
         if menu.is_some() && !self.store.read().playback.is_live() {
             self.store.change(|s| s.playback.pause());
         }
@@ -190,13 +202,19 @@ impl Page {
             Some(file) => file.selected_position().is_some(),
             None => self.store.read().selection.selected()[0].is_some(),
         };
-        match self.screen.sheet {
-            Sheet::Section(Section::Steps) | Sheet::Code | Sheet::Script => {}
-            _ if is_selected && (self.screen.tool.is_none() || self.imported_kind().is_some()) => {
-                self.screen.sheet = why
-            }
-            sheet if sheet == why => self.screen.sheet = Sheet::Pane,
-            _ => {}
+        let stays_open = matches!(
+            self.screen.sheet,
+            Sheet::Section(Section::Steps) | Sheet::Code | Sheet::Script
+        );
+        if stays_open {
+            return;
+        }
+
+        let has_room = self.screen.tool.is_none() || self.imported_kind().is_some();
+        if is_selected && has_room {
+            self.screen.sheet = why;
+        } else if self.screen.sheet == why {
+            self.screen.sheet = Sheet::Pane;
         }
     }
 
@@ -220,31 +238,37 @@ fn moves_cursor(command: SessionCommand) -> bool {
     use SessionCommand::{GoToStep, Seek, SeekEdge, SeekEvent, SeekStep, Select, Skip, Step};
     matches!(
         command,
-        Step { .. } | SeekStep { .. } | GoToStep(_) | Select(Some(_))
-    ) || matches!(command, SeekEdge { .. } | Seek(_) | Skip(_) | SeekEvent(_))
+        Step { .. }
+            | SeekStep { .. }
+            | GoToStep(_)
+            | Select(Some(_))
+            | SeekEdge { .. }
+            | Seek(_)
+            | Skip(_)
+            | SeekEvent(_)
+    )
 }
 
 /// Whether a command changes the run's script, other than by an action.
 fn edits_script(command: &Command) -> bool {
-    use Command::{Branch, Draw, EditSteps, Script, SetNetwork, SetSetupField, ToggleSwitch};
+    use SessionCommand::{KeepRunning, SendRequests, Settle};
     matches!(
         command,
-        Draw(_) | EditSteps(_) | SetNetwork(..) | SetSetupField(..) | ToggleSwitch(_)
-    ) || matches!(
-        command,
-        Branch(BranchCommand::SetSeed(_)) | Script(ScriptCommand::Rename(..))
-    ) || matches!(
-        command,
-        Command::Session(
-            SessionCommand::Settle
-                | SessionCommand::KeepRunning
-                | SessionCommand::SendRequests(true)
-        ) | Command::GenerateLoad(_)
+        Command::Branch(BranchCommand::SetSeed(_))
+            | Command::Draw(_)
+            | Command::EditSteps(_)
+            | Command::GenerateLoad(_)
             | Command::ReplayWithNetwork(..)
+            | Command::Script(ScriptCommand::Rename(..))
+            | Command::Session(Settle | KeepRunning | SendRequests(true))
+            | Command::SetNetwork(..)
+            | Command::SetSetupField(..)
+            | Command::ToggleSwitch(_)
     )
 }
 
-/// Whether the start screen stays after a command, unless that opens a run.
+/// Whether a command leaves the start screen open. Its handler may still close the screen by
+/// opening a run.
 fn keeps_start_screen(command: &Command) -> bool {
     use Command::{
         DismissNotice, Help, OpenFiles, OpenText, Program, RetryDownload, RunDialog, StartScreen,
@@ -273,10 +297,12 @@ fn keeps_start_screen(command: &Command) -> bool {
 /// Whether a command opens something that is hidden while only the diagram is shown.
 fn needs_panels(command: &Command) -> bool {
     use Command::{Help, Layout, Menu, Screen, Script};
-    matches!(command, Layout(LayoutCommand::ToggleMainArea(_)))
-        || matches!(
-            command,
-            Help { open: true } | Script(ScriptCommand::Show { open: true }) | Menu(Some(_))
-        )
-        || matches!(command, Screen(ScreenCommand::Search { open: true }))
+    matches!(
+        command,
+        Layout(LayoutCommand::ToggleMainArea(_))
+            | Help { open: true }
+            | Script(ScriptCommand::Show { open: true })
+            | Menu(Some(_))
+            | Screen(ScreenCommand::Search { open: true })
+    )
 }

@@ -8,10 +8,10 @@ use std::rc::Rc;
 /// Minimum interval between panel renders while the diagram moves. Nobody reads faster.
 const PANEL_RENDER_INTERVAL_MS: f64 = 90.0;
 
-/// The same during playback, when they cost more than the diagram.
+/// The interval during playback, when the panels cost more than the diagram.
 const PLAYBACK_RENDER_INTERVAL_MS: f64 = 200.0;
 
-/// The same while a live run has only heartbeats, which change little but the clock.
+/// The interval while a live run has only heartbeats, which change little but the clock.
 const IDLE_RENDER_INTERVAL_MS: f64 = 600.0;
 
 /// A live diagram advances by about a pixel in a frame, so every second frame at 60 Hz is enough.
@@ -55,7 +55,7 @@ impl FrameThrottle {
         self.live_painted_ms = None;
     }
 
-    /// Whether to paint a live diagram in this frame.
+    /// Returns whether to paint a live diagram in this frame. If so, starts the next interval.
     pub(crate) fn take_live_paint(&mut self, ms: f64) -> bool {
         let is_due = self
             .live_painted_ms
@@ -66,7 +66,8 @@ impl FrameThrottle {
         is_due
     }
 
-    /// Whether to render the panels in this frame of playback. A live run passes its latest `news`.
+    /// Returns whether to render the panels in this frame of playback. If so, remembers `news`,
+    /// which is a live run's latest record other than a heartbeat.
     pub(crate) fn take_playback_render(&mut self, ms: f64, news: Option<RecordId>) -> bool {
         let is_idle = news.is_some() && news == self.rendered_news;
         let interval_ms = if is_idle {

@@ -81,8 +81,11 @@ impl Page {
         let Some(message) = self.hold_back_until_downloaded(message) else {
             return true;
         };
-        let _non_blocking = program_budget_ms(&message)
+
+        // The limit lasts until this guard is dropped at the end of the function.
+        let _time_limit = program_budget_ms(&message)
             .map(|budget_ms| self.platform.limit_program_time(budget_ms));
+
         match message {
             Message::Frame(ms) => {
                 let records = self.store.read().record_ids_cache_key();
@@ -100,22 +103,26 @@ impl Page {
             }
             Message::Resized | Message::ChangedByScript => {
                 self.canvases.invalidate_diagram();
-                self.on_start_screen &= matches!(message, Message::Resized);
-                self.url.awaits_program &= matches!(message, Message::Resized);
+                if matches!(message, Message::ChangedByScript) {
+                    self.on_start_screen = false;
+                    self.url.awaits_program = false;
+                }
                 let width = self.diagram_length();
                 // The panes measure themselves when the store changes.
                 self.store.change(|s| {
-                    s.viewport
-                        .has_length_changed(width)
-                        .then(|| s.set_diagram_length(width))
+                    if s.viewport.has_length_changed(width) {
+                        s.set_diagram_length(width);
+                    }
                 });
             }
             Message::FromControl(command, shown) => {
-                // After a late click, rendering brings its control up to date.
-                return !self.still_applies(&command, &shown)
-                    || self.update(Message::Command(command));
+                if !self.still_applies(&command, &shown) {
+                    // The control is out of date. Ignore the click, and render to update it.
+                    return true;
+                }
+                return self.update(Message::Command(command));
             }
-            // The keyboard's focus can outlive its lane or event.
+            // Open no menu for a lane or event that is gone. The keyboard's focus can outlive it.
             Message::Command(Command::Menu(Some(menu)))
                 if !menu.target.exists_in(self.store.read().run()) => {}
             Message::Command(command) if command.is_frequent_view_change() => {
@@ -170,19 +177,30 @@ impl Page {
             Message::RenderPanels => return self.throttle.on_timer_expired(),
             Message::Navigated => self.on_navigation(),
         }
-        self.dialogs
-            .context_menu
-            .take_if(|menu| !menu.target.exists_in(self.store.read().run()));
+
+        self.after_change();
+        true
+    }
+
+    /// Brings the page up to date after a message that may have changed the run.
+    fn after_change(&mut self) {
+        if let Some(menu) = &self.dialogs.context_menu
+            && !menu.target.exists_in(self.store.read().run())
+        {
+            self.dialogs.context_menu = None;
+        }
         script::after_change(self);
         self.leave_failed_link_if_changed();
         guide::check_progress(self);
-        // The list of steps is rendered before the diagram is painted.
+
+        // Update the framing now and not in the next frame, because the list of steps is rendered
+        // before the diagram is painted.
         if self.store.read().needs_framing() {
             self.store.change(Session::update_framing);
         }
+
         self.platform.request_frame();
         self.schedule_url_write();
-        true
     }
 
     /// Call this after each render.

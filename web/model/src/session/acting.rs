@@ -1,4 +1,4 @@
-//! Applies actions to the run, and plays on until their consequences are over.
+//! Applies actions to the run, and continues playback until their consequences have played out.
 
 use super::effects::FirstEffect;
 use super::live_speed::running_timeouts_us;
@@ -14,7 +14,6 @@ use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LinkChange, TIME_US_MAX};
 use lightcone_trace::causality::is_event;
-
 use lightcone_trace::{
     Action, ActionTime, MessageChange, MessageId, MessageSelector, PlannedAction, RecordId,
     RecordKind,
@@ -26,7 +25,7 @@ const CATCH_UP_RECORDS_MAX: u32 = 5_000;
 const AFTER_ACTION_US: u64 = 10_000;
 /// A request that takes longer is stuck behind a fault, and the next one does not wait for it.
 const EARLIER_REQUEST_INSTANTS_MAX: usize = 200;
-/// Gives a request that has waited an instant of its own.
+/// The pause before a request that has waited for earlier ones, so that it gets its own instant.
 const BETWEEN_REQUESTS_US: u64 = 1_000;
 
 impl Session {
@@ -38,17 +37,18 @@ impl Session {
 
     /// Clears all faults and plays until the system is idle.
     pub fn settle(&mut self) {
-        if self.is_at_end()
-            && self
-                .try_acting_in_script(&[Action::Settle], &action_label(&self.run, &Action::Settle))
-        {
+        let label = action_label(&self.run, &Action::Settle);
+        if self.is_at_end() && self.try_acting_in_script(&[Action::Settle], &label) {
             return self.play_story();
         }
+
         let from_us = self.playback.view_us();
         self.run.seek_time(from_us as u64, u32::MAX);
-        self.before_settling(&action_label(&self.run, &Action::Settle));
+        self.before_settling(&label);
         self.run.settle_from(from_us as u64);
         self.after_action();
+
+        // Return to where the user was, and play the settling from there.
         self.seek_time(from_us);
         self.selection.select(None);
         self.playback.forget_stops_from(self.run.position());
@@ -68,55 +68,66 @@ impl Session {
         if self.try_acting_in_script(&actions, label) {
             return;
         }
-        let finished = self.is_at_end();
+
+        let was_at_end = self.is_at_end();
         let should_compare = self.is_in_the_past() && !self.is_guide_acting;
-        let first = self.run.position();
+        let first_record = self.run.position();
         self.before_action(label);
         self.prepare_later_actions(&actions);
-        // Fork only now, or this action would seem to have prevented those that were dropped.
+
+        // Keep a copy of the run, to find out what the actions change. Fork only after the later
+        // actions are prepared, or these actions would seem to have prevented the dropped ones.
         let run_without_actions = should_compare.then(|| self.run.fork());
-        for (i, action) in actions.iter().enumerate() {
-            if i > 0 && matches!(action, Action::Message { .. }) {
-                // The action before this one may still have to send the message.
-                self.run.seek_time(self.playback.now_us(), u32::MAX);
-            }
-            self.run
-                .apply_action(action.clone(), self.playback.now_us());
-        }
-        // Finish the step, so that the action's effect is visible.
-        if self.run.frame().mid_step {
-            // Go no further: the user has not seen later events yet.
-            self.run.seek_time(self.playback.now_us(), u32::MAX);
-        }
-        if let Some(before) = run_without_actions.as_ref()
+        self.simulate_actions(&actions);
+        if let Some(before) = &run_without_actions
             && !self.is_script_acting
         {
             self.drop_impossible_actions(before);
         }
         self.after_action();
+
+        // Show the result.
         self.on_cursor_moved();
         self.selection.select(None);
         self.playback.forget_stops_from(self.run.position());
         self.viewport.follow_cursor();
-        if finished {
+        if was_at_end {
             self.playback.set_playing(true);
-        }
-        // The effect may wait for a timer: a disk, a bus, an election.
-        if finished
-            && self.is_script_acting
-            && self
-                .frame
-                .processes
-                .iter()
-                .any(|process| !process.timers.is_empty())
-        {
-            self.extend_run();
+            // Extend the run, because the effect may wait for a timer: a disk, a bus, an election.
+            if self.is_script_acting && self.has_timers() {
+                self.extend_run();
+            }
         }
         self.switch_axis_if_marks_overlap();
+
         let now_us = self.playback.now_us();
-        let effect = run_without_actions
-            .and_then(|without| FirstEffect::find(&self.run, without, &actions, first, now_us));
+        let effect = run_without_actions.and_then(|without| {
+            FirstEffect::find(&self.run, without, &actions, first_record, now_us)
+        });
         self.playback.await_effect(effect);
+    }
+
+    /// Passes actions to the simulator, at the time of the cursor.
+    fn simulate_actions(&mut self, actions: &[Action]) {
+        let now_us = self.playback.now_us();
+        for (i, action) in actions.iter().enumerate() {
+            if i > 0 && matches!(action, Action::Message { .. }) {
+                // The action before this one may still have to send the message.
+                self.run.seek_time(now_us, u32::MAX);
+            }
+            self.run.apply_action(action.clone(), now_us);
+        }
+
+        // Finish the step, so that the action's effect is visible. Go no further, because the user
+        // has not seen later events yet.
+        if self.run.frame().mid_step {
+            self.run.seek_time(now_us, u32::MAX);
+        }
+    }
+
+    fn has_timers(&self) -> bool {
+        let processes = &self.frame.processes;
+        processes.iter().any(|process| !process.timers.is_empty())
     }
 
     /// Goes back to a message's send event and changes its delivery.
@@ -128,7 +139,7 @@ impl Session {
         });
     }
 
-    /// Acts for a script, which extends a finished run by a fixed time.
+    /// Applies an action from `window.lightcone`, which extends a finished run by a fixed time.
     pub fn apply_action_json(&mut self, text: &str) -> Result<(), InputError> {
         let action = self.run.scenario().read_action(text)?;
         self.is_script_acting = true;
@@ -150,7 +161,6 @@ impl Session {
         let row = |(index, planned): (usize, &PlannedAction)| ActionRow {
             at_us: action_time_us(&self.run, planned.when),
             label: action_label(&self.run, &planned.act),
-
             is_user_added: user_added[index],
         };
         let mut rows: Vec<ActionRow> = actions.iter().enumerate().map(row).collect();
@@ -158,7 +168,8 @@ impl Session {
         rows
     }
 
-    /// Removes the user's later actions that the run now refuses, unless it did `before` too.
+    /// Removes the user's later actions that the run now refuses. Keeps those that the run `before`
+    /// the change also refused.
     fn drop_impossible_actions(&mut self, before: &Run) {
         let actions = &self.run.scenario().acts;
         let user_added = self.tree.user_added_flags(actions);
@@ -170,86 +181,86 @@ impl Session {
         else {
             return;
         };
+
         let [refused_before, refused] =
             [before, &self.run].map(|run| refused_actions(run.fork(), last_us));
         later.retain(|index| {
             refused.contains(&actions[*index]) && !refused_before.contains(&actions[*index])
         });
-        self.script.set_dropped(
-            later
-                .iter()
-                .map(|index| action_label(&self.run, &actions[*index].act))
-                .collect(),
-        );
+
+        let labels = later
+            .iter()
+            .map(|index| action_label(&self.run, &actions[*index].act))
+            .collect();
+        self.script.set_dropped(labels);
         if !later.is_empty() {
             self.run.remove_planned_actions(&later);
         }
     }
 
-    /// Makes later actions independent of ids. Guides and `window.lightcone` leave the user's in
-    /// the old branch instead, as they did when they were released, unless `actions` only change
-    /// messages.
+    /// Prepares the actions after the cursor for the insertion of `actions`, which renumbers later
+    /// records and messages.
+    ///
+    /// Later actions normally stay, and are made independent of ids. Guides and `window.lightcone`
+    /// leave the user's later actions in the old branch instead, because that is their released
+    /// behaviour, unless `actions` only change messages.
     fn prepare_later_actions(&mut self, actions: &[Action]) {
-        let position = self.run.position();
         let trace = self.run.trace();
-        let Some(last) = trace.len().checked_sub(1).filter(|&last| last >= position) else {
+        if self.run.position() >= trace.len() {
             return;
-        };
-        let simulated_us = trace.record(last).at_us;
-        let is_after_cursor =
-            |when: ActionTime| matches!(when, ActionTime::After(id) if id >= position);
-        let planned_actions = &self.run.scenario().acts;
+        }
+        let simulated_us = trace.record(trace.len() - 1).at_us;
+
         let is_by_user = !self.is_guide_acting && !self.is_script_acting;
+        let only_changes_messages = actions
+            .iter()
+            .all(|action| matches!(action, Action::Message { .. }));
         if is_by_user && self.live.has_started {
-            return self.discard_live_future();
+            self.discard_live_future();
+        } else if is_by_user || only_changes_messages {
+            self.stabilise_later_actions(is_by_user);
+        } else {
+            self.remove_user_actions_until(simulated_us);
         }
-        if is_by_user
-            || actions
-                .iter()
-                .all(|action| matches!(action, Action::Message { .. }))
-        {
-            let now_us = self.playback.now_us();
-            let acts = with_stable_references_where(&self.run, |when, at_us| {
-                is_after_cursor(when) || (is_by_user && at_us > now_us)
-            });
-            if acts != *planned_actions {
-                self.replace_run(Run::new(Scenario {
-                    acts,
-                    ..self.run.scenario().clone()
-                }));
-                self.index = DiagramIndex::default();
-                self.run.seek(position);
-            }
-            return;
+    }
+
+    /// Replaces the ids in later actions by times and link positions.
+    fn stabilise_later_actions(&mut self, is_by_user: bool) {
+        let position = self.run.position();
+        let now_us = self.playback.now_us();
+        let acts = with_stable_references_where(&self.run, |when, at_us| {
+            let follows_later_record = matches!(when, ActionTime::After(id) if id >= position);
+            follows_later_record || (is_by_user && at_us > now_us)
+        });
+        if acts != self.run.scenario().acts {
+            self.replace_run(Run::new(Scenario {
+                acts,
+                ..self.run.scenario().clone()
+            }));
+            self.index = DiagramIndex::default();
+            self.run.seek(position);
         }
-        let user_added = self.tree.user_added_flags(planned_actions);
-        let is_executed_user_action = |index: &usize| {
-            user_added[*index]
-                && matches!(planned_actions[*index].when, ActionTime::At(us) if us <= simulated_us)
-        };
-        let later: Vec<usize> = self
-            .run
-            .planned_action_indices()
-            .into_iter()
-            .filter(is_executed_user_action)
-            .collect();
+    }
+
+    /// Removes the user's timed actions between the cursor and `until_us`.
+    fn remove_user_actions_until(&mut self, until_us: u64) {
+        let actions = &self.run.scenario().acts;
+        let user_added = self.tree.user_added_flags(actions);
+        let mut later = self.run.planned_action_indices();
+        later.retain(|&index| {
+            user_added[index] && matches!(actions[index].when, ActionTime::At(us) if us <= until_us)
+        });
         self.run.remove_planned_actions(&later);
     }
 
     pub(super) fn replace_actions(&mut self, actions: Vec<PlannedAction>, description: String) {
         self.push_undo_step(description);
         let mut scenario = self.run.scenario().clone();
-        let last_us = actions
-            .iter()
-            .filter_map(|a| {
-                if let ActionTime::At(us) = a.when {
-                    Some(us)
-                } else {
-                    None
-                }
-            })
-            .max();
-        scenario.until_us = scenario.until_us.max(last_us.unwrap_or(0));
+        for planned in &actions {
+            if let ActionTime::At(us) = planned.when {
+                scenario.until_us = scenario.until_us.max(us);
+            }
+        }
         scenario.acts = actions;
         self.replay(scenario);
     }
@@ -277,27 +288,26 @@ impl Session {
         self.is_guide_acting = guided;
     }
 
-    /// What the user did in a live run was a reaction to its events, so it stays in the old branch.
+    /// Discards a live run's future, including the user's later actions. They were reactions to
+    /// the discarded events, so they stay only in the old branch.
     fn discard_live_future(&mut self) {
-        let is_users = self.tree.user_added_flags(&self.run.scenario().acts);
+        let user_added = self.tree.user_added_flags(&self.run.scenario().acts);
         let mut later = self.run.planned_action_indices();
-        later.retain(|&index| is_users[index]);
+        later.retain(|&index| user_added[index]);
         self.run.remove_planned_actions(&later);
 
         let position = self.run.position();
+        let original_end_us = self.tree.original_scenario.until_us;
         self.replace_run(Run::new(Scenario {
-            until_us: self
-                .playback
-                .now_us()
-                .max(self.tree.original_scenario.until_us),
+            until_us: self.playback.now_us().max(original_end_us),
             ..self.run.scenario().clone()
         }));
         self.index = DiagramIndex::default();
         self.run.seek(position);
     }
 
-    /// Plays on after the user's action. Returns a sentence about its first effect, if it changed a
-    /// known future.
+    /// Continues playback after the user's action. Returns a sentence about the action's first
+    /// effect, if it changed a known future.
     pub(crate) fn play_consequences(&mut self) -> Option<String> {
         let effect = self.playback.take_awaited_effect();
         if !self.is_ended_by_script() && !self.playback.is_live() {
@@ -312,20 +322,24 @@ impl Session {
     /// Extends the run until everything up to `from_us` has played out.
     fn extend_past_consequences(&mut self, from_us: u64) {
         let mut run = self.run.fork();
-        if run.seek_time(from_us, CATCH_UP_RECORDS_MAX) {
-            // An action without consequences needs some time after it, to show that there are none.
-            // The next action then does not share its instant.
-            let played_us = run.played_out_us(from_us);
-            let pause_us = if played_us == from_us {
-                AFTER_ACTION_US
-            } else {
-                0
-            };
-            let earliest_us = from_us + running_timeouts_us(&self.frame).min().unwrap_or(pause_us);
-            self.extend_to(played_us.max(earliest_us));
+        let has_caught_up = run.seek_time(from_us, CATCH_UP_RECORDS_MAX);
+        if !has_caught_up {
+            return;
         }
+
+        // An action without consequences needs some time after it, to show that there are none.
+        // The next action then does not share its instant.
+        let played_us = run.played_out_us(from_us);
+        let pause_us = if played_us == from_us {
+            AFTER_ACTION_US
+        } else {
+            0
+        };
+        let earliest_us = from_us + running_timeouts_us(&self.frame).min().unwrap_or(pause_us);
+        self.extend_to(played_us.max(earliest_us));
     }
 
+    /// Extends the run to `end_us`, rounded up to a whole millisecond.
     fn extend_to(&mut self, end_us: u64) {
         self.run
             .extend(end_us.next_multiple_of(1_000).min(TIME_US_MAX));
@@ -348,19 +362,22 @@ impl Session {
             .iter()
             .filter_map(|planned| action_time_us(&self.run, planned.when))
             .max();
+
         self.seek_time(0.0);
         self.fork(name);
         let (scenario, dropped) = recompiled(self.labs, scenario);
         self.script.set_dropped(dropped);
         self.replace_run(Run::new(scenario));
         self.on_run_replaced(0.0, None);
+
         if !self.has_script() {
             self.extend_past_consequences(last_action_us.unwrap_or(0));
         }
         self.play_story();
     }
 
-    /// Makes an action at the cursor get a step, although the scenario has steps of its own.
+    /// Switches to automatic steps from the cursor on, so that a new action gets a step even in a
+    /// scenario whose steps an author has written.
     pub(super) fn continue_own_steps(&mut self) {
         if !self.run.scenario().own_steps().is_empty() {
             self.add_automatic_steps_from(self.playback.now_us());
@@ -375,12 +392,14 @@ impl Session {
     }
 
     /// In a lab whose requests are a sequence, skips to the end of those that are still playing.
-    /// Someone who has paused or gone back has chosen their moment.
+    /// Does nothing if the user has paused or gone back, and so has chosen the request's time.
     pub(crate) fn finish_earlier_requests(&mut self) {
         let is_sequential = self.lab().script_profile().has_sequential_requests;
         if !is_sequential || !self.playback.is_playing() || self.is_in_the_past() {
             return;
         }
+
+        // Simulate a copy, one instant at a time, until no message or timeout is pending.
         let mut ahead = self.run.fork();
         for _ in 0..EARLIER_REQUEST_INSTANTS_MAX {
             let frame = ahead.frame();

@@ -44,11 +44,12 @@ impl Session {
         if self.is_guide_acting && self.undo_history.extend_guide_step() {
             return;
         }
-        let step = self.capture_undo_step(if self.is_guide_acting {
+        let label = if self.is_guide_acting {
             GUIDE_UNDO_LABEL.into()
         } else {
             label
-        });
+        };
+        let step = self.capture_undo_step(label);
         self.undo_history.push(step);
     }
 
@@ -57,8 +58,9 @@ impl Session {
         let branch = self.tree.current().clone();
         let next = self.run_cache.take_or_rebuild(&branch);
         let old = self.replace_run(next);
-        self.run_cache
-            .insert(std::mem::replace(&mut self.shown_branch, branch.id), old);
+        self.run_cache.insert(self.shown_branch, old);
+        self.shown_branch = branch.id;
+
         let at_us = if position.is_none() {
             at_us.min(self.branch_end_us())
         } else {
@@ -72,12 +74,15 @@ impl Session {
         self.run.seek_time(at_us as u64, u32::MAX);
         // The cursor may be between two records with the same time.
         let reached = self.run.position();
-        if let Some(position) = position.filter(|&p| p < reached && p >= self.first_position())
+        if let Some(position) = position
+            && (self.first_position()..reached).contains(&position)
             && self.run.trace().record(position).at_us == at_us as u64
         {
             self.run.seek(position);
         }
         self.playback.set_view_us(at_us);
+
+        // Reset everything that refers to the old run's records or lanes.
         self.index = DiagramIndex::default();
         self.selection.set_hover(None);
         self.selection.select(None);
@@ -89,6 +94,7 @@ impl Session {
             .take_if(|cut| cut.lane_count() != self.run.names().len());
         self.playback
             .set_last_violation_stop(self.run.violations().iter().map(|v| v.id).max());
+
         self.on_cursor_moved();
         self.scroll_to_cursor();
         self.refresh_comparison();
@@ -96,7 +102,7 @@ impl Session {
 
     /// Rebuilds the current branch from a changed scenario, keeping the time.
     pub(super) fn replay(&mut self, scenario: Scenario) {
-        // Only as far as was simulated before: the planned end may be hours away.
+        // Simulate only as far as before, because the planned end may be hours away.
         let simulated_us = (self.run.trace().last_us() as f64).max(self.playback.view_us());
         self.replace_run(Run::new(scenario));
         self.run.seek_time(simulated_us as u64, u32::MAX);
@@ -110,11 +116,14 @@ impl Session {
         next.undo_history = std::mem::take(&mut self.undo_history);
         next.is_guide_acting = self.is_guide_acting;
         next.run_generation = self.run_generation + 1;
-        let compared = self
-            .comparison
-            .take()
-            .map(|c| c.branch)
-            .filter(|_| next.tree.original_scenario == self.tree.original_scenario);
+
+        // Keep the comparison only if both sessions began as the same scenario.
+        let compared = match self.comparison.take() {
+            Some(comparison) if next.tree.original_scenario == self.tree.original_scenario => {
+                Some(comparison.branch)
+            }
+            _ => None,
+        };
         *self = next;
         if self.comparison.is_none() {
             self.compare_with(compared);
@@ -153,7 +162,7 @@ impl Session {
         let label = format!("{description} at {}", format_ms(self.playback.now_us()));
         self.push_undo_step(label);
         if discards_future {
-            // All arguments would make the name too long.
+            // Keep only the text up to the first comma. All arguments would make the name too long.
             let short = shorten(description.split(", ").next().unwrap_or(description), 40);
             self.fork(&format!("{short} at {}", format_ms(self.playback.now_us())));
         }

@@ -112,6 +112,7 @@ impl Session {
         self.playback.pause();
         self.playback.take_awaited_effect();
         self.cancel_long_seek();
+
         let end_us = self.end_us() as u64 + STEP_OVERRUN_US_MAX;
         loop {
             let before = self.run.position();
@@ -121,15 +122,16 @@ impl Session {
                 self.run
                     .seek(before.saturating_sub(1).max(self.first_position()));
             }
+
             let position = self.run.position();
-            if position == before
+            let is_at_limit = position == before
                 || self.run.now_us() > end_us
-                || position <= self.first_position()
-                || !self.detail.hides(&self.run, position - 1)
-            {
+                || position <= self.first_position();
+            if is_at_limit || !self.detail.hides(&self.run, position - 1) {
                 break;
             }
         }
+
         self.show_run_time();
         self.viewport.follow_cursor();
         self.keep_cursor_in_view();
@@ -275,6 +277,7 @@ impl Session {
         if !self.playback.is_playing() {
             return false;
         }
+
         match blocking_interruption(&self.run) {
             None | Some(InterruptionKind::Yielded) => {}
             Some(InterruptionKind::Pending) => return false,
@@ -283,21 +286,27 @@ impl Session {
                 return true;
             }
         }
+
+        // Simulate up to the target. If the frame's budget runs out first, show the time that the
+        // run has reached.
         let before = self.run.position();
         let is_growing = self.is_growing();
         let target_us = self.next_target_us(seconds);
         let has_arrived = self.run.seek_time(target_us as u64, RECORDS_PER_FRAME)
             && blocking_interruption(&self.run) != Some(InterruptionKind::Yielded);
-        self.playback.set_view_us(if has_arrived {
+        let view_us = if has_arrived {
             target_us
         } else {
             self.run.now_us() as f64
-        });
+        };
+        self.playback.set_view_us(view_us);
+
         if self.run.position() != before {
             self.on_cursor_moved();
             self.stop_at_violation();
         }
         self.stop_at_first_effect();
+
         if is_growing {
             self.grow(seconds);
         }
@@ -364,8 +373,8 @@ impl Session {
         }
     }
 
-    /// A run that would play by itself, or open at its end, waits at its start instead. One opened at
-    /// another time stays there.
+    /// Pauses at the start if the run is playing or at its end. A run that was opened at another
+    /// time stays there.
     pub(crate) fn wait_at_start(&mut self) {
         if self.playback.is_playing() || self.is_at_end() {
             self.pause_at(0.0);
@@ -395,11 +404,8 @@ impl Session {
             self.run.extend_until_settled();
         }
         if was_blocked {
-            self.start_long_seek(
-                self.playback
-                    .long_seek_target_us()
-                    .unwrap_or(self.playback.view_us()),
-            );
+            let target_us = self.playback.long_seek_target_us();
+            self.start_long_seek(target_us.unwrap_or(self.playback.view_us()));
         }
     }
 
@@ -465,21 +471,21 @@ impl Session {
     /// Seeks immediately if that is quick. Otherwise [`Session::continue_long_seek`] continues in
     /// each frame.
     pub(crate) fn start_long_seek(&mut self, at_us: f64) {
-        if self
-            .playback
-            .take_awaited_effect()
-            .is_some_and(|awaited| awaited.started_playback)
-        {
+        // If playback was started only to reach an action's effect, it ends with this seek.
+        let awaited = self.playback.take_awaited_effect();
+        if awaited.is_some_and(|effect| effect.started_playback) {
             self.playback.pause();
         }
         self.playback.set_long_seek_target_us(None);
-        if self
+
+        let has_arrived = self
             .run
-            .seek_time(at_us.max(0.0) as u64, SYNCHRONOUS_RECORDS_MAX)
-        {
+            .seek_time(at_us.max(0.0) as u64, SYNCHRONOUS_RECORDS_MAX);
+        if has_arrived {
             self.seek_time(at_us);
             return;
         }
+
         self.playback.pause();
         self.playback.set_long_seek_target_us(Some(at_us));
         self.show_long_seek_progress();
@@ -490,11 +496,12 @@ impl Session {
         self.playback.pause();
         let remaining = RECORDS_MAX.saturating_sub(self.run.trace().len());
         let has_arrived = self.run.seek_time(at_us.max(0.0) as u64, remaining);
-        self.seek_time(if has_arrived {
+        let reached_us = if has_arrived {
             at_us
         } else {
             self.run.now_us() as f64
-        });
+        };
+        self.seek_time(reached_us);
         has_arrived
     }
 
@@ -507,10 +514,10 @@ impl Session {
             return SeekProgress::Arrived;
         };
         loop {
-            if self
+            let has_arrived = self
                 .run
-                .seek_time(target_us as u64, RECORDS_PER_DEADLINE_CHECK)
-            {
+                .seek_time(target_us as u64, RECORDS_PER_DEADLINE_CHECK);
+            if has_arrived {
                 self.seek_time(target_us);
                 return SeekProgress::Arrived;
             }

@@ -127,9 +127,11 @@ impl Session {
 
     /// The command that deletes the event selected last.
     pub fn delete_selected_command(&self) -> Option<DrawCommand> {
+        if !self.is_drawing() {
+            return None;
+        }
         let [first, second] = self.selection.selected();
-        lane_point_of(&self.run, second.or(first).filter(|_| self.is_drawing())?)
-            .map(DrawCommand::Delete)
+        lane_point_of(&self.run, second.or(first)?).map(DrawCommand::Delete)
     }
 
     /// Carries out an edit as one undo step.
@@ -335,16 +337,22 @@ impl Session {
     /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
     /// run itself.
     pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
-        // Guides and `window.lightcone` count on exact times. So does a live run, whose script gets
-        // its lines afterwards.
+        // Guides and `window.lightcone` act on the run itself, because they rely on exact times. So
+        // does a live run, whose script gets its lines afterwards.
         let needs_run = self.is_guide_acting || self.is_script_acting || self.is_growing();
-        if needs_run || !(self.has_script() || self.is_holding()) {
+        let uses_script = self.has_script() || self.is_holding();
+        if needs_run || !uses_script {
             return false;
         }
+
         let commands: Vec<String> = actions
             .iter()
             .filter_map(|action| self.command_for(action))
             .collect();
+
+        // A time cannot name a place between two records of the same instant, so there the action
+        // is anchored to the record before the cursor. Requests, message changes and actions while
+        // messages are held always get a time.
         let now_us = self.playback.now_us();
         let position = self.run.position();
         let is_within_instant =
@@ -583,6 +591,10 @@ impl Session {
             MessageChange::DeliverIn(_) => MessageFate::Receive,
             MessageChange::Duplicate => return None,
         };
+        if !self.is_holding() {
+            return None;
+        }
+
         let is_meant = |message: &MessageInTransit| {
             [
                 MessageSelector::Id(message.id),
@@ -590,12 +602,9 @@ impl Session {
             ]
             .contains(&which)
         };
-        let mut waiting = self
-            .lanes()
+        self.lanes()
             .into_iter()
-            .filter(|_| self.is_holding())
-            .flat_map(|node| self.run.in_transit_to(node));
-        waiting
+            .flat_map(|node| self.run.in_transit_to(node))
             .find(is_meant)
             .map(|message| message_command(&self.run, message, fate))
     }

@@ -7,6 +7,7 @@ use lightcone_engine::Run;
 use lightcone_trace::{
     Action, MessageChange, MessageId, MessageSelector, NodeId, RecordId, RecordKind,
 };
+use std::ops::Range;
 
 /// Records searched after the action.
 pub(super) const EFFECT_RECORDS_MAX: u32 = 20_000;
@@ -31,16 +32,18 @@ impl FirstEffect {
         first: RecordId,
         now_us: u64,
     ) -> Option<FirstEffect> {
-        // The effect may come after the scenario's end.
+        // Simulate both futures at least one typical span ahead, because the effect may come after
+        // the scenario's end.
         let span_us = run.scenario().lab.spec().diagram.span_us;
         let until_us = run.scenario().until_us.max(now_us + span_us);
         let mut with_action = run.fork();
         with_action.seek_time(until_us, EFFECT_RECORDS_MAX);
         without_action.seek_time(until_us, EFFECT_RECORDS_MAX);
+
         let futures = RunPair {
             with_action: &with_action,
             without_action: &without_action,
-            action_records: (first, run.position()),
+            action_records: first..run.position(),
         };
         futures.first_effect(actions)
     }
@@ -50,8 +53,7 @@ impl FirstEffect {
 struct RunPair<'a> {
     with_action: &'a Run,
     without_action: &'a Run,
-    /// The action's records, as a half-open range.
-    action_records: (RecordId, RecordId),
+    action_records: Range<RecordId>,
 }
 
 impl RunPair<'_> {
@@ -76,14 +78,14 @@ impl RunPair<'_> {
                 trace.record(i).kind == RecordKind::Receive && trace.record(i).message == id
             })
         };
-        let old = arrival(self.without_action, self.action_records.0);
+        let old = arrival(self.without_action, self.action_records.start);
         match change {
             MessageChange::Drop => old.map(|id| self.prevented_event(id)),
             MessageChange::DeliverIn(_) => {
-                arrival(self.with_action, self.action_records.1).map(|id| self.caused_event(id))
+                arrival(self.with_action, self.action_records.end).map(|id| self.caused_event(id))
             }
             MessageChange::Duplicate => {
-                let first = arrival(self.with_action, self.action_records.1)?;
+                let first = arrival(self.with_action, self.action_records.end)?;
                 Some(self.caused_event(arrival(self.with_action, first + 1).unwrap_or(first)))
             }
         }
@@ -92,14 +94,15 @@ impl RunPair<'_> {
     /// The arrival or loss of the request's first message, or its reply.
     fn request_effect(&self, node: NodeId) -> Option<FirstEffect> {
         let trace = self.with_action.trace();
-        let requested_us = trace.record(self.action_records.0).at_us;
+        let requested_us = trace.record(self.action_records.start).at_us;
         let is_from_request = |id: MessageId| {
             let message = trace.message(id);
             message.from == node
                 && message.sent_us == requested_us
-                && message.send >= self.action_records.0
+                && message.send >= self.action_records.start
         };
-        let found = (self.action_records.1..trace.len()).find(|&id| {
+
+        let found = (self.action_records.end..trace.len()).find(|&id| {
             let record = trace.record(id);
             match record.kind {
                 RecordKind::Receive | RecordKind::Drop => {
@@ -114,23 +117,24 @@ impl RunPair<'_> {
 
     /// The first record that only one of the futures has.
     fn first_unique_record(&self) -> Option<FirstEffect> {
-        let from = self.action_records.0;
+        let from = self.action_records.start;
         let is_noticeable = |run: &Run, id: RecordId| {
             !matches!(
                 run.trace().record(id).kind,
                 RecordKind::Persist | RecordKind::Boot | RecordKind::Link
             )
         };
+
         let caused = unique_records(self.with_action, self.without_action, from)
-            .find(|&id| id >= self.action_records.1 && is_noticeable(self.with_action, id));
+            .find(|&id| id >= self.action_records.end && is_noticeable(self.with_action, id));
         let prevented = unique_records(self.without_action, self.with_action, from)
             .find(|&id| is_noticeable(self.without_action, id));
-        match (
-            caused.map(|id| self.caused_event(id)),
-            prevented.map(|id| self.prevented_event(id)),
-        ) {
-            (Some(a), Some(b)) => Some(if b.at_us < a.at_us { b } else { a }),
-            (a, b) => a.or(b),
+
+        let caused = caused.map(|id| self.caused_event(id));
+        let prevented = prevented.map(|id| self.prevented_event(id));
+        match (caused, prevented) {
+            (Some(caused), Some(prevented)) if prevented.at_us < caused.at_us => Some(prevented),
+            (caused, prevented) => caused.or(prevented),
         }
     }
 

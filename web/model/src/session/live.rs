@@ -15,15 +15,16 @@ use lightcone_trace::RecordId;
 
 /// A live run pauses where its steps would end.
 pub const LIVE_RECORDS_MAX: u32 = Story::RECORDS_MAX;
-/// Stands for "as fast as possible", which would never return.
+/// Replaces the pace "as fast as possible", at which a frame of an endless run would never return.
 const PACE_MAX: f64 = 100.0;
 /// Up to this pace, the user wants to see each message leave.
 const WATCHING_PACE_MAX: f64 = 2.0;
-/// Time goes on for this many message delays after the last event, so that the next action has an
-/// instant of its own.
+/// The clock runs for this many message delays after the last event, so that the next action gets
+/// its own instant.
 const REST_DELAYS: u64 = 1;
-/// Seconds between generated requests: if the last one has played out, and at most.
+/// Seconds between generated requests, if the previous one has played out.
 const REQUEST_INTERVAL_S: f64 = 3.0;
+/// Seconds after which the next request is sent even if the system is still busy.
 const REQUEST_INTERVAL_S_MAX: f64 = 8.0;
 
 #[derive(Clone, Default)]
@@ -65,7 +66,7 @@ impl Session {
         self.resume_live();
     }
 
-    /// Goes on after an action, which may have paused to go back in time.
+    /// Resumes live playback, for example after an action that paused it to go back in time.
     pub(crate) fn resume_live(&mut self) {
         self.live.is_held = self.is_holding();
         if !self.live.is_held {
@@ -143,6 +144,7 @@ impl Session {
         } else {
             self.playback_end_us()
         };
+
         let now_us = self.playback.view_us();
         let pace = self.playback.pace().min(PACE_MAX);
         let speed = LiveSpeed::at(&self.run, &self.index, &self.frame, now_us);
@@ -152,7 +154,9 @@ impl Session {
         if !speed.is_hurrying || pace > WATCHING_PACE_MAX {
             return target_us;
         }
-        // At this speed, one frame could cover the whole way of the next message.
+
+        // Stop at the next record. At this speed, one frame could otherwise cover a message's whole
+        // flight.
         let has_event = !self.run.seek_time(target_us as u64, 1);
         if has_event {
             now_us.max(self.run.now_us() as f64)
@@ -174,13 +178,15 @@ impl Session {
         self.viewport.glide(seconds);
     }
 
-    /// The request is an ordinary action, but not one to undo.
+    /// Sends a generated request if "Keep sending requests" is on and the interval has passed. The
+    /// request is an ordinary action, but gets no undo step.
     fn send_request_if_due(&mut self, seconds: f64) {
         let is_busy = if self.lab().script_profile().has_sequential_requests {
             self.run.has_pending_events()
         } else {
             has_drawn_message_in_transit(&self.run, &self.index, &self.frame)
         };
+
         let Some(waited_s) = &mut self.live.since_request_s else {
             return;
         };
@@ -193,6 +199,7 @@ impl Session {
         if *waited_s < interval_s {
             return;
         }
+
         *waited_s = 0.0;
         if let Some(request) = generated_request(self) {
             let now_us = self.playback.now_us();

@@ -14,7 +14,6 @@ pub struct ActionRow {
     /// `None` if the action waits for a record that does not exist yet.
     pub at_us: Option<u64>,
     pub label: String,
-
     /// Whether the user added it.
     pub is_user_added: bool,
 }
@@ -63,30 +62,32 @@ pub(super) fn with_stable_references(run: &Run, from_us: u64) -> Vec<PlannedActi
 
 pub(super) fn with_stable_references_where(
     run: &Run,
-    which: impl Fn(ActionTime, u64) -> bool,
+    is_affected: impl Fn(ActionTime, u64) -> bool,
 ) -> Vec<PlannedAction> {
     let trace = run.trace();
-    let stabilise = |planned: &PlannedAction| {
-        let mut next = planned.clone();
-        let Some(at_us) = action_time_us(run, planned.when).filter(|&at| which(planned.when, at))
-        else {
-            return next;
+    let mut actions = run.scenario().acts.clone();
+    for planned in &mut actions {
+        let Some(at_us) = action_time_us(run, planned.when) else {
+            continue;
         };
-        next.when = ActionTime::At(at_us);
-        if let Action::Message { which, .. } = &mut next.act
+        if !is_affected(planned.when, at_us) {
+            continue;
+        }
+
+        planned.when = ActionTime::At(at_us);
+        if let Action::Message { which, .. } = &mut planned.act
             && let MessageSelector::Id(id) = *which
             && (id as usize) < trace.messages.len()
         {
-            let m = trace.message(id);
+            let message = trace.message(id);
             *which = MessageSelector::OnLink {
-                from: m.from,
-                to: m.to,
-                n: m.n,
+                from: message.from,
+                to: message.to,
+                n: message.n,
             };
         }
-        next
-    };
-    run.scenario().acts.iter().map(stabilise).collect()
+    }
+    actions
 }
 
 pub(super) fn refused_actions(mut run: Run, until_us: u64) -> Vec<PlannedAction> {
@@ -137,31 +138,24 @@ pub(super) fn set_network_from_start(scenario: &mut Scenario, change: LinkChange
     network.loss_ppm = change.loss_ppm.unwrap_or(network.loss_ppm);
     network.duplicate_ppm = change.duplicate_ppm.unwrap_or(network.duplicate_ppm);
     network.fifo = change.fifo.unwrap_or(network.fifo);
-    // A later change of the same setting would take the new value back.
+
+    // Remove the same settings from later changes, which would undo the new values.
     scenario.acts.retain_mut(|planned| {
         let Action::Network(later) = &mut planned.act else {
             return true;
         };
-        later.delay = if change.delay.is_none() {
-            later.delay
-        } else {
-            None
-        };
-        later.loss_ppm = if change.loss_ppm.is_none() {
-            later.loss_ppm
-        } else {
-            None
-        };
-        later.duplicate_ppm = if change.duplicate_ppm.is_none() {
-            later.duplicate_ppm
-        } else {
-            None
-        };
-        later.fifo = if change.fifo.is_none() {
-            later.fifo
-        } else {
-            None
-        };
+        if change.delay.is_some() {
+            later.delay = None;
+        }
+        if change.loss_ppm.is_some() {
+            later.loss_ppm = None;
+        }
+        if change.duplicate_ppm.is_some() {
+            later.duplicate_ppm = None;
+        }
+        if change.fifo.is_some() {
+            later.fifo = None;
+        }
         *later != LinkChange::default()
     });
 }

@@ -9,10 +9,13 @@ use lightcone_trace::RecordId;
 const TARGET_DURATION_S: f64 = 9.0;
 /// Seconds in which the cursor crosses a fitted axis, without its rests.
 const CROSSING_DURATION_S: f64 = 7.0;
-/// A run that scrolls through a narrow diagram would otherwise take too long.
+/// The cursor moves at least this far in [`CROSSING_DURATION_S`]. A run that scrolls through a
+/// narrow diagram would otherwise take too long.
 const CROSSING_PX_MIN: f64 = 600.0;
 /// Seconds of rest at a step.
 const REST_S: f64 = 1.0;
+/// The normal speed may exceed the ideal one by this factor, since [`SPEEDS`] has wide gaps.
+const SPEED_TOLERANCE: f64 = 1.3;
 /// Multiples of the normal pace. The last means "as fast as possible".
 pub const PACES: [f64; 8] = [0.1, 0.25, 0.5, 1.0, 2.0, 4.0, 10.0, f64::INFINITY];
 
@@ -41,10 +44,17 @@ pub(super) struct Course<'a> {
     pub fitted_axis: Option<(&'a AxisScale, f64)>,
 }
 
+/// The cursor's place on a fitted axis. The time alone does not determine it, because one instant
+/// can be many pixels wide.
+struct AxisPosition {
+    at_us: f64,
+    px: f64,
+}
+
 #[derive(Default)]
 pub struct Playback {
     playing: bool,
-    /// Whether it goes on past the end until the user pauses.
+    /// Whether playback continues past the end until the user pauses.
     is_live: bool,
     /// A multiple of the normal pace.
     pace: f64,
@@ -55,8 +65,8 @@ pub struct Playback {
     tells_story: bool,
     /// The remaining rest, in seconds at the normal pace.
     rest_s: f64,
-    /// A time and where on a fitted axis playback has got within it, since one instant can be wide.
-    axis_position: Option<(f64, f64)>,
+    /// Where the previous frame left the cursor on a fitted axis.
+    axis_position: Option<AxisPosition>,
     /// The last violation that stopped playback.
     last_violation_stop: Option<RecordId>,
     /// The first effect of a script's action in the past. Playback stops there.
@@ -71,7 +81,7 @@ impl Playback {
         let ideal_speed = until_us / 1e6 / TARGET_DURATION_S;
         let normal_speed = SPEEDS
             .into_iter()
-            .rfind(|&speed| speed <= ideal_speed * 1.3)
+            .rfind(|&speed| speed <= ideal_speed * SPEED_TOLERANCE)
             .unwrap_or(SPEEDS[0]);
         Playback {
             playing: true,
@@ -219,61 +229,77 @@ impl Playback {
     pub(super) fn next_target_us(&mut self, seconds: f64, course: &Course) -> f64 {
         let now_us = self.view_us;
         let until_us = course.until_us;
+
+        // Stop at the end and at an awaited effect. Once the cursor has reached the end, it may
+        // continue, so that the messages in transit can arrive.
+        let end_us = if now_us < until_us {
+            until_us
+        } else {
+            f64::MAX
+        };
         let effect_us = self
             .awaited_effect
             .as_ref()
             .map_or(f64::MAX, |effect| effect.at_us as f64);
-        let limit_us = if now_us < until_us {
-            until_us
-        } else {
-            f64::MAX
-        }
-        .min(effect_us)
-        .max(now_us);
+        let limit_us = end_us.min(effect_us).max(now_us);
+
+        // "As fast as possible" jumps ahead without resting at steps.
         if self.pace.is_infinite() {
             let arrival_us = course.last_arrival_us.unwrap_or(0);
             return until_us.max(arrival_us as f64).min(limit_us).max(now_us);
         }
-        let rested_s = (seconds * self.pace).min(self.rest_s);
+
+        // Spend the frame's time on the remaining rest first.
+        let paced_s = seconds * self.pace;
+        let rested_s = paced_s.min(self.rest_s);
         self.rest_s -= rested_s;
-        let moving_s = seconds * self.pace - rested_s;
+        let moving_s = paced_s - rested_s;
         if moving_s <= 0.0 {
             return now_us;
         }
-        let target_us = self.time_after(moving_s, course).min(limit_us);
+
+        // Move with the time that is left, but start a new rest at the next step on the way.
+        let target_us = self.advance_by(moving_s, course).min(limit_us);
         let next_step_us = course
             .steps
             .iter()
             .map(|step| step.at_us as f64)
             .find(|at_us| *at_us > now_us);
-        match next_step_us.filter(|at_us| *at_us <= target_us && self.tells_story) {
-            Some(at_us) => {
-                self.rest_s = REST_S;
-                at_us
-            }
-            None => target_us,
+        if self.tells_story
+            && let Some(step_us) = next_step_us
+            && step_us <= target_us
+        {
+            self.rest_s = REST_S;
+            return step_us;
         }
+        target_us
     }
 
+    /// Advances the position on the axis by `seconds` at the normal pace, and returns its time.
+    ///
     /// On a fitted axis the cursor moves evenly through the picture, so silences pass quickly and
     /// busy parts slowly.
-    fn time_after(&mut self, seconds: f64, course: &Course) -> f64 {
+    fn advance_by(&mut self, seconds: f64, course: &Course) -> f64 {
         let now_us = self.view_us;
         let linear_us = now_us + seconds * self.normal_speed * 1e6;
         let Some((scale, axis_px)) = course.fitted_axis else {
             return linear_us;
         };
-        let resumed = self
-            .axis_position
-            .filter(|(us, _)| *us == now_us)
-            .map(|(_, px)| px);
-        let from_px = resumed.unwrap_or_else(|| scale.px_at_time(now_us));
+
+        let from_px = match &self.axis_position {
+            Some(position) if position.at_us == now_us => position.px,
+            _ => scale.px_at_time(now_us),
+        };
         if from_px >= scale.length() {
             return linear_us.max(course.until_us);
         }
+
         let px = from_px + seconds * axis_px.max(CROSSING_PX_MIN) / CROSSING_DURATION_S;
         let target_us = scale.time_at(px).max(now_us);
-        self.axis_position = Some((target_us, px));
+        self.axis_position = Some(AxisPosition {
+            at_us: target_us,
+            px,
+        });
         target_us
     }
 }
