@@ -73,8 +73,11 @@ impl SceneRef {
 
     /// Cancels the drag. Returns whether there was one.
     pub(crate) fn cancel_drag(&self) -> bool {
-        let callback = self.pointer.on_drag_cancel.take();
-        callback.map(|on_cancel| on_cancel()).is_some()
+        let Some(on_cancel) = self.pointer.on_drag_cancel.take() else {
+            return false;
+        };
+        on_cancel();
+        true
     }
 
     /// The pan for a drag.

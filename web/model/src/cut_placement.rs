@@ -16,22 +16,23 @@ pub(crate) fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
     }
     let pointer = scene.pointer_position();
     let scene = scene.painted.borrow();
-    match pointer.filter(|p| scene.plot.is_some_and(|plot| plot.contains(*p))) {
-        Some(p) => straight_cut_through(s, &scene, p),
-        None if (0.0..=1.0).contains(&s.cursor_fraction()) => {
-            ViewCommand::PlaceCut(vec![
-                (s.cursor_units(), s.run().position());
-                s.run().names().len()
-            ])
-        }
-        // Keep the cut inside the visible range.
-        None => {
-            let middle = scene
-                .plot
-                .map(|plot| (plot.x + plot.w / 2.0, plot.y + plot.h / 2.0));
-            straight_cut_through(s, &scene, middle.unwrap_or_default())
-        }
+    if let Some(pointer) = pointer
+        && scene.plot.is_some_and(|plot| plot.contains(pointer))
+    {
+        return straight_cut_through(s, &scene, pointer);
     }
+
+    let is_cursor_visible = (0.0..=1.0).contains(&s.cursor_fraction());
+    if is_cursor_visible {
+        let at_cursor = (s.cursor_units(), s.run().position());
+        return ViewCommand::PlaceCut(vec![at_cursor; s.run().names().len()]);
+    }
+
+    // Keep the cut inside the visible range.
+    let middle = scene
+        .plot
+        .map(|plot| (plot.x + plot.w / 2.0, plot.y + plot.h / 2.0));
+    straight_cut_through(s, &scene, middle.unwrap_or_default())
 }
 
 /// The axis position of a point.
@@ -78,23 +79,23 @@ pub fn move_cut_on_crossed_lanes(
     before: Point,
     at: Point,
 ) -> Vec<ViewCommand> {
-    let a = scene.along(before).1;
-    let b = scene.along(at).1;
-    let crossing = |(node, lane): (usize, &f32)| {
-        if (b - lane).abs() <= LANE_HIT_DISTANCE_PX {
-            return Some(move_cut_on_lane(s, scene, node as NodeId, at));
+    let (_, from_px) = scene.along(before);
+    let (_, to_px) = scene.along(at);
+    let mut commands = Vec::new();
+    for (node, &lane_px) in scene.lanes.iter().enumerate() {
+        let is_on_lane = (to_px - lane_px).abs() <= LANE_HIT_DISTANCE_PX;
+        let has_crossed = (from_px < lane_px) != (to_px < lane_px);
+        if is_on_lane {
+            commands.push(move_cut_on_lane(s, scene, node as NodeId, at));
+        } else if has_crossed {
+            // Find where the straight line between the two pointer positions meets the lane.
+            let fraction = (lane_px - from_px) / (to_px - from_px);
+            let crossing = (
+                before.0 + (at.0 - before.0) * fraction,
+                before.1 + (at.1 - before.1) * fraction,
+            );
+            commands.push(move_cut_on_lane(s, scene, node as NodeId, crossing));
         }
-        let fraction = (lane - a) / (b - a);
-        let point = (
-            before.0 + (at.0 - before.0) * fraction,
-            before.1 + (at.1 - before.1) * fraction,
-        );
-        ((a < *lane) != (b < *lane)).then(|| move_cut_on_lane(s, scene, node as NodeId, point))
-    };
-    scene
-        .lanes
-        .iter()
-        .enumerate()
-        .filter_map(crossing)
-        .collect()
+    }
+    commands
 }

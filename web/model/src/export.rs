@@ -471,28 +471,32 @@ fn fitted_view(
     if options.size.is_some() || index.filter().is_some() {
         base.orientation = Orientation::Right;
     }
+
     let size = options
         .size
         .map_or(FigureSize::FixedWidth, FigureSize::Preset);
     let is_story = options.range.is_of_steps();
     let story = FigureRequest::story(size, exported_axis_range(s, run, index, options));
+    let height_max_mm = if options.is_half_page {
+        FigureRequest::HALF_PAGE_HEIGHT_MM
+    } else {
+        FigureRequest::PAGE_HEIGHT_MM
+    };
     let request = FigureRequest {
         steps: options.chosen_steps(s),
         may_skip: is_story,
         has_caption: has_caption(options),
         orientation: options.orientation,
-        height_max_mm: match options.is_half_page {
-            true => FigureRequest::HALF_PAGE_HEIGHT_MM,
-            false => FigureRequest::PAGE_HEIGHT_MM,
-        },
+        height_max_mm,
         ..story
     };
-    let level = match s.effective_detail() {
-        _ if s.viewport.is_overview() && !is_story && index.filter().is_none() => {
-            DetailLevel::Overview
-        }
-        level if is_story => level,
-        _ => DetailLevel::Summary,
+
+    let level = if is_story {
+        s.effective_detail()
+    } else if s.viewport.is_overview() && index.filter().is_none() {
+        DetailLevel::Overview
+    } else {
+        DetailLevel::Summary
     };
     let detail = DetailRequest::new(level, Vec::new());
     let fit = |base| fit_story_figure(run, index, base, request, &detail);
@@ -524,7 +528,11 @@ pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramV
         // The caption counts its steps from the first.
         view.excerpt.events = s.known_steps();
     }
-    view.focus = s.selection.selected()[0].filter(|_| s.selection.selected()[1].is_none());
+    view.focus = match s.selection.selected() {
+        [only, None] => only,
+        [_, Some(_)] => None,
+    };
+
     let now = s.cursor_units();
     // A fitted axis has no room to spare.
     if !s.is_in_the_past() && view.scale.is_none() && (view.from..view.to).contains(&now) {

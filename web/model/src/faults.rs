@@ -27,9 +27,10 @@ fn option_for_process(s: &Session, verb: &str, node: NodeId, action: Action) -> 
         .index()
         .drawn_band(node, s.run().position())
         .filter(|(_, hue)| *hue != Hue::Grey);
-    let note = band
-        .filter(|_| s.process_status(node.into()) == Status::Up)
-        .map_or("", |(words, _)| words);
+    let note = match band {
+        Some((words, _)) if s.process_status(node.into()) == Status::Up => words,
+        _ => "",
+    };
     FaultOption {
         label: format!("{verb} {}", s.process_name(node)),
         note: note.into(),
@@ -120,13 +121,19 @@ fn minority(s: &Session) -> Option<Vec<NodeId>> {
     let role = |node: NodeId| s.run().role(node);
     let (mut peers, others): (Vec<NodeId>, Vec<NodeId>) =
         nodes(s).partition(|node| role(*node) == role(0));
+
     let leads = |node: &NodeId| {
         s.index()
             .drawn_band(*node, s.run().position())
             .is_some_and(|(_, hue)| hue == Hue::Green)
     };
     sort_by_key(&mut peers, |node| !leads(node));
-    peers.truncate(Some(peers.len().saturating_sub(1) / 2).filter(|size| *size > 0)?);
+    let size = peers.len().saturating_sub(1) / 2;
+    if size == 0 {
+        return None;
+    }
+    peers.truncate(size);
+
     let takes_requests = |node: &NodeId| {
         s.lab()
             .spec()
@@ -146,7 +153,7 @@ fn half(s: &Session) -> Vec<NodeId> {
         peers[..peers.len().div_ceil(2)].contains(&node)
     };
     let mut side = Vec::from_iter(nodes(s).filter(is_in_first_half));
-    // Each process may have a role of its own.
+    // If every process has a different role, the side now contains them all, so halve it.
     if side.len() == s.run().names().len() {
         side.truncate(side.len() / 2);
     }
@@ -167,35 +174,39 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
             .join(", "),
         command: Command::Action(separate(s, &side)),
     };
-    let minority = minority(s)
-        .filter(|side| side.len() > 1)
-        .map(|side| preset("Cut off a minority", side));
-    let halves = (count > 3).then(|| preset("Split in half", half(s)));
-    let each = nodes(s).map(|node| option_for_process(s, "Isolate", node, separate(s, &[node])));
-    situations(s, |action| matches!(action, Action::Partition(_)))
-        .chain(minority)
-        .chain(halves)
-        .chain(each)
-        .collect()
+
+    let mut options: Vec<FaultOption> =
+        situations(s, |action| matches!(action, Action::Partition(_))).collect();
+    // Leave out presets that would only isolate one process, since those are listed below.
+    if let Some(side) = minority(s)
+        && side.len() > 1
+    {
+        options.push(preset("Cut off a minority", side));
+    }
+    if count > 3 {
+        options.push(preset("Split in half", half(s)));
+    }
+    for node in nodes(s) {
+        options.push(option_for_process(s, "Isolate", node, separate(s, &[node])));
+    }
+    options
 }
 
 /// Each running timer, for a user who holds messages.
 pub fn timeout_options(s: &Session) -> Vec<FaultOption> {
-    let of_process = |node: NodeId| {
-        let option = move |(_, timer)| FaultOption {
-            label: format!(
-                "{}: {} timer",
-                s.process_name(node),
-                s.run().timer_name(timer)
-            ),
-            ..option_for_process(s, "", node, Action::Timeout { node, timer })
-        };
-        s.run().running_timers(node).into_iter().map(option)
-    };
-    let mut options: Vec<FaultOption> = nodes(s)
-        .filter(|node| s.process_status((*node).into()) == Status::Up)
-        .flat_map(of_process)
-        .collect();
+    let mut options = Vec::new();
+    for node in nodes(s) {
+        if s.process_status(node.into()) != Status::Up {
+            continue;
+        }
+        for (_, timer) in s.run().running_timers(node) {
+            let timer_name = s.run().timer_name(timer);
+            options.push(FaultOption {
+                label: format!("{}: {timer_name} timer", s.process_name(node)),
+                ..option_for_process(s, "", node, Action::Timeout { node, timer })
+            });
+        }
+    }
     options.dedup_by(|a, b| a.label == b.label);
     options
 }
@@ -205,15 +216,17 @@ pub fn timeout_options(s: &Session) -> Vec<FaultOption> {
 pub fn percent_to_json(text: &str) -> String {
     let text = &*text.trim().replace(',', ".");
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let digits = |t: &str| t.bytes().all(|b| b.is_ascii_digit());
-    let ppm = (digits(whole)
-        && digits(fraction)
-        && fraction.len() <= 4
-        && whole.len() <= 4
-        && !text.is_empty())
-    .then(|| format!("{whole}{fraction:0<4}").parse::<u32>().ok())
-    .flatten();
-    ppm.map_or_else(|| quote(text), probability_text)
+    let is_short_number = |part: &str| part.len() <= 4 && part.bytes().all(|b| b.is_ascii_digit());
+
+    // Padding to four decimals gives parts per million without rounding: 0.5 % becomes 05000.
+    if !text.is_empty()
+        && is_short_number(whole)
+        && is_short_number(fraction)
+        && let Ok(ppm) = format!("{whole}{fraction:0<4}").parse::<u32>()
+    {
+        return probability_text(ppm);
+    }
+    quote(text)
 }
 
 #[cfg(test)]

@@ -156,21 +156,27 @@ impl ImportedFile {
 
     /// The sections of the column, with their names.
     pub fn sections(&self) -> Vec<(Section, &'static str)> {
+        let mut sections = Vec::new();
+        if self.is_format_form_open() {
+            return sections;
+        }
+
         let has_verdict = !self.is_log() || self.log.get().execution().is_some();
-        let selection = if self.is_log() {
-            "Selected event"
-        } else {
-            "Selected operation"
-        };
-        let all = [
-            has_verdict.then_some((Section::Rules, "Verdict")),
-            self.has_diagram().then_some((Section::Why, selection)),
-            (has_verdict && !self.notes().is_empty()).then_some((Section::Steps, "Notes")),
-        ];
-        all.into_iter()
-            .flatten()
-            .filter(|_| !self.is_format_form_open())
-            .collect()
+        if has_verdict {
+            sections.push((Section::Rules, "Verdict"));
+        }
+        if self.has_diagram() {
+            let title = if self.is_log() {
+                "Selected event"
+            } else {
+                "Selected operation"
+            };
+            sections.push((Section::Why, title));
+        }
+        if has_verdict && !self.notes().is_empty() {
+            sections.push((Section::Steps, "Notes"));
+        }
+        sections
     }
 
     /// The verdict with its words. For the messages of a Maelstrom test, it is the test's.

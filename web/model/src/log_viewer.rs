@@ -389,11 +389,15 @@ impl LogViewerState {
         };
         for (name, text) in files {
             let text = normalize_lines(&text);
-            // An uploaded expression may match the colours.
-            let plain = strip_ansi_escapes(&text).filter(|_| {
-                ShivizFile::parse(&text)
-                    .is_none_or(|shiviz_file| !shiviz_file.parser.to_lowercase().contains("1b"))
-            });
+            // Keep the colours if a ShiViz file's expression may match them. Their escape sequences
+            // begin with the character 0x1b.
+            let mut plain = strip_ansi_escapes(&text);
+            if plain.is_some()
+                && let Some(shiviz_file) = ShivizFile::parse(&text)
+                && shiviz_file.parser.to_lowercase().contains("1b")
+            {
+                plain = None;
+            }
             self.had_colours |= plain.is_some();
             let text = plain.map_or(text, Into::into);
             self.files.push((name, self.line_count + 1));

@@ -143,8 +143,9 @@ pub struct MemoryTraceState {
     pub decimal: bool,
     /// Accesses of each per-processor file; empty for a single file.
     per_processor: Vec<AccessList>,
-    /// Name of the file being read. `ends` is the total size of the files up to and including it.
+    /// Name of the file being read.
     current_file: String,
+    /// The total size of the files up to and including the current one.
     current_file_end: f64,
     /// Remaining files, with name and size.
     queued_files: VecDeque<(FileId, String, f64)>,
@@ -230,11 +231,12 @@ impl MemoryTraceState {
                     .selected_line
                     .as_ref()
                     .is_some_and(|(line, _)| line == base);
-                let words = self
-                    .analysis
-                    .as_ref()
-                    .map(|s| s.word_counts(&self.accesses, *base));
-                self.selected_line = words.filter(|_| !is_selected).map(|words| (*base, words));
+                self.selected_line = match &self.analysis {
+                    Some(analysis) if !is_selected => {
+                        Some((*base, analysis.word_counts(&self.accesses, *base)))
+                    }
+                    _ => None,
+                };
             }
             MemoryTraceCommand::Decimal { enabled: decimal } => self.decimal = *decimal,
             MemoryTraceCommand::Open(_)
@@ -593,10 +595,10 @@ impl MemoryTraceState {
 
     /// The cache line that the search is restricted to.
     pub(crate) fn line_filter(&self) -> Option<u64> {
-        self.selected_line
-            .as_ref()
-            .filter(|_| self.searches_selected_line)
-            .map(|(line, _)| *line)
+        if !self.searches_selected_line {
+            return None;
+        }
+        self.selected_line.as_ref().map(|(line, _)| *line)
     }
 
     fn go_to_access(&mut self, position: usize) {

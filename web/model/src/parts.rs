@@ -219,29 +219,34 @@ pub(crate) fn for_command(
         // So far, the program may only have played its recording.
         _ => session.program().is_some(),
     };
-    let parts = [
-        runs_python.then_some(Part::Interpreter),
-        session.is_holding().then_some(Part::SCRIPT),
-        of_handler(command),
-    ];
-    let mut parts = Vec::from_iter(parts.into_iter().flatten());
+
+    let mut parts = Vec::new();
+    if runs_python {
+        parts.push(Part::Interpreter);
+    }
+    if session.is_holding() {
+        parts.push(Part::SCRIPT);
+    }
+    parts.extend(of_handler(command));
     if let Command::Guide(GuideCommand::Loaded { text, .. }) = command {
         parts.push(for_guide(platform.labs(), text));
     }
     parts
 }
 
-/// Parsing a guide already runs its labs, so this goes by the text. Most guides name one lab, and
-/// only load its scenarios.
+/// The part that a guide needs. This looks only at the text, because parsing a guide already runs
+/// its labs. Most guides name one lab, and only load its scenarios.
 fn for_guide(labs: Labs, text: &str) -> Part {
-    let reaches_further = |line: &str| {
-        ["```scenario", "```program"]
-            .iter()
-            .any(|block| line.contains(block))
-            || (line.contains("load ") && line.contains('/'))
+    let may_need_other_lab = |line: &str| {
+        let starts_block = line.contains("```scenario") || line.contains("```program");
+        let loads_by_path = line.contains("load ") && line.contains('/');
+        starts_block || loads_by_path
     };
+    if text.lines().any(may_need_other_lab) {
+        return Part::All;
+    }
     let lab = text.lines().find_map(|line| line.strip_prefix("lab: "));
-    lab_part(labs, lab.filter(|_| !text.lines().any(reaches_further)))
+    lab_part(labs, lab)
 }
 
 /// Whether a command only looks at the open run, so that it never has to wait.

@@ -14,9 +14,7 @@ use lightcone_engine::Run;
 use lightcone_protocol::LaneRequest;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Operation, Param, ParamType, Value};
-use lightcone_trace::{
-    Action, MessageChange, MessageSelector, NodeId, PlannedAction, RequestAction,
-};
+use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction};
 use std::collections::BTreeSet;
 use subjects::{subject_param, used_subjects};
 
@@ -247,21 +245,12 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
     {
         return None;
     }
-    let payload = |planned: &PlannedAction| {
-        let Action::Request(request) = &planned.act else {
-            return None;
-        };
-        let same = request
-            .operation
-            .args
-            .iter()
-            .find(|other| other.name == param.name)?;
-        match request.args.explicit_value(param.name) {
-            Some(Value::Json(payload)) => Some(payload.display_text()),
-            _ => Some(default_text(same)),
-        }
-    };
-    let used: BTreeSet<String> = scenario.acts.iter().filter_map(payload).collect();
+
+    let used: BTreeSet<String> = scenario
+        .acts
+        .iter()
+        .filter_map(|planned| payload_text(&planned.act, param.name))
+        .collect();
     let stem = default.trim_end_matches(|c: char| c.is_ascii_digit());
     let numbered = (2..used.len() + 3).map(|number| format!("{stem}{number}"));
     std::iter::once(default.to_string())
@@ -269,8 +258,24 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
         .find(|text| !used.contains(text))
 }
 
+/// The text of a request's argument, or of its default. `None` if the action has no such argument.
+fn payload_text(action: &Action, name: &str) -> Option<String> {
+    let Action::Request(request) = action else {
+        return None;
+    };
+    let param = request
+        .operation
+        .args
+        .iter()
+        .find(|param| param.name == name)?;
+    match request.args.explicit_value(name) {
+        Some(Value::Json(payload)) => Some(payload.display_text()),
+        _ => Some(default_text(param)),
+    }
+}
+
 /// A request with default arguments. `target_arg` sets one argument to a target process. Without a
-/// `subject`, it is about that of the run's latest request.
+/// `subject`, the request uses the subject of the run's latest request.
 fn default_request(
     scenario: &Scenario,
     node_index: usize,
@@ -281,106 +286,119 @@ fn default_request(
     let names: Vec<String> = scenario
         .processes()
         .iter()
-        .map(|param| param.name.clone())
+        .map(|process| process.name.clone())
         .collect();
     let subject = subject
         .map(String::from)
         .or_else(|| used_subjects(scenario).next());
     let subject_name = subject_param(scenario, operation).map(|param| param.name);
+
     let value = |param: &'static Param| {
         if subject_name == Some(param.name)
             && let Some(subject) = &subject
         {
             return subject.clone();
         }
-        let input = target_arg
-            .filter(|(n, _)| n.name == param.name)
-            .map(|(_, target_index)| &names[target_index]);
-        let text = argument_value(
-            param,
-            input,
-            node_index,
-            &names,
-            &argument_suggestions(scenario, operation, param),
-        );
+        let input = match target_arg {
+            Some((target, target_index)) if target.name == param.name => Some(&names[target_index]),
+            _ => None,
+        };
+        let suggestions = argument_suggestions(scenario, operation, param);
+        let text = argument_value(param, input, node_index, &names, &suggestions);
         unused_payload(scenario, param, &text).unwrap_or(text)
     };
-    let action = scenario
-        .read_action(&request_json(
-            &names[node_index],
-            operation,
-            &args_json(operation, value),
-        ))
-        .ok()?;
-    let display_name = |id: String| scenario.user_names().remove(&id).unwrap_or(id);
-    // The menu's title already names the target.
-    let named = operation
-        .args
-        .iter()
-        .filter(|param| target_arg.is_none_or(|(n, _)| n.name != param.name));
-    let word = |param: &'static Param| match (param.takes, value(param)) {
-        (_, word) if ["", "[]", "{}", "null"].contains(&word.as_str()) => None,
-        (ParamType::Node(_), word) if param.name == "to" => {
-            Some(format!("to {}", display_name(word)))
-        }
-        (ParamType::Node(_), word) => Some(display_name(word)),
-        (ParamType::Json | ParamType::Text { .. }, word) => Some(word),
-        // Options are in the full form.
-        _ => None,
-    };
-    let mut labels: Vec<String> = named.filter_map(word).take(LABEL_ARGUMENTS_MAX).collect();
-    sort_by_key(&mut labels, |word| word.starts_with("to "));
-    labels.insert(0, identifier_to_words(operation.name));
-    let common = scenario.lab.script_profile().common_requests;
-    let template = common.iter().find(|(name, _)| *name == operation.name);
-    if let (Some((_, template)), None) = (template, target_arg) {
-        let fill = |part: &str| match part.strip_prefix('$') {
-            Some(name) => word(operation.args.iter().find(|param| param.name == name)?),
-            None => Some(part.into()),
-        };
-        labels = template.split(' ').filter_map(fill).collect();
-    }
-    Some(RequestOption {
-        label: labels.join(" "),
 
+    let json = request_json(&names[node_index], operation, &args_json(operation, value));
+    let action = scenario.read_action(&json).ok()?;
+    let target_param = target_arg.map(|(param, _)| param);
+    Some(RequestOption {
+        label: request_label(scenario, operation, target_param, &value),
         action,
         names_target: target_arg.is_some(),
     })
 }
 
+/// A request's label in a menu. It leaves out `target_param`, because the menu's title already
+/// names the target.
+fn request_label(
+    scenario: &Scenario,
+    operation: &'static Operation,
+    target_param: Option<&Param>,
+    value: &dyn Fn(&'static Param) -> String,
+) -> String {
+    let word = |param: &'static Param| argument_word(scenario, param, value(param));
+
+    // The lab may have a template, in which `$name` stands for an argument.
+    let common = scenario.lab.script_profile().common_requests;
+    if target_param.is_none()
+        && let Some((_, template)) = common.iter().find(|(name, _)| *name == operation.name)
+    {
+        let fill = |part: &str| match part.strip_prefix('$') {
+            Some(name) => word(operation.args.iter().find(|param| param.name == name)?),
+            None => Some(part.into()),
+        };
+        let words: Vec<String> = template.split(' ').filter_map(fill).collect();
+        return words.join(" ");
+    }
+
+    // Otherwise the label is the operation and its first arguments, with the receiver last.
+    let mut words: Vec<String> = operation
+        .args
+        .iter()
+        .filter(|param| target_param.is_none_or(|target| target.name != param.name))
+        .filter_map(word)
+        .take(LABEL_ARGUMENTS_MAX)
+        .collect();
+    sort_by_key(&mut words, |word| word.starts_with("to "));
+    words.insert(0, identifier_to_words(operation.name));
+    words.join(" ")
+}
+
+/// How a label shows an argument. `None` if it is left out.
+fn argument_word(scenario: &Scenario, param: &Param, value: String) -> Option<String> {
+    if ["", "[]", "{}", "null"].contains(&value.as_str()) {
+        return None;
+    }
+    let display_name = |id: String| scenario.user_names().remove(&id).unwrap_or(id);
+    match param.takes {
+        ParamType::Node(_) if param.name == "to" => Some(format!("to {}", display_name(value))),
+        ParamType::Node(_) => Some(display_name(value)),
+        ParamType::Json | ParamType::Text { .. } => Some(value),
+        // Options are in the full form.
+        _ => None,
+    }
+}
+
 /// Requests to `from` that may reach `to`: those that name it and, if their roles differ, those
 /// that one role sends to the other.
 pub fn options_between(s: &Session, from: NodeId, to: NodeId) -> Vec<RequestOption> {
+    let mut options = Vec::new();
+    if from == to {
+        return options;
+    }
+
     let scenario = s.run().scenario();
     let processes = scenario.processes();
     let node_index = usize::from(from);
     let target_index = usize::from(to);
-    let to_option = |operation: &'static Operation| {
-        let accepts = operation.is_taken_by(processes[node_index].role);
+    for operation in scenario.lab.spec().operations {
+        let role = processes[node_index].role;
+        if !operation.is_taken_by(role) {
+            continue;
+        }
         let target_arg = operation
             .args
             .iter()
-            .find(|p| can_name_role(p, processes[target_index].role));
-        let between_roles =
-            operation.at.len() == 1 && processes[node_index].role != processes[target_index].role;
-        if from == to || !accepts || (target_arg.is_none() && !between_roles) {
-            return None;
+            .find(|param| can_name_role(param, processes[target_index].role))
+            .map(|param| (param, target_index));
+        let is_between_roles = operation.at.len() == 1 && role != processes[target_index].role;
+        if target_arg.is_some() || is_between_roles {
+            options.extend(default_request(
+                scenario, node_index, operation, target_arg, None,
+            ));
         }
-        default_request(
-            scenario,
-            node_index,
-            operation,
-            target_arg.map(|param| (param, target_index)),
-            None,
-        )
-    };
-    scenario
-        .lab
-        .spec()
-        .operations
-        .iter()
-        .filter_map(to_option)
-        .collect()
+    }
+    options
 }
 
 /// Requests to `from` that would reach `to` now. Unless an argument names the target, the process

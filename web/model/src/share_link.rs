@@ -134,14 +134,13 @@ impl Link {
         if let Some(guide) = self.value("guide") {
             return LinkTarget::Guide(guide);
         }
-        let message = match text {
-            _ if text.starts_with("s=") || text.starts_with("script=") => {
-                "It is cut off in the middle of a character.".into()
-            }
-            _ => format!(
+        let message = if text.starts_with("s=") || text.starts_with("script=") {
+            "It is cut off in the middle of a character.".into()
+        } else {
+            format!(
                 "It contains no scenario: “{}” is not recognised.",
                 truncate_for_error(text)
-            ),
+            )
         };
         LinkTarget::Invalid(None, message)
     }

@@ -129,7 +129,8 @@ impl Comparison {
 
 /// Whether two records have the same time, kind, process and label.
 fn records_match(a: &Run, i: RecordId, b: &Run, j: RecordId) -> bool {
-    let (x, y) = (a.trace().record(i), b.trace().record(j));
+    let x = a.trace().record(i);
+    let y = b.trace().record(j);
     let name = |run: &Run, node: u16| {
         if node == NO_NODE {
             String::new()
@@ -167,7 +168,9 @@ fn quiet_end_us(run: &Run) -> u64 {
     for _ in 0..FINAL_DELAYS_MAX {
         run.seek_time(end_us, u32::MAX);
         index.update(&run);
-        // A short timer, such as a bus's arbitration, does not end an exchange.
+
+        // If nothing is in transit, also look at the next event if it comes soon. A short timer,
+        // such as a bus's arbitration, does not end an exchange.
         run.step();
         let next_us = run.now_us();
         let is_soon = next_us <= end_us + index.story_unit() as u64;
@@ -176,7 +179,11 @@ fn quiet_end_us(run: &Run) -> u64 {
             index.update(&run);
             last_significant_arrival_us(&run, &run.frame(), &index)
         };
-        match arrival_us(end_us).or_else(|| arrival_us(next_us).filter(|_| is_soon)) {
+        let mut last_arrival_us = arrival_us(end_us);
+        if last_arrival_us.is_none() && is_soon {
+            last_arrival_us = arrival_us(next_us);
+        }
+        match last_arrival_us {
             Some(arrival_us) => end_us = arrival_us,
             None => return end_us,
         }

@@ -24,26 +24,20 @@ pub(crate) fn mark_difference(
     unique_records: &BTreeSet<RecordId>,
 ) {
     let Some(plot) = scene.plot else { return };
-    let units = match view.axis {
-        Axis::Time => first.at_us as f64,
-        axis if first.record < run.trace().len() => {
-            let half = if axis == Axis::Logical {
-                LOGICAL_STEP / 2.0
-            } else {
-                0.0
-            };
-            index.units(axis, run.trace(), first.record) - half
-        }
-        axis => index.end(axis, first.at_us as f64),
-    };
-    let fraction = (units - view.from) / (view.to - view.from);
-    // Spans all lanes in either orientation.
     let (start, length) = scene.plot_span();
-    let near = scene.along((plot.x, plot.y)).1;
-    let far = scene.along((plot.x + plot.w, plot.y + plot.h)).1;
-    let across = |x: f32| (scene.along((x, near)), scene.along((x, far)));
-    let x = start + (fraction * f64::from(length)) as f32;
     let end = start + length;
+    let units = difference_units(run, index, view.axis, first);
+    let fraction = (units - view.from) / (view.to - view.from);
+    let difference_px = start + (fraction * f64::from(length)) as f32;
+
+    // The ends of a line that crosses all lanes at `px` on the time axis, in either orientation.
+    let (_, near) = scene.along((plot.x, plot.y));
+    let (_, far) = scene.along((plot.x + plot.w, plot.y + plot.h));
+    let across = |px: f32| (scene.along((px, near)), scene.along((px, far)));
+    let (line_start, line_end) = across(difference_px.clamp(start, end));
+    let (_, (right, bottom)) = across(end);
+
+    // Insert the tint and its dashed edge first, so that they lie behind the diagram.
     let item = |shape: Shape, alpha: f32| SceneItem {
         shape,
         ink: ColourRole::Future,
@@ -51,11 +45,8 @@ pub(crate) fn mark_difference(
         clipped: true,
         part: None,
     };
-    let first = across(x.clamp(start, end));
-    let last = across(end);
-    if x < end {
-        let (left, top) = first.0;
-        let (right, bottom) = last.1;
+    if difference_px < end {
+        let (left, top) = line_start;
         let background = Rect {
             x: left,
             y: top,
@@ -66,15 +57,16 @@ pub(crate) fn mark_difference(
             .items
             .insert(0, item(Shape::Fill(background), TINT_OPACITY));
     }
-    if x >= start && x < end {
+    if (start..end).contains(&difference_px) {
         let line = Shape::Line {
-            from: first.0,
-            to: first.1,
+            from: line_start,
+            to: line_end,
             width: 1.6,
             dash: Some((5.0, 4.0)),
         };
         scene.items.insert(1, item(line, 1.0));
     }
+
     let unique_events = scene
         .events
         .iter()
@@ -89,6 +81,24 @@ pub(crate) fn mark_difference(
         .extend(boxes.into_iter().map(|corners| item(outline(corners), 0.9)));
 }
 
+/// Where the first difference lies on an axis.
+fn difference_units(run: &Run, index: &DiagramIndex, axis: Axis, first: &FirstDifference) -> f64 {
+    if axis == Axis::Time {
+        return first.at_us as f64;
+    }
+    if first.record >= run.trace().len() {
+        return index.end(axis, first.at_us as f64);
+    }
+
+    // On the logical axis, the difference begins halfway between two events.
+    let lead = if axis == Axis::Logical {
+        LOGICAL_STEP / 2.0
+    } else {
+        0.0
+    };
+    index.units(axis, run.trace(), first.record) - lead
+}
+
 /// The top left and the bottom right.
 type Corners = (Point, Point);
 
@@ -98,15 +108,14 @@ fn merged_boxes(points: impl Iterator<Item = Point>) -> Vec<Corners> {
     for (x, y) in points {
         let mut min = (x - BOX_HALF_SIDE_PX, y - BOX_HALF_SIDE_PX);
         let mut max = (x + BOX_HALF_SIDE_PX, y + BOX_HALF_SIDE_PX);
+        // Each merge enlarges the box, which may then overlap another one.
         while let Some(i) = boxes
             .iter()
             .position(|(a, b)| a.0 < max.0 && min.0 < b.0 && a.1 < max.1 && min.1 < b.1)
         {
             let (a, b) = boxes.swap_remove(i);
-            (min, max) = (
-                (min.0.min(a.0), min.1.min(a.1)),
-                (max.0.max(b.0), max.1.max(b.1)),
-            );
+            min = (min.0.min(a.0), min.1.min(a.1));
+            max = (max.0.max(b.0), max.1.max(b.1));
         }
         boxes.push((min, max));
     }

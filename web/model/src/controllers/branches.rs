@@ -136,14 +136,13 @@ pub(crate) fn paint_compared_run(
         return;
     };
     mark_comparison(compare, 0, session.run(), session.index(), scene, view);
-    let Some((w, h)) = page.canvases.visible_size(CanvasId::Compared) else {
+    let Some((width, height)) = page.canvases.visible_size(CanvasId::Compared) else {
         return;
     };
-    let (width, height) = (w as f32, h as f32);
     let highlighted = compare.run.cited_records();
     let mut lower_view = DiagramView {
-        width,
-        height,
+        width: width as f32,
+        height: height as f32,
         focus: compare.hover,
         chosen: [None, None],
         lit: highlighted,

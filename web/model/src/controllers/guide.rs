@@ -80,10 +80,11 @@ impl GuideState {
 
     /// Jumps to the goal. Returns whether there was one.
     pub(crate) fn skip_animation(&mut self, store: &Store) -> bool {
-        self.animation_goal
-            .take()
-            .inspect(|goal| store.change(|s| goal.jump(s)))
-            .is_some()
+        let Some(goal) = self.animation_goal.take() else {
+            return false;
+        };
+        store.change(|s| goal.jump(s));
+        true
     }
 }
 

@@ -47,6 +47,8 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
             | HistoryCommand::OpenTest { .. }
             | HistoryCommand::SetModel(_)
     );
+
+    // Commands that need no new check return early.
     match command {
         HistoryCommand::CheckOpenRun => {
             page.store.change(|s| s.simulate_ahead());
@@ -99,6 +101,7 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
             return;
         }
     }
+
     if changes_history {
         page.save_opened_file(
             HISTORY_STORAGE_KEY,

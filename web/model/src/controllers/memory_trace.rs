@@ -35,40 +35,11 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
     match command {
         MemoryTraceCommand::Open(files) => {
             let Some(&first) = files.first() else { return };
-            show_panel(page);
-            let read_id = if files.len() == 1 {
-                let (name, size) = page.platform.file_name_and_size(first);
-                change(page, |viewer| viewer.open(name, size))
-            } else {
-                let describe = |file: FileId| {
-                    let (name, size) = page.platform.file_name_and_size(file);
-                    (file, name, size)
-                };
-                let files = files.into_iter().map(describe).collect();
-                change(page, |viewer| viewer.open_per_processor(files))
-            };
-            page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, None);
+            let read_id = open_files(page, first, files);
             read_chunk(page, first, read_id, 0.0);
         }
-        MemoryTraceCommand::Chunk(FileChunk {
-            file,
-            read_id,
-            offset,
-            bytes,
-        }) => {
-            let next_read = change(page, |viewer| {
-                viewer.consume_chunk(read_id, bytes.as_deref())
-            });
-            if next_read == NextRead::SameFile {
-                let bytes_read = bytes.map_or(0, |bytes| bytes.len());
-                read_chunk(page, file, read_id, offset + bytes_read as f64);
-            } else {
-                page.platform.release_file(file);
-            }
-            if let NextRead::NextFile(next) = next_read {
-                read_chunk(page, next, read_id, 0.0);
-            }
-        }
+        MemoryTraceCommand::Chunk(chunk) => on_chunk(page, chunk),
+        // This command only continues the analysis, below.
         MemoryTraceCommand::RunSlice => {}
         MemoryTraceCommand::Simulate => return open_as_scenario(page),
         MemoryTraceCommand::CopyCounters => {
@@ -89,6 +60,46 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
         other => change(page, |viewer| viewer.handle(&other)),
     }
     continue_analysis(page);
+}
+
+/// Shows the viewer for one trace, or for one file per processor. Returns the id of the new read.
+fn open_files(page: &mut Page, first: FileId, files: Vec<FileId>) -> u32 {
+    show_panel(page);
+    let read_id = if files.len() == 1 {
+        let (name, size) = page.platform.file_name_and_size(first);
+        change(page, |viewer| viewer.open(name, size))
+    } else {
+        let describe = |file: FileId| {
+            let (name, size) = page.platform.file_name_and_size(file);
+            (file, name, size)
+        };
+        let files = files.into_iter().map(describe).collect();
+        change(page, |viewer| viewer.open_per_processor(files))
+    };
+    page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, None);
+    read_id
+}
+
+/// Passes a chunk to the viewer, and requests the next one, from the same file or the next.
+fn on_chunk(page: &mut Page, chunk: FileChunk) {
+    let FileChunk {
+        file,
+        read_id,
+        offset,
+        bytes,
+    } = chunk;
+    let next_read = change(page, |viewer| {
+        viewer.consume_chunk(read_id, bytes.as_deref())
+    });
+    if next_read == NextRead::SameFile {
+        let bytes_read = bytes.map_or(0, |bytes| bytes.len());
+        return read_chunk(page, file, read_id, offset + bytes_read as f64);
+    }
+
+    page.platform.release_file(file);
+    if let NextRead::NextFile(next) = next_read {
+        read_chunk(page, next, read_id, 0.0);
+    }
 }
 
 /// Reopens the trace that was stored before a reload.

@@ -49,27 +49,34 @@ fn open_command_for_text(labs: Labs, name: String, text: String) -> Result<Comma
     if is_backup(&text) {
         return Ok(WorkCommand::RestoreBackup(text).into());
     }
+
+    // An exported SVG stands for the scenario inside it.
     let is_markup = text.trim_start().starts_with('<');
-    let text = extract_scenario(&text)
-        .filter(|_| is_markup)
-        .unwrap_or(text);
+    let text = if is_markup {
+        extract_scenario(&text).unwrap_or(text)
+    } else {
+        text
+    };
+
     if detach_program(&text).1.is_some() {
         return Ok(Command::OpenScript(text));
     }
-    // A Markdown file may also be a scenario in a fenced block.
-    let is_guide = looks_like_guide(&text)
-        || (has_extension(&name, "md")
-            && (text.trim_start().starts_with("---") || !text.contains(FORMAT)));
     if has_extension(&name, PYTHON.extension) {
         return Ok(Command::Program(ProgramCommand::OpenFiles(vec![text])));
     }
-    if !looks_like_guide(&text)
-        && !Submission::is_answer_file(&text)
-        && is_script_file(labs, &name, &text)
-    {
+
+    // Text that is clearly a guide or an answer is never tried as a script.
+    let is_guide_or_answer = looks_like_guide(&text) || Submission::is_answer_file(&text);
+    if !is_guide_or_answer && is_script_file(labs, &name, &text) {
         return Ok(Command::OpenScript(text));
     }
-    if is_guide || Submission::is_answer_file(&text) {
+
+    // Any other Markdown file is a guide too, unless it has no front matter and contains a
+    // scenario, for example in a fenced block.
+    let has_front_matter = text.trim_start().starts_with("---");
+    let is_markdown_guide =
+        has_extension(&name, "md") && (has_front_matter || !text.contains(FORMAT));
+    if is_guide_or_answer || is_markdown_guide {
         return Ok(Command::Guide(GuideCommand::Loaded {
             source: None,
             text,
@@ -77,6 +84,7 @@ fn open_command_for_text(labs: Labs, name: String, text: String) -> Result<Comma
             restored: false,
         }));
     }
+
     Ok(match FileKind::detect(&text) {
         Some(FileKind::History) => Command::History(HistoryCommand::Open(name, text)),
         Some(FileKind::Scenario) => Command::OpenText(text),
@@ -129,23 +137,32 @@ fn read_and_open(
     to_command: impl FnOnce(Vec<(String, String)>, &mut Vec<String>) -> Result<Command, String>
     + 'static,
 ) {
-    let to_message = move |files: DecodedFiles| {
-        let files = match files {
-            Ok(files) => files,
-            Err(error) => return refusal(format!("{error}.")),
-        };
-        let mut texts = Vec::new();
-        let mut warnings = Vec::new();
-        for (name, decoded) in files {
-            warnings.extend(decoded.notes.iter().map(|note| format!("{name}: {note}.")));
-            texts.push((name, decoded.text));
-        }
-        let command = to_command(texts, &mut warnings);
-        let with_warnings =
-            |command| Message::Command(Command::WithWarnings(Box::new(command), warnings));
-        command.map_or_else(refusal, with_warnings)
-    };
+    let to_message = move |files| message_for_files(files, to_command);
     platform.read_texts(files, callback(platform, to_message));
+}
+
+/// The message that opens decoded files, with the decoder's notes as warnings, or that says why
+/// they cannot be opened.
+fn message_for_files(
+    files: DecodedFiles,
+    to_command: impl FnOnce(Vec<(String, String)>, &mut Vec<String>) -> Result<Command, String>,
+) -> Message {
+    let files = match files {
+        Ok(files) => files,
+        Err(error) => return refusal(format!("{error}.")),
+    };
+
+    let mut texts = Vec::new();
+    let mut warnings = Vec::new();
+    for (name, decoded) in files {
+        warnings.extend(decoded.notes.iter().map(|note| format!("{name}: {note}.")));
+        texts.push((name, decoded.text));
+    }
+
+    match to_command(texts, &mut warnings) {
+        Ok(command) => Message::Command(Command::WithWarnings(Box::new(command), warnings)),
+        Err(sentence) => refusal(sentence),
+    }
 }
 
 /// Opens files. If the first one starts like a memory trace, they are the traces of one machine.
@@ -157,9 +174,10 @@ pub fn open(page: &mut Page, files: Vec<FileId>) {
         return;
     }
     let on_done = move |head: Option<Vec<u8>>| {
-        if head.is_some_and(|head| {
+        let is_trace = head.is_some_and(|head| {
             looks_like_trace(&head) && !is_script(platform.labs(), &String::from_utf8_lossy(&head))
-        }) {
+        });
+        if is_trace {
             platform.send(Message::Command(Command::MemoryTrace(
                 memory_trace::MemoryTraceCommand::Open(files),
             )));

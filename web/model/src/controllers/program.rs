@@ -157,16 +157,14 @@ fn resume_program(page: &mut Page) {
 
 /// Says why the run has stopped, if there is no editor to say it.
 fn announce_interruption(page: &mut Page) {
-    let interruption = page
-        .store
-        .read()
-        .run()
-        .interruption()
-        .filter(|_| !shows_editor(page))
-        .cloned();
+    let interruption = page.store.read().run().interruption().cloned();
     let Some(Interruption { kind, message, .. }) = interruption else {
         return;
     };
+    if shows_editor(page) {
+        return;
+    }
+
     if kind >= InterruptionKind::NotStarted {
         page.notices.error(message + ".");
     }

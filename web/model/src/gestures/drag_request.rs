@@ -14,11 +14,24 @@ const LANE_HIT_DISTANCE_PX: f32 = 9.0;
 const CURSOR_SNAP_PX: f32 = 16.0;
 /// Maximum diameter of a ring, in pixels.
 const RING_DIAMETER_MAX_PX: f32 = 26.0;
-/// A drag is a message once it has moved this far across the lanes, or a pan once it has moved this
-/// far along them, in pixels.
-const MOUSE_THRESHOLDS_PX: (f32, f32) = (4.0, 64.0);
-/// The same for a finger, which swipes less straight.
-const TOUCH_THRESHOLDS_PX: (f32, f32) = (10.0, 30.0);
+
+/// How far a drag must move before its meaning is clear.
+struct Thresholds {
+    /// A drag that moves this far across the lanes is a message.
+    across_px: f32,
+    /// A drag that moves this far along the lanes is a pan.
+    along_px: f32,
+}
+
+const MOUSE_THRESHOLDS: Thresholds = Thresholds {
+    across_px: 4.0,
+    along_px: 64.0,
+};
+/// A finger swipes less straight than a mouse.
+const TOUCH_THRESHOLDS: Thresholds = Thresholds {
+    across_px: 10.0,
+    along_px: 30.0,
+};
 
 /// What a drag from a lane means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,15 +70,17 @@ pub fn classify_drag(
     (start, at): (Point, Point),
     pointer_type: &str,
 ) -> Option<DragKind> {
-    let a = scene.along(start);
-    let b = scene.along(at);
-    let limits = if pointer_type == "touch" {
-        TOUCH_THRESHOLDS_PX
+    let thresholds = if pointer_type == "touch" {
+        TOUCH_THRESHOLDS
     } else {
-        MOUSE_THRESHOLDS_PX
+        MOUSE_THRESHOLDS
     };
-    let across = (b.1 - a.1).abs() / limits.0;
-    let along = (b.0 - a.0).abs() / limits.1;
+    let (start_along, start_across) = scene.along(start);
+    let (end_along, end_across) = scene.along(at);
+
+    // Measure each direction in multiples of its threshold. The larger one wins once it reaches 1.
+    let across = (end_across - start_across).abs() / thresholds.across_px;
+    let along = (end_along - start_along).abs() / thresholds.along_px;
     if ring_at(s, scene, start).is_some() || across >= along.max(1.0) {
         Some(DragKind::Message)
     } else {
@@ -74,20 +89,24 @@ pub fn classify_drag(
 }
 
 pub fn begin_arrow(s: &Session, scene: &Scene, from: NodeId, start: Point, at: Point) -> ArrowDrag {
-    let along = scene.along(start).0;
-    let is_past = along < fraction_to_px(scene.plot_span(), s.cursor_fraction()) - CURSOR_SNAP_PX;
-    let past =
-        is_past.then(|| px_to_us(s, scene.plot_span(), along).clamp(0.0, s.playback.view_us()));
-    let along = if past.is_some() {
-        along
+    let (pressed_px, _) = scene.along(start);
+    let snap_from_px = fraction_to_px(scene.plot_span(), s.cursor_fraction()) - CURSOR_SNAP_PX;
+
+    // A press well before the cursor starts the arrow in the past. Any other snaps to the cursor.
+    let (start_px, start_us) = if pressed_px < snap_from_px {
+        let pressed_us = px_to_us(s, scene.plot_span(), pressed_px);
+        (
+            pressed_px,
+            Some(pressed_us.clamp(0.0, s.playback.view_us())),
+        )
     } else {
-        cursor_px(s, scene).unwrap_or(along)
+        (cursor_px(s, scene).unwrap_or(pressed_px), None)
     };
     ArrowDrag {
         from,
-        start_us: past,
-        pressed_px: scene.along(start).0,
-        start: scene.along((along, scene.lanes[usize::from(from)])),
+        start_us,
+        pressed_px,
+        start: scene.along((start_px, scene.lanes[usize::from(from)])),
         pointer: at,
     }
 }
@@ -112,22 +131,24 @@ pub fn arrival_us(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Option<u64> {
     if s.viewport.axis() == Axis::Logical || end < drag.pressed_px + CURSOR_SNAP_PX {
         return None;
     }
+
     // After the last event, an unfitted story axis would turn a few pixels into seconds: continue
     // it evenly instead.
     let known_us = s.playback.view_us().max(s.run().trace().last_us() as f64);
-    let known_px = fraction_to_px(
-        extent,
-        s.viewport
-            .fraction_of_time(s.run(), s.index(), known_us)
-            .max(s.cursor_fraction()),
-    );
-    let us_per_px = (s.viewport.window().1 - s.viewport.window().0) / f64::from(extent.1);
+    let known_fraction = s.viewport.fraction_of_time(s.run(), s.index(), known_us);
+    let known_px = fraction_to_px(extent, known_fraction.max(s.cursor_fraction()));
+    let (window_start, window_end) = s.viewport.window();
+    let (_, axis_px) = extent;
+    let us_per_px = (window_end - window_start) / f64::from(axis_px);
     let us = if end <= known_px || s.viewport.has_fitted_axis() {
         px_to_us(s, extent, end)
     } else {
         known_us + f64::from(end - known_px) * us_per_px
     };
-    (us >= drag.start_us.unwrap_or(s.playback.view_us()) + 1.0).then_some(us as u64)
+
+    // A message takes at least a microsecond.
+    let sent_us = drag.start_us.unwrap_or(s.playback.view_us());
+    (us >= sent_us + 1.0).then_some(us as u64)
 }
 
 /// The command for a released arrow.
@@ -158,8 +179,10 @@ pub fn cursor_rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
     let Some(now) = cursor_px(s, scene) else {
         return Vec::new();
     };
+
     let open =
         |(node, _): &(usize, &f32)| !s.lane_settings.collapsed().contains(&(*node as NodeId));
+    // A ring is no wider than the gap to the nearest other lane.
     let diameter = |lane: f32| {
         scene
             .lanes

@@ -18,7 +18,7 @@ const MIN_ARRIVAL_DELAY_US: f64 = 1.0;
 pub struct InFlightArrow {
     pub message: u32,
     pub copy: u16,
-    /// The arrow runs from `from` to `end`, and will arrive at `goal`.
+    /// The arrow runs from `from` to `tip`, and will arrive at `destination`.
     pub from: Point,
     pub tip: Point,
     pub destination: Point,
@@ -55,31 +55,33 @@ pub fn arrival_time_at(s: &Session, extent: AxisExtent, along: f32) -> f64 {
 
 /// The draggable messages.
 pub fn in_flight_arrows(s: &Session, scene: &Scene) -> Vec<InFlightArrow> {
-    let flights = &s.frame().in_flight;
-    let arrow = |a: &ArrowHitbox| {
-        let flight = flights
-            .iter()
-            .find(|f| f.carries(a.message) && f.copy == a.copy)?;
-        let along =
-            time_to_px(s, scene.plot_span(), flight.arrive_us as f64)?.max(scene.along(a.to).0);
-        let destination = scene.along((along, scene.lanes[usize::from(flight.to)]));
-        let message = a.message;
-        let copy = a.copy;
-        Some(InFlightArrow {
-            message,
-            copy,
-            from: a.from,
-            tip: a.to,
-            destination,
-            arrive_us: flight.arrive_us,
-        })
-    };
     scene
         .arrows
         .iter()
-        .filter(|a| a.in_flight && !a.link)
-        .filter_map(arrow)
+        .filter(|hitbox| hitbox.in_flight && !hitbox.link)
+        .filter_map(|hitbox| in_flight_arrow(s, scene, hitbox))
         .collect()
+}
+
+fn in_flight_arrow(s: &Session, scene: &Scene, hitbox: &ArrowHitbox) -> Option<InFlightArrow> {
+    let flight = s
+        .frame()
+        .in_flight
+        .iter()
+        .find(|flight| flight.carries(hitbox.message) && flight.copy == hitbox.copy)?;
+
+    // The destination is on the receiver's lane, and never behind the tip.
+    let arrival_px = time_to_px(s, scene.plot_span(), flight.arrive_us as f64)?;
+    let (tip_px, _) = scene.along(hitbox.to);
+    let lane_px = scene.lanes[usize::from(flight.to)];
+    Some(InFlightArrow {
+        message: hitbox.message,
+        copy: hitbox.copy,
+        from: hitbox.from,
+        tip: hitbox.to,
+        destination: scene.along((arrival_px.max(tip_px), lane_px)),
+        arrive_us: flight.arrive_us,
+    })
 }
 
 impl InFlightArrow {
@@ -120,17 +122,19 @@ pub fn target_position(
             Some(scene.along((scene.plot_span().0, *scene.lanes.get(usize::from(node))?)))
         }
         MenuTarget::Message(id, copy) => {
-            let arrow = arrows
+            let in_flight = arrows
                 .iter()
-                .find(|h| (h.message, h.copy) == (id, copy))
-                .map(|h| h.tip);
-            let line = || {
-                scene
-                    .arrows
-                    .iter()
-                    .find(|a| !a.link && (a.message, a.copy) == (id, copy))
-            };
-            arrow.or_else(|| line().map(|a| ((a.from.0 + a.to.0) / 2.0, (a.from.1 + a.to.1) / 2.0)))
+                .find(|arrow| (arrow.message, arrow.copy) == (id, copy));
+            if let Some(arrow) = in_flight {
+                return Some(arrow.tip);
+            }
+
+            // Any other message is at the middle of its arrow.
+            let ArrowHitbox { from, to, .. } = scene
+                .arrows
+                .iter()
+                .find(|hitbox| !hitbox.link && (hitbox.message, hitbox.copy) == (id, copy))?;
+            Some(((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0))
         }
         MenuTarget::Link(..) | MenuTarget::Name(_) | MenuTarget::RequestOptions(..) => None,
     }
@@ -148,21 +152,20 @@ pub fn arrowhead_at(
     } else {
         HIT_RADIUS_PX
     };
-    let distance_to = |h: &InFlightArrow| {
-        let handle = if hovered == Some((h.message, h.copy)) {
-            distance(h.destination, at)
+    let distance_to = |arrow: &InFlightArrow| {
+        let to_handle = if hovered == Some((arrow.message, arrow.copy)) {
+            distance(arrow.destination, at)
         } else {
             f32::MAX
         };
-        distance(h.tip, at).min(handle)
+        distance(arrow.tip, at).min(to_handle)
     };
     arrows
         .iter()
-        .copied()
-        .map(|h| (distance_to(&h), h))
-        .filter(|(d, _)| *d <= reach)
-        .min_by(|a, b| a.0.total_cmp(&b.0))
-        .map(|h| h.1)
+        .map(|arrow| (distance_to(arrow), *arrow))
+        .filter(|(distance, _)| *distance <= reach)
+        .min_by(|(a, _), (b, _)| a.total_cmp(b))
+        .map(|(_, arrow)| arrow)
 }
 
 /// The action that sets a message's arrival time.
@@ -170,14 +173,12 @@ pub fn retime_command(s: &Session, arrow: &InFlightArrow, arrive_us: f64) -> Com
     let delay_us = (arrive_us - s.playback.view_us())
         .max(MIN_ARRIVAL_DELAY_US)
         .round() as u64;
-    let several = s
+    let copies = s
         .frame()
         .in_flight
         .iter()
-        .filter(|f| f.carries(arrow.message))
-        .count()
-        > 1;
-    let selector = if several {
+        .filter(|flight| flight.carries(arrow.message));
+    let selector = if copies.count() > 1 {
         MessageSelector::Copy(arrow.message, arrow.copy)
     } else {
         MessageSelector::Id(arrow.message)

@@ -358,6 +358,8 @@ impl GuidePlayer {
         s.as_guide(|s| self.apply_command(s, command, target, is_current_step))
     }
 
+    /// Applies one command of a step. `target` is where earlier commands have asked the cursor to
+    /// go, if it has not gone there yet. Returns the target that is pending afterwards.
     fn apply_command(
         &mut self,
         s: &mut Session,
@@ -405,20 +407,16 @@ impl GuidePlayer {
             }
             StepCommand::Labels(labels) => s.detail.set_clock_labels(*labels),
             StepCommand::Axis(axis) => s.set_axis(*axis),
-            StepCommand::Hide(kind, hide) => {
-                let matching_kind = s
-                    .index()
-                    .kinds()
-                    .iter()
-                    .copied()
-                    .find(|k| *k == kind.as_str());
-                if let Some(kind) =
-                    matching_kind.filter(|k| s.detail.hidden_kinds().contains(k) != *hide)
+            StepCommand::Hide(name, hide) => {
+                let kinds = s.index().kinds();
+                if let Some(&kind) = kinds.iter().find(|kind| **kind == name.as_str())
+                    && s.detail.hidden_kinds().contains(&kind) != *hide
                 {
                     s.detail.toggle_hidden(kind);
                 }
             }
             StepCommand::Fit => s.fit(),
+            // These commands apply only to their own step, so those of earlier steps are skipped.
             StepCommand::Ring(_)
             | StepCommand::Point(_)
             | StepCommand::View(_)

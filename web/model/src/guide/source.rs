@@ -28,18 +28,19 @@ impl GuideSource {
     /// The source and 0-based step of `SOURCE` or `SOURCE.3`.
     pub fn parse(value: &str) -> Option<(GuideSource, usize)> {
         let is_file = |name: &str| name.ends_with(".md") || name.ends_with(".txt");
-        let (name, step) = value
-            .rsplit_once('.')
-            .filter(|_| !is_file(value))
-            .unwrap_or((value, "1"));
-        let source = match (
-            name.strip_prefix(PACKED_PREFIX),
-            name.strip_prefix(STORED_PREFIX),
-        ) {
-            _ if is_file(name) => GuideSource::File(name.into()),
-            (Some(packed), _) => GuideSource::Packed(packed.trim_end_matches(".1").into()),
-            (_, Some(hash)) => GuideSource::Stored(hash.into()),
-            _ => GuideSource::Builtin(super::find_name(name.split('.').next()?)?),
+        let (name, step) = match value.rsplit_once('.') {
+            Some(name_and_step) if !is_file(value) => name_and_step,
+            _ => (value, "1"),
+        };
+
+        let source = if is_file(name) {
+            GuideSource::File(name.into())
+        } else if let Some(packed) = name.strip_prefix(PACKED_PREFIX) {
+            GuideSource::Packed(packed.trim_end_matches(".1").into())
+        } else if let Some(hash) = name.strip_prefix(STORED_PREFIX) {
+            GuideSource::Stored(hash.into())
+        } else {
+            GuideSource::Builtin(super::find_name(name.split('.').next()?)?)
         };
         Some((source, step.parse::<usize>().unwrap_or(1).saturating_sub(1)))
     }

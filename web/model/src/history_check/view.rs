@@ -51,23 +51,14 @@ impl HistoryCheckState {
     /// Takes the canvas's size, and scrolls to the target unless it is visible.
     pub(crate) fn fit(&mut self, size: (f32, f32)) {
         self.size = size;
-        let distance = |from: f32, length: f32, room: f32| {
-            let is_visible = from > room * COVERED_FRACTION && from + length < room;
-            if is_visible {
-                0.0
-            } else {
-                from + length / 2.0 - room * SCROLL_TARGET_FRACTION
-            }
-        };
-        match self
-            .scroll_target
-            .take()
-            .and_then(|operation| self.geometry.place(&self.viewport(), operation))
-        {
+        let (width, height) = size;
+        let target = self.scroll_target.take();
+        match target.and_then(|operation| self.geometry.place(&self.viewport(), operation)) {
             Some(bar) => self.pan(
-                distance(bar.x, bar.w, size.0),
-                distance(bar.y, bar.h, size.1),
+                scroll_distance(bar.x, bar.w, width),
+                scroll_distance(bar.y, bar.h, height),
             ),
+            // Panning by nothing still keeps the scroll position within the new size.
             None => self.pan(0.0, 0.0),
         }
     }
@@ -75,7 +66,12 @@ impl HistoryCheckState {
     /// The verdict on the whole history at one level, with its words.
     pub fn headline(&self, consistency: Consistency) -> (Verdict, String) {
         let has_subject = !self.history.operations.is_empty() || self.model.is_workload();
-        match self.result_for(consistency).filter(|_| has_subject) {
+        let result = if has_subject {
+            self.result_for(consistency)
+        } else {
+            None
+        };
+        match result {
             Some(ConsistencyResult::Parts(parts)) if let Some(worst) = parts.first() => {
                 (worst.verdict, capitalised(&format_verdict(worst)))
             }
@@ -87,14 +83,16 @@ impl HistoryCheckState {
     pub(crate) fn notes(&self) -> Vec<String> {
         let is_like_knossos =
             !self.model.is_workload() && !matches!(self.model, Model::Queue | Model::TotalQueue);
-        let differences = (is_like_knossos && !self.history.operations.is_empty())
-            .then(|| KNOSSOS_DIFFERENCES.into());
-        self.history
+        let mut notes: Vec<String> = self
+            .history
             .notes
             .iter()
             .map(|note| to_sentence(note))
-            .chain(differences)
-            .collect()
+            .collect();
+        if is_like_knossos && !self.history.operations.is_empty() {
+            notes.push(KNOSSOS_DIFFERENCES.into());
+        }
+        notes
     }
 
     /// The headings and rows of the operations at these positions.
@@ -102,21 +100,29 @@ impl HistoryCheckState {
         &self,
         positions: Range<usize>,
     ) -> (&'static [&'static str], Vec<Vec<String>>) {
-        let row = |n: &usize| {
-            let operation = &self.history.operations[*n];
+        let mut rows = Vec::new();
+        for &index in &self.shown_operations[positions] {
+            let operation = &self.history.operations[index];
             let returned = operation
                 .returned
                 .map_or_else(|| "never".into(), |end| format!("line {}", end.line));
-            vec![
+            rows.push(vec![
                 operation.process.to_string(),
                 operation_label(operation),
                 format!("line {}", operation.invoked.line),
                 returned,
-            ]
-        };
-        (
-            &["Client", "Operation", "Called", "Returned"],
-            self.shown_operations[positions].iter().map(row).collect(),
-        )
+            ]);
+        }
+        (&["Client", "Operation", "Called", "Returned"], rows)
+    }
+}
+
+/// How far to scroll along one axis to show a bar, in a canvas of length `room`.
+fn scroll_distance(from: f32, length: f32, room: f32) -> f32 {
+    let is_visible = from > room * COVERED_FRACTION && from + length < room;
+    if is_visible {
+        0.0
+    } else {
+        from + length / 2.0 - room * SCROLL_TARGET_FRACTION
     }
 }

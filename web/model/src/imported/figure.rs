@@ -62,6 +62,10 @@ impl ImportedFile {
 
     /// The figure, and the number of items in its range that have no room.
     pub fn lay_out_figure(&self, options: &ExportOptions) -> Result<(Scene, usize), String> {
+        if !self.is_fitted(options) {
+            return Ok((self.unfitted_scene(options.range), 0));
+        }
+
         let viewer = self.log.get();
         let checker = self.history.get();
         let log = if self.is_log() {
@@ -69,33 +73,13 @@ impl ImportedFile {
         } else {
             None
         };
-        if !self.is_fitted(options) {
-            if options.range == ExportRange::WholeRun {
-                return Ok((
-                    lay_out_history(&checker.history, &checker.drawn_judgements()),
-                    0,
-                ));
-            }
-            let mut scene = if self.is_log() {
-                let mut scene = viewer.scene();
-                scene.note.remarks.extend(viewer.figure_doubts());
-                scene
-            } else {
-                checker.scene()
-            };
-            scene
-                .note
-                .remarks
-                .retain(|remark| remark != super::MORE_LANES);
-            add_footer(&mut scene);
-            return Ok((scene, 0));
-        }
         let title = if options.omitted.title {
             String::new()
         } else {
             self.caption()
         };
         let width = |(width, _): (f32, f32)| (width > 0.0).then_some(width);
+
         let figure = if let Some((execution, view)) = log {
             let mut figure = LogFigure::default();
             figure.preset = options.size;
@@ -116,6 +100,29 @@ impl ImportedFile {
             figure.lay_out(&checker.history, &checker.drawn_judgements())
         };
         Ok((figure.scene, figure.omitted))
+    }
+
+    /// The whole history, or the diagram as it is on screen.
+    fn unfitted_scene(&self, range: ExportRange) -> Scene {
+        let checker = self.history.get();
+        if range == ExportRange::WholeRun {
+            return lay_out_history(&checker.history, &checker.drawn_judgements());
+        }
+
+        let mut scene = if self.is_log() {
+            let viewer = self.log.get();
+            let mut scene = viewer.scene();
+            scene.note.remarks.extend(viewer.figure_doubts());
+            scene
+        } else {
+            checker.scene()
+        };
+        scene
+            .note
+            .remarks
+            .retain(|remark| remark != super::MORE_LANES);
+        add_footer(&mut scene);
+        scene
     }
 
     fn step_range(&self, options: &ExportOptions) -> Result<Option<(u32, u32)>, String> {
@@ -152,14 +159,10 @@ impl ImportedFile {
 
     /// The name for an exported file, without its extension.
     pub(crate) fn file_stem(&self) -> String {
-        let first_log = self
-            .log
-            .get()
-            .files
-            .first()
-            .filter(|_| self.is_log())
-            .map(|(name, _)| name.clone());
-        let name = first_log.unwrap_or_else(|| self.title());
+        let name = match self.log.get().files.first() {
+            Some((name, _)) if self.is_log() => name.clone(),
+            _ => self.title(),
+        };
         name.split('.')
             .find(|part| !part.is_empty())
             .unwrap_or("log")
@@ -167,9 +170,11 @@ impl ImportedFile {
     }
 
     pub(crate) fn write_svg(&self, scene: &Scene, theme: Theme) -> String {
-        match self.log.get().execution().filter(|_| self.is_log()) {
-            Some(execution) => svg::write_log(scene, execution, theme, &self.caption()),
-            None => svg::write_history(scene, &self.history.get().history, theme, &self.caption()),
+        match self.log.get().execution() {
+            Some(execution) if self.is_log() => {
+                svg::write_log(scene, execution, theme, &self.caption())
+            }
+            _ => svg::write_history(scene, &self.history.get().history, theme, &self.caption()),
         }
     }
 

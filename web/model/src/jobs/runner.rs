@@ -64,7 +64,9 @@ impl JobRunner {
 
     /// Does a little work. Returns `None` after the final answer.
     pub fn step(&mut self) -> Option<WorkerMessage> {
-        let (next, message) = match std::mem::replace(&mut self.0, JobState::Done) {
+        // Take the state out, so that each arm can move its parts into the next state.
+        let state = std::mem::replace(&mut self.0, JobState::Done);
+        let (next, message) = match state {
             JobState::RandomSearch {
                 search,
                 batch,

@@ -14,7 +14,7 @@ pub struct MatchJob {
     pub event_regex: String,
     /// The expression that separates executions; may be empty.
     pub delimiter_regex: String,
-    /// The named groups of `parser`.
+    /// The named groups of `event_regex`.
     pub groups: Vec<String>,
     /// False for the preview.
     pub is_whole_log: bool,
@@ -43,31 +43,28 @@ impl Utf16Matches {
     /// Converts the offsets to bytes.
     pub(crate) fn into_byte_matches(self, job: &MatchJob) -> LogMatches {
         let offsets = Utf16Index::new(&job.text);
-        let mut rows: Vec<u32> = self.rows;
-        rows.iter_mut()
-            .for_each(|at| *at = offsets.byte_offset(*at));
-        let mut rest = rows.as_slice();
+        let mut rows = self.rows;
+        for at in &mut rows {
+            *at = offsets.byte_offset(*at);
+        }
+
+        // The rows of all executions follow each other, so each execution takes the next ones.
+        let byte = |unit: u32| offsets.byte_offset(unit) as usize;
         let row_width = 2 * (job.groups.len() + 1);
-        let part = |part: &[u32]| {
-            let at = |n: usize| offsets.byte_offset(part[n]) as usize;
-            let label = job.text.get(at(2)..at(3)).unwrap_or_default().to_string();
-            let (part_rows, remaining) =
-                rest.split_at((part[4] as usize * row_width).min(rest.len()));
-            rest = remaining;
-            ExecutionMatches {
-                label,
-                range: at(0)..at(1),
-                rows: part_rows.to_vec(),
-            }
-        };
-        let parts = self
-            .parts
-            .as_chunks::<5>()
-            .0
-            .iter()
-            .map(|p| p.as_slice())
-            .map(part)
-            .collect();
+        let mut remaining_rows = rows.as_slice();
+        let mut parts = Vec::new();
+        let (executions, _) = self.parts.as_chunks::<5>();
+        for &[start, end, label_start, label_end, match_count] in executions {
+            let label = job.text.get(byte(label_start)..byte(label_end));
+            let length = (match_count as usize * row_width).min(remaining_rows.len());
+            let (own_rows, later_rows) = remaining_rows.split_at(length);
+            remaining_rows = later_rows;
+            parts.push(ExecutionMatches {
+                label: label.unwrap_or_default().to_string(),
+                range: byte(start)..byte(end),
+                rows: own_rows.to_vec(),
+            });
+        }
         LogMatches {
             groups: job.groups.clone(),
             parts,

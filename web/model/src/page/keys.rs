@@ -36,18 +36,22 @@ pub struct KeyTarget {
 }
 
 impl Page {
-    /// What a key does now. Looking up Escape cancels a drag.
+    /// The command for a key press. As a side effect, Escape cancels a drag that is in progress.
     pub fn command_for_key(&self, press: &KeyPress) -> Option<Command> {
         let key = press.key.as_str();
+
+        // Dialogs and screens that cover the run accept only Escape.
         if let Some(close) = self.close_dialog_command() {
             return (key == "Escape").then_some(close);
         }
         if self.on_start_screen || self.experiment.is_open || self.dialogs.run_dialog.is_some() {
-            return self
-                .dialogs
-                .close_popup_command()
-                .filter(|_| key == "Escape");
+            return match key {
+                "Escape" => self.dialogs.close_popup_command(),
+                _ => None,
+            };
         }
+
+        // An imported file and a presentation have their own keys.
         if let Some(file) = self.imported_file() {
             return self.command_for_key_in_file(&file, press);
         }
@@ -57,19 +61,9 @@ impl Page {
         if presentation::is_key_disabled(self, press) {
             return None;
         }
-        if key == "Escape" && self.canvases.scene.cancel_drag() {
-            return Some(Command::Session(SessionCommand::Hover(None)));
-        }
+
         if key == "Escape" {
-            let is_comparing = self.store.read().comparison().is_some();
-            return Some(match self.dialogs.close_popup_command() {
-                Some(close) => close,
-                None if self.diagram_only => Command::DiagramOnly,
-                None if is_comparing && self.store.read().selection.selected()[0].is_none() => {
-                    Command::Branch(BranchCommand::Compare(None))
-                }
-                None => Command::Session(SessionCommand::Select(None)),
-            });
+            return Some(self.escape());
         }
         if let Some(command) = branches::command_for_key(self, press) {
             return Some(Command::Branch(command));
@@ -78,6 +72,28 @@ impl Page {
             return None;
         }
         self.global_shortcut(press)
+    }
+
+    /// Handles Escape, which ends one thing at a time. Cancels a drag at once, and returns the
+    /// command for the rest.
+    fn escape(&self) -> Command {
+        let was_dragging = self.canvases.scene.cancel_drag();
+        if was_dragging {
+            return Command::Session(SessionCommand::Hover(None));
+        }
+        if let Some(close) = self.dialogs.close_popup_command() {
+            return close;
+        }
+        if self.diagram_only {
+            return Command::DiagramOnly;
+        }
+
+        let s = self.store.read();
+        if s.comparison().is_some() && s.selection.selected()[0].is_none() {
+            Command::Branch(BranchCommand::Compare(None))
+        } else {
+            Command::Session(SessionCommand::Select(None))
+        }
     }
 
     fn command_for_key_in_file(&self, file: &ImportedFile, press: &KeyPress) -> Option<Command> {
@@ -96,15 +112,16 @@ impl Page {
     /// Whether the browser, the focused element or a popup needs a key.
     fn is_key_taken(&self, press: &KeyPress) -> bool {
         let key = press.key.as_str();
-        press.control
-            || press.alt
-            || press.target.is_text_input
-            || (press.target.is_form_field
-                && is_slider_key(key)
-                && (key == " " || !press.target.is_check_box))
-            || (key != " " && is_slider_key(key) && press.target.is_scrollable)
-            || self.dialogs.help_open
-            || self.dialogs.context_menu.is_some()
+        let target = press.target;
+        let is_space = key == " ";
+        let is_navigation = is_navigation_key(key);
+
+        // A check box needs only Space. Other fields, such as sliders, also need navigation keys.
+        let field_needs_key = is_space || (is_navigation && !target.is_check_box);
+        let is_for_field = target.is_text_input || (target.is_form_field && field_needs_key);
+        let scrolls = target.is_scrollable && is_navigation;
+        let has_popup = self.dialogs.help_open || self.dialogs.context_menu.is_some();
+        press.control || press.alt || is_for_field || scrolls || has_popup
     }
 
     pub fn has_dialog(&self) -> bool {
@@ -192,7 +209,7 @@ fn screen_shortcut(key: &str) -> Option<Command> {
     })
 }
 
-/// Whether a slider or check box handles this key itself.
-fn is_slider_key(key: &str) -> bool {
-    key == " " || key.starts_with("Arrow") || matches!(key, "Home" | "End" | "PageUp" | "PageDown")
+/// Whether a key moves a slider or scrolls an element.
+fn is_navigation_key(key: &str) -> bool {
+    key.starts_with("Arrow") || matches!(key, "Home" | "End" | "PageUp" | "PageDown")
 }

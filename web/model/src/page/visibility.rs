@@ -11,6 +11,8 @@ use lightcone_program::VARIABLES_VIEW;
 use lightcone_trace::frame::Panel;
 use std::cell::Ref;
 
+/// A graph with more nodes needs the height of a picture.
+const SMALL_GRAPH_NODES_MAX: usize = 4;
 /// A narrower diagram has one pane below it.
 const TWO_PANES_WIDTH_MIN_PX: f64 = 700.0;
 
@@ -82,7 +84,8 @@ impl Page {
         self.screen.sheet == Sheet::Code && !program::shows_editor(self)
     }
 
-    /// Without operations, the section only says how to write one.
+    /// Whether to hide the request section. If the lab has no operations, that section only says
+    /// how to write one.
     pub fn hides_requests(&self) -> bool {
         let s = self.store.read();
         s.lab().spec().operations.is_empty() && (self.is_compact() || s.is_gallery_algorithm())
@@ -116,7 +119,8 @@ impl Page {
         !(has_news || is_pointed_at || self.screen.is_expanded(section))
     }
 
-    /// Variables belong to the code, unless a guide names them or the algorithm has no other view.
+    /// A gallery algorithm shows its variables only together with its code, unless a guide names
+    /// them or the algorithm has no other view.
     fn hides_variables(&self) -> bool {
         let s = self.store.read();
         s.is_gallery_algorithm()
@@ -138,12 +142,14 @@ impl Page {
 
     pub fn shows_section(&self, section: Section) -> bool {
         if let Some(file) = self.imported_file() {
-            let is_open = match self.is_phone() {
-                true => self.screen.sheet == Sheet::Section(section),
-                false => self.layout.is_open(PanelSlot::Section(section)),
+            let is_open = if self.is_phone() {
+                self.screen.sheet == Sheet::Section(section)
+            } else {
+                self.layout.is_open(PanelSlot::Section(section))
             };
             return is_open && file.sections().iter().any(|(other, _)| *other == section);
         }
+
         match (&self.mode, section) {
             (PageMode::Presentation, _) => false,
             (PageMode::Embed(parts), _) => parts
@@ -188,7 +194,7 @@ impl Page {
         let views = self.shown_views();
         let is_tall = |panel: &Panel| match panel {
             Panel::Graph { nodes, .. } => {
-                nodes.len() > 4 || nodes.iter().all(|node| node.at.is_none())
+                nodes.len() > SMALL_GRAPH_NODES_MAX || nodes.iter().all(|node| node.at.is_none())
             }
             _ => matches!(panel, Panel::Ring { .. } | Panel::Caches { .. }),
         };
@@ -196,6 +202,7 @@ impl Page {
             .panels()
             .iter()
             .filter(|panel| views.iter().any(|(_, title)| title == panel.title()));
+
         match (self.shown_tool(), &views[..]) {
             (Some(Tool::Branches), _) => PaneHeight::Table,
             (Some(_), _) => PaneHeight::Tool,
@@ -244,11 +251,14 @@ impl Page {
         if self.shown_tool().is_some() || !self.shows_panes() {
             return Vec::new();
         }
+
         let mut views: Vec<(usize, String)> = self.panes().into_iter().enumerate().collect();
         if let Some(pane) = self.enlarged_pane() {
             return vec![views.swap_remove(pane)];
         }
-        // One pane always stays, because its menu leads to the other views.
+
+        // Hide at most one unused pane. One always stays, because its menu leads to the other
+        // views.
         if let Some(unused) = views
             .iter()
             .rposition(|(pane, title)| self.screen.is_pane_unused(&s, *pane, title))
@@ -256,6 +266,7 @@ impl Page {
             views.remove(unused);
             return views;
         }
+
         // The panes are as wide as the diagram. A guide's text may need both of them.
         let is_narrow = self.canvases.diagram_length(Orientation::Right) < TWO_PANES_WIDTH_MIN_PX
             && self.screen.guide_views.len() < 2;

@@ -44,7 +44,8 @@ pub struct Debugger<'a> {
 impl Debugger<'_> {
     /// The handler behind a record. For a violation, it is that of the offending event.
     pub fn handler(&self, id: RecordId) -> Option<Rc<Handler>> {
-        // Tracing would compete with a slow handler for the interpreter.
+        // Do not trace while the run waits. Tracing would compete with a slow handler for the
+        // interpreter.
         let is_waiting = self
             .run
             .interruption()
@@ -52,15 +53,20 @@ impl Debugger<'_> {
         if self.run.scenario().lab.spec().program.is_none() || is_waiting {
             return None;
         }
+
         let violation = self
             .run
             .violations()
             .into_iter()
             .find(|violation| violation.id == id);
-        let id = violation.map_or(Some(id), |violation| violation.events.last().copied())?;
-        let key = Some(self.key);
+        let id = match violation {
+            Some(violation) => *violation.events.last()?,
+            None => id,
+        };
+
         let mut handlers = self.cache.handlers.borrow_mut();
-        if self.cache.key.replace(key) != key || handlers.len() > CACHED_HANDLERS_MAX {
+        let previous_key = self.cache.key.replace(Some(self.key));
+        if previous_key != Some(self.key) || handlers.len() > CACHED_HANDLERS_MAX {
             handlers.clear();
         }
         handlers
@@ -92,41 +98,66 @@ impl Debugger<'_> {
 
     /// The variables of every process at the cursor.
     pub fn process_variables(&self) -> Vec<ProcessVariables> {
-        let record = |id: RecordId| self.run.trace().record(id);
-        let latest = self
-            .recent_records()
-            .find(|id| !matches!(record(*id).kind, RecordKind::Violation | RecordKind::Drop));
-        let latest = if self.is_playing { None } else { latest };
-        let faulty = self.faulty_handler();
-        let column = |node: NodeId| {
-            let is_down = self.frame.processes[usize::from(node)].status == Status::Crashed;
-            let event = match is_down {
-                true => self
-                    .recent_records()
-                    .find(|id| (record(*id).kind, record(*id).node) == (RecordKind::Crash, node)),
-                false => latest.filter(|id| record(*id).node == node),
-            };
-            let faulty = faulty.clone().filter(|handler| handler.node == node);
-            let has_failed = |handler: &Handler| handler.trace.failure.is_some();
-            let handler = event
-                .and_then(|id| self.handler(id))
-                .filter(|handler| !is_down || has_failed(handler));
-            let handler = handler.or_else(|| faulty.clone().filter(|_| is_down));
-            let variables = match handler
-                .as_deref()
-                .filter(|handler| is_down || has_failed(handler))
-            {
-                // The interpreter cannot list the variables after some failures.
-                Some(handler) if handler.after.is_empty() => handler.before.clone(),
-                Some(handler) => handler.after.clone(),
-                None => self.run.variables(node),
-            };
-            ProcessVariables {
-                handler,
-                variables,
-                is_at_fault: faulty.is_some(),
-            }
+        let latest = if self.is_playing {
+            None
+        } else {
+            self.recent_records().find(|&id| {
+                let kind = self.run.trace().record(id).kind;
+                !matches!(kind, RecordKind::Violation | RecordKind::Drop)
+            })
         };
-        (0..self.run.names().len() as NodeId).map(column).collect()
+        let faulty = self.faulty_handler();
+
+        let mut columns = Vec::new();
+        for node in 0..self.run.names().len() as NodeId {
+            let own_faulty = faulty.clone().filter(|handler| handler.node == node);
+            columns.push(self.variables_of(node, latest, own_faulty));
+        }
+        columns
+    }
+
+    /// The column of one process. `latest` is the record that has just happened in any process, and
+    /// `faulty` is the run's faulty handler if it belongs to this one.
+    fn variables_of(
+        &self,
+        node: NodeId,
+        latest: Option<RecordId>,
+        faulty: Option<Rc<Handler>>,
+    ) -> ProcessVariables {
+        let record = |id: RecordId| self.run.trace().record(id);
+        let has_failed = |handler: &Handler| handler.trace.failure.is_some();
+        let is_down = self.frame.processes[usize::from(node)].status == Status::Crashed;
+        let is_at_fault = faulty.is_some();
+
+        // A crashed process shows the handler whose exception ended it, or else its faulty one. A
+        // running process shows the handler that has just run.
+        let handler = if is_down {
+            self.recent_records()
+                .find(|&id| record(id).kind == RecordKind::Crash && record(id).node == node)
+                .and_then(|crash| self.handler(crash))
+                .filter(|handler| has_failed(handler))
+                .or(faulty)
+        } else {
+            latest
+                .filter(|&id| record(id).node == node)
+                .and_then(|id| self.handler(id))
+        };
+
+        let variables = match &handler {
+            Some(handler) if is_down || has_failed(handler) => {
+                // The interpreter cannot list the variables after some failures.
+                if handler.after.is_empty() {
+                    handler.before.clone()
+                } else {
+                    handler.after.clone()
+                }
+            }
+            _ => self.run.variables(node),
+        };
+        ProcessVariables {
+            handler,
+            variables,
+            is_at_fault,
+        }
     }
 }

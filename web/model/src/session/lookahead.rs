@@ -28,10 +28,10 @@ pub(crate) fn completed_run(run: &Run) -> Run {
 
 /// Why the cursor cannot move on, if it is at the last record of an interrupted run.
 pub(super) fn blocking_interruption(run: &Run) -> Option<InterruptionKind> {
-    let is_at_head = run.position() == run.trace().len();
-    run.interruption()
-        .filter(|_| is_at_head)
-        .map(|interruption| interruption.kind)
+    if run.position() != run.trace().len() {
+        return None;
+    }
+    run.interruption().map(|interruption| interruption.kind)
 }
 
 /// When the last message in transit arrives. Link-layer frames and heartbeats do not count, because

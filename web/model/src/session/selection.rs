@@ -134,10 +134,8 @@ impl Selection {
     ) -> Option<RecordId> {
         let trace = run.trace();
         let first = if extend { self.selected[0] } else { None };
-        let from = self.selected[1]
-            .filter(|_| extend)
-            .or(self.selected[0])
-            .or(frame.event);
+        let second = if extend { self.selected[1] } else { None };
+        let from = second.or(self.selected[0]).or(frame.event);
         let start = from.unwrap_or(0).min(trace.len());
         let is_selectable = |id: &u32| is_event(trace.record(*id)) && first != Some(*id);
         if forward {

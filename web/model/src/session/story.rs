@@ -1,4 +1,4 @@
-//! The steps that the screen tells: the scenario's own, and automatic ones where those do not
+//! The steps that the screen shows: the scenario's own, and automatic ones where those do not
 //! apply.
 
 use super::{ScenarioCacheKey, completed_run};
@@ -102,7 +102,7 @@ impl StoryState {
         self.key != Some((key, story_end_us(run))) || (has_grown && !is_busy) || self.is_provisional
     }
 
-    /// Whether the story has yet to tell a record.
+    /// Whether the story does not cover a record yet.
     pub(super) fn lacks(&self, id: RecordId) -> bool {
         id >= self.episodes.log.record_count()
     }
@@ -159,11 +159,13 @@ impl StoryState {
             }
         });
         run.extend(story_end_us(current));
+
         let earlier = self.take_builder(key);
         let mut builder = earlier.unwrap_or_else(|| StoryBuilder::new(&run));
         let story = builder.build(&run);
+
         let scenario = run.scenario();
-        // An example that has kept running is the user's run.
+        // An example no longer counts as built-in once the user has kept it running.
         let is_unchanged = !scenario.has_user_names()
             && (scenario.automatic_steps_from_us().is_none() || !scenario.own_steps().is_empty());
         *self = StoryState {
@@ -178,28 +180,26 @@ impl StoryState {
     fn of(run: &Run, story: Story) -> StoryState {
         let resolved = ResolvedSteps::before_replacements(run, &story);
         let replacements = run.scenario().replacements();
-        let step = |(stop, mut event): (RecordId, KeyEvent)| {
+
+        let mut steps = Vec::new();
+        for (stop, mut event) in resolved.stops(&story).into_iter().zip(resolved.events) {
             let reworded = replacements.apply(&event.step.says);
-            let decision = event
-                .is_automatic()
-                .then(|| deciding_record(&story, event.id, stop))
-                .flatten();
-            let explained = decision.unwrap_or(event.id);
-            StoryStep {
+            let explained = if event.is_automatic() {
+                deciding_record(&story, event.id, stop).unwrap_or(event.id)
+            } else {
+                event.id
+            };
+            steps.push(StoryStep {
                 at_us: run.trace().record(stop).at_us,
                 stop,
                 explained,
                 original_text: std::mem::replace(&mut event.step.says, reworded),
                 event,
-            }
-        };
+            });
+        }
+
         StoryState {
-            steps: resolved
-                .stops(&story)
-                .into_iter()
-                .zip(resolved.events)
-                .map(step)
-                .collect(),
+            steps,
             episodes: Arc::new(story),
             problems: resolved.problems,
             ..StoryState::default()
@@ -214,9 +214,15 @@ impl StoryState {
     }
 
     /// Whether the scenario or its script has a sentence for a step.
+    ///
+    /// A script's sentence replaces the text of an automatic step, and [`KeyEvent`] does not record
+    /// that, so the texts are compared. A prefix counts as generated, because the generated text is
+    /// cut short where an author's step takes over.
     pub(super) fn has_own_text(&self, index: usize) -> bool {
-        self.automatic_step(index)
-            .is_none_or(|step| !step.text.starts_with(&self.steps[index].original_text))
+        let Some(generated) = self.automatic_step(index) else {
+            return true;
+        };
+        !generated.text.starts_with(&self.steps[index].original_text)
     }
 
     pub(super) fn heading(&self, index: usize) -> StepHeading {
@@ -279,15 +285,21 @@ impl StoryState {
 
     /// The step that Forward or Back leads to.
     pub(super) fn adjacent_step(&self, run: &Run, now_us: u64, forward: bool) -> Option<usize> {
-        let current = self.current_step(run);
-        match current {
-            Some(current) if forward && self.steps()[current].stop >= run.position() => {
-                Some(current)
+        let Some(current) = self.current_step(run) else {
+            return (forward && !self.steps.is_empty()).then_some(0);
+        };
+
+        // The current step comes first if the cursor has yet to reach its stop, or has left it.
+        let step = &self.steps[current];
+        if forward {
+            if step.stop >= run.position() {
+                return Some(current);
             }
-            _ if forward => Some(current.map_or(0, |current| current + 1))
-                .filter(|next| *next < self.steps().len()),
-            Some(current) if self.steps()[current].at_us < now_us => Some(current),
-            _ => current.and_then(|current| current.checked_sub(1)),
+            (current + 1 < self.steps.len()).then_some(current + 1)
+        } else if step.at_us < now_us {
+            Some(current)
+        } else {
+            current.checked_sub(1)
         }
     }
 
@@ -297,7 +309,10 @@ impl StoryState {
     pub fn reason_for_step(&self, run: &Run, id: RecordId) -> Option<String> {
         let trace = run.trace();
         let record = run.trace().record(id);
-        self.steps().iter().find(|step| step.explained == id)?;
+        if !self.steps().iter().any(|step| step.explained == id) {
+            return None;
+        }
+
         let input = match record.kind {
             RecordKind::Receive => id,
             RecordKind::Persist => record.cause,
@@ -374,7 +389,7 @@ impl StoryState {
         Ok(scenario)
     }
 
-    /// The first time after all that the steps tell.
+    /// The first microsecond after the last step, whether shown or automatic.
     fn end_of_steps_us(&self, run: &Run) -> u64 {
         let run = completed_run(run);
         let trace = run.trace();
@@ -400,6 +415,7 @@ impl StoryState {
         {
             return Ok(("change a step’s text", Self::reworded(run, step, text)?));
         }
+
         let mut steps = self.steps_to_store(run)?;
         let shown = self.steps().len();
 
@@ -448,6 +464,7 @@ impl StoryState {
             }
             _ => return Err("That step no longer exists.".into()),
         };
+
         let mut scenario = run.scenario().clone();
         scenario.set_own_steps(steps);
         // What the user adds to the run later still gets its steps.
@@ -464,11 +481,15 @@ fn story_end_us(run: &Run) -> u64 {
 /// What decides the step that begins at `first`: its last round, its first episode, or else its
 /// last clause. `None` for a fault.
 fn deciding_record(story: &Story, first: RecordId, stop: RecordId) -> Option<RecordId> {
-    let step = Some(&story.steps[story.step_at(first)?]).filter(|step| step.first == first)?;
+    let step = &story.steps[story.step_at(first)?];
+    if step.first != first {
+        return None;
+    }
     let episodes = step.episodes.iter().map(|&id| story.log.episode(id));
     if *episodes.clone().next()?.kind == EpisodeKind::ACTION {
         return None;
     }
+
     let mut decided = episodes.filter(|episode| (first..=stop).contains(&episode.deciding));
     let round = decided.clone().rfind(|episode| episode.round.is_some());
     let deciding = round.or(decided.next()).map(|episode| episode.deciding);

@@ -243,8 +243,8 @@ impl Session {
         }
     }
 
-    /// The handler that the editor marks. At the end of an uneventful run, nobody has asked for
-    /// one.
+    /// The handler that the editor marks. At the end of a run without violations, it marks one
+    /// only if the user inspects an event.
     pub fn debugged_handler(&self) -> Option<Rc<Handler>> {
         let is_asked =
             self.selection.inspected().is_some() || !self.is_at_end() || self.run.is_violated();
@@ -494,13 +494,15 @@ impl Session {
             .collect()
     }
 
-    /// Numbers would be in the way while the user draws.
+    /// The steps that the diagram numbers. There are none while the user draws, because the numbers
+    /// would be in the way.
     pub(super) fn drawn_steps(&self) -> impl Iterator<Item = KeyEvent> {
-        self.story
-            .steps()
-            .iter()
-            .filter(|_| !self.drawing)
-            .map(|step| step.event.clone())
+        let steps = if self.drawing {
+            &[]
+        } else {
+            self.story.steps()
+        };
+        steps.iter().map(|step| step.event.clone())
     }
 
     /// The processes that the diagram leaves out because they do nothing.
@@ -627,24 +629,26 @@ impl Session {
         let Some(Program { source, .. }) = self.program() else {
             return;
         };
-        let events = |(first, last)| -> Vec<_> {
-            let is_inside = |id: &u32| {
-                self.run
-                    .source_line(*id)
-                    .is_some_and(|line| (first..=last).contains(&line))
-            };
-            (0..self.run.position())
-                .rev()
-                .filter(is_inside)
-                .take(HIGHLIGHTED_EVENTS_MAX)
-                .collect()
+        let mut events = self.latest_events_on_lines(line, line);
+        if events.is_empty() {
+            let (first, last) = program::source_edit::function_around(source, line);
+            events = self.latest_events_on_lines(first, last);
+        }
+        self.selection.set_highlighted(events);
+    }
+
+    /// The events before the cursor whose source line is in `first..=last`, newest first.
+    fn latest_events_on_lines(&self, first: u32, last: u32) -> Vec<RecordId> {
+        let is_inside = |id: &RecordId| {
+            self.run
+                .source_line(*id)
+                .is_some_and(|line| (first..=last).contains(&line))
         };
-        let line_events = events((line, line));
-        self.selection.set_highlighted(if line_events.is_empty() {
-            events(program::source_edit::function_around(source, line))
-        } else {
-            line_events
-        });
+        (0..self.run.position())
+            .rev()
+            .filter(is_inside)
+            .take(HIGHLIGHTED_EVENTS_MAX)
+            .collect()
     }
 
     pub(super) fn is_story_current(&self) -> bool {

@@ -140,17 +140,17 @@ impl Viewport {
 
     /// Shows the scale at its own size, and keeps the window's start if the run does not fit.
     pub(super) fn restore_natural_span(&mut self, run: &Run) {
-        match self.fitted.clone().filter(|_| self.axis == Axis::Story) {
-            Some((scale, axis_px))
-                if self.px(self.window.0) > 0.5 && scale.length() > axis_px + 1.0 =>
-            {
-                self.set_window_px(
-                    self.px(self.window.0).min(scale.length() - axis_px),
-                    axis_px,
-                );
+        if self.axis == Axis::Story
+            && let Some((scale, axis_px)) = self.fitted.clone()
+        {
+            let from_px = self.px(self.window.0);
+            let is_scrolled = from_px > 0.5;
+            let overflows = scale.length() > axis_px + 1.0;
+            if is_scrolled && overflows {
+                return self.set_window_px(from_px.min(scale.length() - axis_px), axis_px);
             }
-            _ => self.reset_window(run),
         }
+        self.reset_window(run);
     }
 
     pub(super) fn span(&self) -> f64 {
@@ -165,7 +165,7 @@ impl Viewport {
     pub(super) fn default_window(&self, run: &Run) -> (f64, f64) {
         let until_us = run.scenario().until_us as f64;
         let span_max_us = run.scenario().lab.spec().diagram.span_us as f64;
-        range_with_margins(match (self.axis, &self.fitted) {
+        let span = match (self.axis, &self.fitted) {
             (Axis::Story, Some((scale, axis_px))) => return scale.first_window(*axis_px),
             (Axis::Story, None) => {
                 let units = ((self.width_px - LANE_NAMES_PX) / UNIT_PX)
@@ -178,7 +178,8 @@ impl Viewport {
             }
             (Axis::Logical, _) => self.logical_end.unwrap_or(WINDOW_STEPS * LOGICAL_STEP),
             (Axis::Time, _) => until_us.clamp(WINDOW_SPAN_MIN, span_max_us),
-        })
+        };
+        range_with_margins(span)
     }
 
     /// Moves the window so that `now` is at a fraction of it, but not beyond the ends of the run.
@@ -202,14 +203,12 @@ impl Viewport {
     pub(super) fn reveal(&mut self, now: f64, has_future: bool) -> bool {
         let is_out_of_view = !self.contains(now);
         if is_out_of_view {
-            self.place(
-                now,
-                if has_future {
-                    CURSOR_FRACTION
-                } else {
-                    CURSOR_FRACTION_MAX
-                },
-            );
+            let fraction = if has_future {
+                CURSOR_FRACTION
+            } else {
+                CURSOR_FRACTION_MAX
+            };
+            self.place(now, fraction);
         }
         is_out_of_view
     }
@@ -224,6 +223,7 @@ impl Viewport {
                 .is_some_and(|end| now.max(end) <= self.window.1),
             None => self.axis == Axis::Time && now <= until_us && until_us <= self.window.1,
         };
+
         if fraction > CURSOR_FRACTION_MAX && !shows_end {
             self.place(now, CURSOR_FRACTION_MAX);
         } else if fraction < 0.0 {
@@ -390,6 +390,7 @@ impl Viewport {
         let is_default_window = self.window == self.default_window(run);
         let ratio = width_px / self.width_px.max(1.0);
         self.width_px = width_px;
+
         // A restored window has no previous width to scale from.
         if self.is_window_restored || self.scale().is_some() {
             return false;
