@@ -422,10 +422,13 @@ pub fn speaker_notes_status(s: &Session, options: &ExportOptions) -> Option<&'st
         .steps
         .iter()
         .any(|step| !step.notes.is_empty());
-    (may_keep_notes && has_notes).then_some(match options.speaker_notes {
-        true => "The file contains your speaker notes. Anyone who has it can read them.",
-        false => "Your speaker notes are left out of the file.",
-    })
+    if !may_keep_notes || !has_notes {
+        None
+    } else if options.speaker_notes {
+        Some("The file contains your speaker notes. Anyone who has it can read them.")
+    } else {
+        Some("Your speaker notes are left out of the file.")
+    }
 }
 
 /// Minimum fraction of the window that is exported, even early in a run.

@@ -228,9 +228,10 @@ impl LogViewerState {
             }
             LogCommand::RegexForm { open } => {
                 self.regex_form.is_open = open;
-                return open
-                    .then(|| self.regex_form.preview_job(&self.text))
-                    .flatten();
+                if !open {
+                    return None;
+                }
+                return self.regex_form.preview_job(&self.text);
             }
             LogCommand::SetEventRegex(text) => {
                 self.regex_form.event_regex = text;

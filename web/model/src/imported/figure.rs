@@ -13,17 +13,18 @@ impl ImportedFile {
     /// The ranges that can be exported with their names, the default first.
     pub fn export_ranges(&self) -> [(ExportRange, &'static str); 3] {
         use ExportRange::{Highlights, Steps, Visible, WholeRun};
-        match self.is_log() {
-            true => [
+        if self.is_log() {
+            [
                 (WholeRun, "Whole log"),
                 (Visible, "Visible part"),
                 (Steps, "Range of steps"),
-            ],
-            false => [
+            ]
+        } else {
+            [
                 (Highlights, "Main part"),
                 (Visible, "Visible part"),
                 (WholeRun, "Whole history"),
-            ],
+            ]
         }
     }
 

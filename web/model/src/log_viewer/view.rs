@@ -8,8 +8,10 @@ use lightcone_diagram::{LogCut, LogCutReport, LogGeometry, LogViewport};
 use lightcone_log_import::{ClockKind, Execution};
 use lightcone_spec::ClockLabels;
 
-/// Minimum and maximum distance between steps: room for a mark, and about a screen.
-const STEP_RANGE_PX: (f32, f32) = (3.0, 1_000.0);
+/// The minimum distance between steps leaves room for a mark.
+const STEP_PX_MIN: f32 = 3.0;
+/// The maximum distance between steps is about a screen.
+const STEP_PX_MAX: f32 = 1_000.0;
 /// Where an event is scrolled to, as a fraction of the plot's width.
 const SCROLL_TARGET_FRACTION: f32 = 0.35;
 
@@ -21,7 +23,7 @@ pub struct ExecutionView {
     pub clock_labels: Option<ClockLabels>,
     /// The events from left to right.
     pub(crate) order: Vec<u32>,
-    /// Otherwise the zoom follows the canvas's size.
+    /// Whether `step_px` is fixed. Otherwise the zoom follows the canvas's size.
     is_zoomed: bool,
     /// Distance between steps.
     pub step_px: f32,
@@ -30,7 +32,7 @@ pub struct ExecutionView {
     /// In pixels.
     pub size: (f32, f32),
     pub collapsed: Vec<u32>,
-    /// Folds stretches without messages, except those whose first step is in `opened`.
+    /// Folds stretches without messages, except those whose first step is in `expanded_gaps`.
     pub folds_gaps: bool,
     expanded_gaps: Vec<u32>,
     pub cut: Option<LogCut>,
@@ -40,8 +42,9 @@ pub struct ExecutionView {
     pub query: String,
     /// The message pattern to search for.
     pub pattern: Vec<(usize, usize)>,
-    /// All matching events. `stops` has those that next and previous visit.
+    /// All events that match the search.
     pub matching_events: Vec<u32>,
+    /// The matching events that Next and Previous visit: for a pattern, the first of each match.
     pub hits: Vec<u32>,
     /// The words that the bands of a log without clocks can show.
     pub band_words: Vec<String>,
@@ -213,21 +216,14 @@ impl ExecutionView {
             LogCommand::GoToEvent(event) => self.go_to_event(execution, event),
             LogCommand::Step { forward } => self.select_next_on_host(execution, forward),
             LogCommand::Hover(event) => self.hover = event,
-            LogCommand::Zoom(factor, at) => {
-                let (left, right) = self.plot_bounds(execution);
-                let at = at.unwrap_or((left + right) / 2.0).max(left) - left;
-                let step_px = (self.step_px * factor).clamp(STEP_RANGE_PX.0, STEP_RANGE_PX.1);
-                self.scroll.0 = (self.scroll.0 + at) * step_px / self.step_px - at;
-                self.step_px = step_px;
-                self.is_zoomed = true;
-            }
+            LogCommand::Zoom(factor, at) => self.zoom(execution, factor, at),
             LogCommand::Pan(right, down) => {
                 self.scroll = (self.scroll.0 + right, self.scroll.1 + down)
             }
             LogCommand::Fit => {
                 self.step_px = self
                     .fitting_step_px(execution)
-                    .clamp(STEP_RANGE_PX.0, STEP_RANGE_PX.1);
+                    .clamp(STEP_PX_MIN, STEP_PX_MAX);
                 self.scroll = (0.0, 0.0);
                 self.is_zoomed = true;
             }
@@ -237,9 +233,9 @@ impl ExecutionView {
             }
             LogCommand::SetClockLabels(labels) => {
                 self.clock_labels = labels;
-                self.geometry
-                    .iter_mut()
-                    .for_each(|geometry| geometry.set_labels(execution, labels));
+                if let Some(geometry) = &mut self.geometry {
+                    geometry.set_labels(execution, labels);
+                }
                 self.fit_to_size(execution);
             }
             LogCommand::ToggleGap(step) => {
@@ -252,8 +248,9 @@ impl ExecutionView {
             }
             LogCommand::Search(query) => {
                 self.matching_events = execution.find(&query);
-                (self.query, self.pattern, self.hits) =
-                    (query, Vec::new(), self.matching_events.clone());
+                self.hits = self.matching_events.clone();
+                self.query = query;
+                self.pattern = Vec::new();
                 self.scroll_to_first_hit(execution);
             }
             LogCommand::SearchPattern(arrows) => {
@@ -289,6 +286,18 @@ impl ExecutionView {
             | LogCommand::Stop => {}
         }
         self.clamp_scroll(execution);
+    }
+
+    /// Zooms around a horizontal position in pixels, or else around the middle of the plot.
+    fn zoom(&mut self, execution: &Execution, factor: f32, at: Option<f32>) {
+        let (left, right) = self.plot_bounds(execution);
+        let offset_px = at.unwrap_or((left + right) / 2.0).max(left) - left;
+        let step_px = (self.step_px * factor).clamp(STEP_PX_MIN, STEP_PX_MAX);
+
+        // Scroll so that the step at that position stays in place.
+        self.scroll.0 = (self.scroll.0 + offset_px) * step_px / self.step_px - offset_px;
+        self.step_px = step_px;
+        self.is_zoomed = true;
     }
 
     /// Changes the folding and keeps the leftmost step in place.
@@ -330,9 +339,9 @@ impl ExecutionView {
                 cut.move_to(geometry, *host, position_at(*x))
             }
             (LogCommand::MoveCutToSelection, Some(cut)) => {
-                self.selected[0]
-                    .into_iter()
-                    .for_each(|event| cut.move_after_event(geometry, execution, event));
+                if let Some(event) = self.selected[0] {
+                    cut.move_after_event(geometry, execution, event);
+                }
             }
             _ => {}
         }
@@ -410,6 +419,8 @@ impl ExecutionView {
         let Some(geometry) = &self.geometry else {
             return;
         };
+
+        // Scroll only in a direction in which the event is off screen or close to an edge.
         let (x, y) = geometry.place(execution, &self.viewport(), event);
         let (left, right) = self.plot_bounds(execution);
         let offset_px = x - self.scroll.0;

@@ -4,7 +4,7 @@ use super::explanations::RecordKey;
 use super::forecast::{Forecast, has_content};
 use super::framing::{FramingKey, FramingState, is_overview};
 use super::viewport::window_covering;
-use super::{CutTool, SearchState, Session, StoryStep};
+use super::{CutTool, SearchState, Session};
 use crate::command::ViewCommand;
 use lightcone_diagram::{
     self as diagram, Axis, AxisScale, DetailLevel, DetailRequest, DiagramIndex, DiagramView,
@@ -55,7 +55,11 @@ impl Session {
                 }
             }
             ViewCommand::Search(text) => self.start_search(text),
-            ViewCommand::StopSearch => self.search.iter_mut().for_each(SearchState::stop),
+            ViewCommand::StopSearch => {
+                if let Some(search) = &mut self.search {
+                    search.stop();
+                }
+            }
             ViewCommand::NextHit { forward } => self.go_to_next_hit(forward),
 
             ViewCommand::PlaceCut(handles) => {
@@ -323,16 +327,20 @@ impl Session {
         if self.comparison.is_none() && self.viewport.returns_to_story() {
             return self.set_axis(Axis::Story);
         }
+
+        // The framing is made from the forecast and the story, so update those first.
         let is_outdated = self.is_framing_outdated();
         self.update_forecast();
         if self.needs_story() {
             self.update_story();
         }
+
         self.framing = if self.may_use_timeline() {
             let framing = self.frame_users_run();
             FramingState::without_overview(self.framing_key(), framing)
         } else {
             self.timeline = None;
+            // If only the open steps have changed, the closed overview is still valid.
             let kept = if is_outdated {
                 None
             } else {
@@ -346,11 +354,14 @@ impl Session {
             )
         };
         self.playback.forget_axis_position();
-        let short = self
+
+        // Adapt the window to the new framing.
+        let short_forecast = self
             .forecast
             .as_ref()
             .filter(|forecast| !forecast.is_long());
-        let logical_end = short.map(|forecast| forecast.index().end(Axis::Logical, self.end_us()));
+        let logical_end =
+            short_forecast.map(|forecast| forecast.index().end(Axis::Logical, self.end_us()));
         let framing = self
             .framing
             .get(self.scenario_cache_key(), self.viewport.axis());
@@ -413,7 +424,8 @@ impl Session {
         });
     }
 
-    /// The selection must not move anything.
+    /// The view from which a framing is made. It has no selection, so that selecting an event moves
+    /// nothing.
     pub(super) fn view_for_framing(&self) -> DiagramView {
         let length = self.viewport.width_px() as f32;
         DiagramView {
@@ -430,14 +442,19 @@ impl Session {
             return None;
         }
         let is_long = forecast.is_long();
-        let level = match self.effective_detail() {
-            level if !is_long => level,
-            DetailLevel::Summary => return None,
-            _ if self.detail.is_summary() && self.viewport.axis() == Axis::Story => {
-                DetailLevel::Overview
+
+        // A long run is framed only as an overview.
+        let mut level = self.effective_detail();
+        if is_long {
+            let allows_overview = level != DetailLevel::Summary
+                && self.detail.is_summary()
+                && self.viewport.axis() == Axis::Story;
+            if !allows_overview {
+                return None;
             }
-            _ => return None,
-        };
+            level = DetailLevel::Overview;
+        }
+
         let mut view = self.view_for_framing();
         view.excerpt.events = self.drawn_steps().collect();
         let framing = Framing::with_detail(
@@ -447,7 +464,10 @@ impl Session {
             self.story.episodes(),
             &DetailRequest::new(level, open),
         );
-        Some(framing).filter(|framing| !is_long || is_overview(framing))
+        if is_long && !is_overview(&framing) {
+            return None;
+        }
+        Some(framing)
     }
 
     /// Two runs cannot share an axis that is fitted to one of them, so a comparison uses the run's
@@ -554,17 +574,17 @@ impl Session {
         }
     }
 
-    /// Tools that work on single events need the summary.
+    /// The level of detail to draw. Tools that work on single events get the summary.
     pub(crate) fn effective_detail(&self) -> DetailLevel {
+        if self.drawing || self.question.is_open() {
+            return DetailLevel::Summary;
+        }
+
         let shows_link_layer = !self.detail.hidden_kinds().contains(&LINK_LAYER);
         let has_tool = shows_link_layer || self.cut.is_some() || self.search.is_some();
+        let is_guided = self.overview.has_guide() || self.is_guide_acting;
         match self.detail.level() {
-            _ if self.drawing || self.question.is_open() => DetailLevel::Summary,
-            DetailLevel::Automatic
-                if has_tool || self.overview.has_guide() || self.is_guide_acting =>
-            {
-                DetailLevel::Summary
-            }
+            DetailLevel::Automatic if has_tool || is_guided => DetailLevel::Summary,
             level => level,
         }
     }
@@ -668,25 +688,24 @@ impl Session {
     /// The event that "Why?" explains. Unless the user has pointed at one or gone to one, it is the
     /// current step's.
     pub fn explained_event(&self) -> Option<RecordId> {
-        let step = self
-            .story
-            .current_step(&self.run)
-            .map(|index| &self.story.steps()[index])
-            .filter(|step| {
-                let is_end_of_instant =
-                    self.run.trace().count_until(step.at_us) == self.run.position();
-                let is_there = step.at_us == self.playback.now_us() && is_end_of_instant;
-                self.selection.inspected().is_none()
-                    && (is_there || self.playback.is_playing() || self.is_at_end())
-            });
-        let reached = |step: &StoryStep| {
-            if step.explained < self.run.position() {
-                step.explained
-            } else {
-                step.event.id
-            }
+        let Some(index) = self.story.current_step(&self.run) else {
+            return self.inspected_event();
         };
-        step.map(reached).or_else(|| self.inspected_event())
+        let step = &self.story.steps()[index];
+        let is_end_of_instant = self.run.trace().count_until(step.at_us) == self.run.position();
+        let is_at_step = step.at_us == self.playback.now_us() && is_end_of_instant;
+        let follows_steps = self.selection.inspected().is_none()
+            && (is_at_step || self.playback.is_playing() || self.is_at_end());
+        if !follows_steps {
+            return self.inspected_event();
+        }
+
+        // Explain the step's first event until the cursor has passed the one that it names.
+        if step.explained < self.run.position() {
+            Some(step.explained)
+        } else {
+            Some(step.event.id)
+        }
     }
 
     /// The answer or the step that the user has clicked on.
@@ -746,7 +765,9 @@ impl Session {
     pub(super) fn select_event(&mut self, event: Option<RecordId>) {
         self.explanations.unpin();
         let event = event.filter(|id| *id < self.run.trace().len());
-        // A drawing is edited as a whole, and a question must not lose its moment.
+
+        // The cursor stays during drawing, which edits the run as a whole, and during a question,
+        // which is about the current moment.
         if let Some(id) = event
             && !self.is_drawing()
             && !self.question.is_open()
@@ -775,11 +796,11 @@ impl Session {
                 .filter(|first| is_event(self.run.trace().record(*first)))
         });
         self.explanations.unpin();
-        self.selection
-            .set_selected(match first.filter(|first| *first != id) {
-                Some(first) => [Some(first), Some(id)],
-                None => [Some(id), None],
-            });
+        let selected = match first {
+            Some(first) if first != id => [Some(first), Some(id)],
+            _ => [Some(id), None],
+        };
+        self.selection.set_selected(selected);
         self.playback.pause();
     }
 
@@ -814,11 +835,14 @@ impl Session {
         let Some(explanation) = self.highlighted_explanation() else {
             return;
         };
+
         for &arrow in &explanation.arrows {
             let message = self.run.trace().message(arrow);
             self.lane_settings.expand(message.from);
             self.lane_settings.expand(message.to);
         }
+
+        // Start with all arrows, and leave out the oldest until the diagram is not too dense.
         let before = self.viewport.window();
         for range in self.ranges_of_newest_arrows(&explanation).into_iter().rev() {
             self.viewport.set_window(window_covering(before, range));
@@ -887,7 +911,7 @@ impl Session {
         }
     }
 
-    /// Switches to the logical axis if the marks at this instant would overlap.
+    /// Switches to the story axis if the marks at this instant would overlap.
     pub(super) fn switch_axis_if_marks_overlap(&mut self) {
         if self.viewport.axis() == Axis::Time && has_overlapping_marks(&self.run) {
             self.set_axis(Axis::Story);
@@ -914,7 +938,7 @@ impl Session {
         self.viewport.fit(&self.run, end, now, scrolls);
     }
 
-    /// `centre` is the centre: 0 for the left edge, 1 for the right.
+    /// Zooms around `centre`, which is 0 for the left edge and 1 for the right.
     pub fn zoom(&mut self, factor: f64, centre: f64) {
         self.viewport
             .zoom(factor, centre, self.end_us().max(1e6) * 4.0);
