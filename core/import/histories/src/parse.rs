@@ -98,21 +98,33 @@ enum HistoryFormat {
 fn detect_format(text: &str) -> Option<HistoryFormat> {
     let start =
         text.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, ',' | '\u{feff}'));
-    match start
-        .strip_prefix(['[', '('])
-        .unwrap_or(start)
-        .trim_start()
-        .strip_prefix('{')
-    {
-        Some(map) if map.trim_start().starts_with('"') => Some(HistoryFormat::Json),
-        Some(_) => Some(HistoryFormat::Edn),
-        None if start.starts_with(';') || start.starts_with("#jepsen") => Some(HistoryFormat::Edn),
-        None if textbook::matches_format(text) => Some(HistoryFormat::Textbook),
-        None if columns::matches_format(text) => Some(HistoryFormat::Columns),
-        None => start
-            .starts_with(['[', '(', '#'])
-            .then_some(HistoryFormat::Edn),
+
+    // The first map, which may be in a list, is `{"process": 0}` or `{:process 0}`.
+    let first_item = start.strip_prefix(['[', '(']).unwrap_or(start).trim_start();
+    if let Some(map) = first_item.strip_prefix('{') {
+        let has_quoted_key = map.trim_start().starts_with('"');
+        return Some(if has_quoted_key {
+            HistoryFormat::Json
+        } else {
+            HistoryFormat::Edn
+        });
     }
+
+    // EDN may also start with a comment, or with a tag such as `#jepsen.history.Op`.
+    if start.starts_with(';') || start.starts_with("#jepsen") {
+        return Some(HistoryFormat::Edn);
+    }
+    if textbook::matches_format(text) {
+        return Some(HistoryFormat::Textbook);
+    }
+    if columns::matches_format(text) {
+        return Some(HistoryFormat::Columns);
+    }
+
+    // This comes last, because a log's prefix or a textbook's comment may start in the same way.
+    start
+        .starts_with(['[', '(', '#'])
+        .then_some(HistoryFormat::Edn)
 }
 
 /// Whether a text is a history rather than a log or a scenario.
@@ -182,17 +194,20 @@ pub fn parse_with_best_model(text: &str) -> Result<(Model, History), LineError> 
     }
 }
 
-/// Whether a history has only reads, which fit a register too, and shows signs of Maelstrom. Short
-/// tests may have no more.
+/// Whether a history has only reads, which fit a register too, and shows signs of Maelstrom. A
+/// short test may end before its first update.
 fn is_workload_without_updates(text: &str, history: &History) -> bool {
-    let reads_list = |o: &Operation| matches!(&o.call, Call::Read(Value::Plain(value)) if value.starts_with('['));
-    history
-        .operations
-        .iter()
-        .all(|o| matches!(o.call, Call::Read(_)))
-        && (history.operations.iter().any(reads_list)
-            || text.contains(":final?")
-            || text.contains(":net-timeout"))
+    let operations = &history.operations;
+    let has_only_reads = operations.iter().all(|o| matches!(o.call, Call::Read(_)));
+    if !has_only_reads {
+        return false;
+    }
+    operations.iter().any(reads_list) || text.contains(":final?") || text.contains(":net-timeout")
+}
+
+/// Whether an operation reads a value such as `[1 2]`.
+fn reads_list(operation: &Operation) -> bool {
+    matches!(&operation.call, Call::Read(Value::Plain(value)) if value.starts_with('['))
 }
 
 /// Reads the history of a Maelstrom test, to check it at the first of the model's consistency

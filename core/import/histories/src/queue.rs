@@ -20,11 +20,20 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
         placed: vec![false; operations.len()],
         ..FifoSweep::default()
     };
+
+    // Index the values, and list the calls and returns in the order of time.
     let mut events = Vec::new();
     for (n, operation) in operations.iter().enumerate() {
         match &operation.call {
-            Call::Enqueue(value) if sweep.enqueues.insert(value, n).is_some() => return None,
-            Call::Dequeue(Some(value)) => drop(sweep.dequeued.insert(value)),
+            Call::Enqueue(value) => {
+                let earlier = sweep.enqueues.insert(value, n);
+                if earlier.is_some() {
+                    return None;
+                }
+            }
+            Call::Dequeue(Some(value)) => {
+                sweep.dequeued.insert(value);
+            }
             _ => {}
         }
         events.push(SweepEvent {
@@ -32,13 +41,16 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
             is_return: false,
             operation: n,
         });
-        events.extend(operation.returned.map(|position| SweepEvent {
-            time: position.place,
-            is_return: true,
-            operation: n,
-        }));
+        if let Some(returned) = operation.returned {
+            events.push(SweepEvent {
+                time: returned.place,
+                is_return: true,
+                operation: n,
+            });
+        }
     }
     events.sort_unstable();
+
     for SweepEvent {
         time: now,
         is_return,
@@ -50,6 +62,7 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
             Call::Enqueue(value) if is_return => {
                 sweep.stored.insert(now, StoredValue { enqueue: n, value });
             }
+            // A dequeue returns, although it could not take effect at any point since its call.
             _ if is_return => {
                 let head = sweep
                     .stored
@@ -65,13 +78,13 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
             Call::Dequeue(None) => sweep.unanswered_dequeues.push(n),
             Call::Dequeue(Some(Value::Nil)) => sweep.empty_dequeues.push(n),
             Call::Dequeue(Some(value)) => {
-                sweep
-                    .pending_dequeues
-                    .extend(sweep.enqueues.get(value).map(|&enqueue| PendingDequeue {
+                if let Some(&enqueue) = sweep.enqueues.get(value) {
+                    sweep.pending_dequeues.insert(PendingDequeue {
                         enqueue_called: operations[enqueue].invoked.place,
                         enqueue,
                         dequeue: n,
-                    }));
+                    });
+                }
             }
             _ => {}
         }

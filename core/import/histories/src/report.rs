@@ -33,7 +33,6 @@ pub fn operation_label(operation: &Operation) -> String {
 
 /// A summary of one or two sentences, to show beside the chart of the operations.
 pub fn format_summary(history: &History, result: &CheckResult) -> String {
-    let describe = |operation: &Operation| format!("“{operation}” by {}", operation.process);
     match (result.verdict, result.consistency) {
         (_, Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds) => {
             result.instead.concat() + "."
@@ -54,41 +53,46 @@ pub fn format_summary(history: &History, result: &CheckResult) -> String {
                                                     the queue model to check linearizability as \
                                                     well."
             .into(),
-        (Verdict::No, consistency) => {
-            let Some(failing) = result.breaks.first().map(|n| &history.operations[*n]) else {
-                return "No order explains every reply. The search for the longest valid prefix \
-                        reached its limit."
-                    .into();
-            };
-            let allowed_results = result.instead.join(", or ");
-            match consistency {
-                Consistency::Linearizable => {
-                    let mut against = result.against.iter().map(|&n| &history.operations[n]);
-                    let conflicting = against.find(|other| other.precedes(failing));
-                    let reason = conflicting
-                        .map(|o| format!(", since {} finished before it began", describe(o)))
-                        .unwrap_or_default();
-                    format!(
-                        "{} cannot be placed in any order. Given the other replies, it should \
-                         have seen {allowed_results}{reason}.",
-                        describe(failing)
-                    )
-                }
-                Consistency::Sequential => {
-                    format!(
-                        "No order explains every reply: after the longest valid prefix, {} would \
-                         have seen {allowed_results}.",
-                        describe(failing)
-                    )
-                }
-                Consistency::TotalQueue => format!(
-                    "The value of {} is {}.",
-                    describe(failing),
-                    anomaly(failing)
-                ),
-                _ => format!("{allowed_results}."),
-            }
+        (Verdict::No, _) => summarise_violation(history, result),
+    }
+}
+
+/// Names the first operation that no order explains, and what it should have returned.
+fn summarise_violation(history: &History, result: &CheckResult) -> String {
+    let describe = |operation: &Operation| format!("“{operation}” by {}", operation.process);
+    let Some(failing) = result.breaks.first().map(|n| &history.operations[*n]) else {
+        return "No order explains every reply. The search for the longest valid prefix \
+                reached its limit."
+            .into();
+    };
+
+    let allowed_results = result.instead.join(", or ");
+    match result.consistency {
+        Consistency::Linearizable => {
+            let mut against = result.against.iter().map(|&n| &history.operations[n]);
+            let conflicting = against.find(|other| other.precedes(failing));
+            let reason = conflicting
+                .map(|o| format!(", since {} finished before it began", describe(o)))
+                .unwrap_or_default();
+            format!(
+                "{} cannot be placed in any order. Given the other replies, it should \
+                 have seen {allowed_results}{reason}.",
+                describe(failing)
+            )
         }
+        Consistency::Sequential => {
+            format!(
+                "No order explains every reply: after the longest valid prefix, {} would \
+                 have seen {allowed_results}.",
+                describe(failing)
+            )
+        }
+        Consistency::TotalQueue => format!(
+            "The value of {} is {}.",
+            describe(failing),
+            anomaly(failing)
+        ),
+        _ => format!("{allowed_results}."),
     }
 }
 

@@ -38,25 +38,30 @@ impl Lock {
     fn acquire(&mut self, process: &Rc<str>, mode: LockMode, token: Option<u64>) -> bool {
         let is_reentry = self.holder_index(process, token).is_some_and(|index| {
             let held = &self.holders[index];
-            (held.mode == LockMode::Exclusive || mode == LockMode::Shared)
-                && (held.token == token || token.is_none())
+            let covers_mode = held.mode == LockMode::Exclusive || mode == LockMode::Shared;
+            let has_no_new_token = held.token == token || token.is_none();
+            covers_mode && has_no_new_token
         });
         if is_reentry {
             return true;
         }
-        // An upgrade replaces the process's shared grant.
-        let upgrades = |h: &Holder| {
-            h.process == *process && h.mode == LockMode::Shared && mode == LockMode::Exclusive
+
+        // A grant replaces the process's shared grant if it is an upgrade. It also replaces one
+        // without a token, since this reply may reveal the token of a grant whose reply was lost.
+        let is_replaced = |held: &Holder| {
+            let is_upgrade = held.mode == LockMode::Shared && mode == LockMode::Exclusive;
+            held.process == *process && (is_upgrade || held.token.is_none())
         };
-        // This reply may reveal the token of a grant whose own reply was lost.
-        let is_replaced = |h: &Holder| upgrades(h) || h.process == *process && h.token.is_none();
-        let is_compatible =
-            |h: &Holder| h.mode == LockMode::Shared && mode == LockMode::Shared || is_replaced(h);
+        let is_compatible = |held: &Holder| {
+            let are_shared = held.mode == LockMode::Shared && mode == LockMode::Shared;
+            are_shared || is_replaced(held)
+        };
         let is_stale = token.is_some_and(|token| token <= self.highest_token);
         if is_stale || !self.holders.iter().all(is_compatible) {
             return false;
         }
-        self.holders.retain(|h| !is_replaced(h));
+
+        self.holders.retain(|held| !is_replaced(held));
         self.holders.push(Holder {
             process: Rc::clone(process),
             mode,

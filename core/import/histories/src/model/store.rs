@@ -86,8 +86,10 @@ impl Store {
 /// Whether reading `stored` can return `observed`. Some services return an empty string for a
 /// missing key.
 fn read_matches(stored: &Value, observed: &Value) -> bool {
-    stored == observed
-        || *stored == Value::Nil && matches!(observed, Value::Text(text) if text.is_empty())
+    match (stored, observed) {
+        (Value::Nil, Value::Text(text)) => text.is_empty(),
+        _ => stored == observed,
+    }
 }
 
 /// Whether zero or more appends can turn `stored` into `observed`.

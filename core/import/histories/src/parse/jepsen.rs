@@ -10,7 +10,7 @@ use crate::operation::{Call, Fault, History, HistoryPosition, LockMode, Operatio
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// The operations that [`JepsenEvent::call`] accepts.
+/// The operations that [`JepsenEvent::parse_call`] accepts.
 #[rustfmt::skip]
 pub(super) const OPERATION_NAMES: [&str; 27] = [
     "read", "r", "get", "write", "w", "put", "set", "delete", "del", "remove", "cas", "compare-and-set", "append", "txn",
@@ -67,25 +67,30 @@ impl JepsenEvent {
                 ));
             }
         };
-        // A client may be named by a keyword too, but unlike a nemesis it invokes its operations.
-        let nemesis = matches!(process, RawValue::Keyword(_)) && phase == EventType::Info
-            || matches!(process.as_str(), Some("nemesis" | ":nemesis"));
+
+        // A nemesis may have any keyword as its name, as in `:disk :info :start`. So may a client,
+        // but it invokes its operations.
+        let acts_like_nemesis = matches!(process, RawValue::Keyword(_)) && phase == EventType::Info;
+        let is_nemesis =
+            acts_like_nemesis || matches!(process.as_str(), Some("nemesis" | ":nemesis"));
         let Some(process) = process.to_name() else {
             return error(":process: expected a number or a name".into());
         };
-        let f = match map.str_at("f") {
+
+        let function = match map.str_at("f") {
             Some(f) => f.trim_start_matches(':'),
-            None if nemesis => "",
+            None if is_nemesis => "",
             None => return error("the key :f is missing or is not a keyword".into()),
         };
         if let Some(typo) = map.misspelling_of("value")
-            && !nemesis
+            && !is_nemesis
         {
             return error(format!(
                 "the key :value is missing; :{} looks like a misspelling of it",
                 excerpt(typo)
             ));
         }
+
         let key = ["key", "resource", "lock"]
             .iter()
             .find_map(|key| map.get(key))
@@ -96,7 +101,7 @@ impl JepsenEvent {
             at_us: map.u64_at("time").map(|ns| ns / 1_000),
             process: process.into(),
             phase,
-            function: f.into(),
+            function: function.into(),
             key: key.map(Into::into),
             value: map.get("value").cloned().unwrap_or(RawValue::Nil),
             mode: ["mode", "lock_type"]
@@ -105,7 +110,7 @@ impl JepsenEvent {
                 .and_then(RawValue::as_str)
                 .map(Into::into),
             token: map.u64_at("token"),
-            is_nemesis: nemesis,
+            is_nemesis,
             is_final: map
                 .get("final?")
                 .is_some_and(|mark| mark.canonical_text() == "true"),
@@ -192,22 +197,12 @@ impl JepsenEvent {
     /// Reads `[[:r key value] [:w key value] …]`. What the reads found is known only when they
     /// return.
     fn parse_transaction(&self) -> Result<Call, LineError> {
-        let step = |step: &RawValue| {
-            let [f, key, value] = step.as_list()? else {
-                return None;
-            };
-            let call = match f.as_str()? {
-                "r" | "read" => Call::Read(value.to_value()),
-                "w" | "write" => Call::Write(value.to_value()),
-                _ => return None,
-            };
-            Some((Rc::from(key.to_name()?), call))
-        };
-        let Some(mut steps) = self
-            .value
-            .as_list()
-            .and_then(|steps| steps.iter().map(step).collect::<Option<Vec<_>>>())
-        else {
+        let Some(mut steps) = self.value.as_list().and_then(|steps| {
+            steps
+                .iter()
+                .map(parse_transaction_step)
+                .collect::<Option<Vec<_>>>()
+        }) else {
             let found = excerpt(&self.value.canonical_text());
             return self.error(format!(
                 ":txn is supported only with the steps [:r key value] and [:w key value], found \
@@ -229,7 +224,9 @@ impl JepsenEvent {
             return false;
         };
         match self.function.as_str() {
+            // `[x [1 2]]` has a key, and `[1 2]` has none.
             "cas" | "compare-and-set" => value.as_list().is_some_and(|pair| pair.len() == 2),
+            // `[[:r x 1] [:w x 2]]` is a list of two steps.
             "txn" => key.as_list().is_none(),
             _ => true,
         }
@@ -251,12 +248,26 @@ impl JepsenEvent {
     }
 }
 
+/// The key and the call of `[:r key value]` or `[:w key value]`.
+fn parse_transaction_step(step: &RawValue) -> Option<(Rc<str>, Call)> {
+    let [function, key, value] = step.as_list()? else {
+        return None;
+    };
+    let call = match function.as_str()? {
+        "r" | "read" => Call::Read(value.to_value()),
+        "w" | "write" => Call::Write(value.to_value()),
+        _ => return None,
+    };
+    Some((Rc::from(key.to_name()?), call))
+}
+
 /// Puts calls and returns together while they are read, so that a long history is not held twice.
 pub(super) fn build_history(
     events: impl Iterator<Item = Result<JepsenEvent, LineError>>,
     model: Model,
 ) -> Result<History, LineError> {
     let mut events = events.fuse();
+
     // Treat values as `[key value]` pairs only if every call has one.
     let mut lookahead = Vec::new();
     let mut is_keyed = !model.is_workload();
@@ -264,6 +275,7 @@ pub(super) fn build_history(
         is_keyed = !event.is_call() || event.is_keyed();
         lookahead.push(event);
     }
+
     let mut builder = HistoryBuilder::default();
     let mut nemesis_events = Vec::new();
     for (index, event) in lookahead.into_iter().map(Ok).chain(events).enumerate() {
@@ -276,11 +288,15 @@ pub(super) fn build_history(
             line: event.line,
             at_us: event.at_us,
         };
-        if event.is_nemesis && !builder.open_calls.contains_key(&event.process) {
+
+        // An event that looks like the nemesis's but ends a call is a client's `:info`.
+        let has_open_call = builder.open_calls.contains_key(&event.process);
+        if event.is_nemesis && !has_open_call {
             nemesis_events.push((index, event));
             continue;
         }
-        if event.is_call() || builder.open_calls.contains_key(&event.process) {
+
+        if event.is_call() || has_open_call {
             builder.tally.add(&event, index);
         }
         if event.is_call() {
@@ -295,6 +311,8 @@ pub(super) fn build_history(
             "this :drain never returned, so the queue's contents are unknown",
         ));
     }
+
+    // A read that never returned has neither a result nor an effect, so it is left out.
     let keep_if_relevant =
         |slot: Option<Operation>| slot.filter(|o| o.returned.is_some() || !o.call.only_reads());
     let mut operations: Vec<Operation> = builder
@@ -389,6 +407,7 @@ impl HistoryBuilder {
                 excerpt(&event.function)
             ));
         }
+
         match event.phase {
             EventType::Invoke | EventType::Info => return Ok(()),
             // Jepsen's total queue counts a failed enqueue as an attempt.
@@ -401,23 +420,16 @@ impl HistoryBuilder {
         if let Some(operation) = &mut self.slots[slot] {
             self.tally.share_values(&mut operation.call);
         }
-        if self.open_drains.remove(&slot).is_some()
-            && let Some(drain) = self.slots[slot].take()
-        {
-            let dequeue = |value: &RawValue| {
-                Some(Operation {
+
+        // A drain is replaced by one dequeue for each value that it returns.
+        let is_drain = self.open_drains.remove(&slot).is_some();
+        if is_drain && let Some(drain) = self.slots[slot].take() {
+            for value in event.value.as_list().unwrap_or_default() {
+                self.slots.push(Some(Operation {
                     call: Call::Dequeue(Some(value.to_value())),
                     ..drain.clone()
-                })
-            };
-            self.slots.extend(
-                event
-                    .value
-                    .as_list()
-                    .unwrap_or_default()
-                    .iter()
-                    .map(dequeue),
-            );
+                }));
+            }
         }
         Ok(())
     }

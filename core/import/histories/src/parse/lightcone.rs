@@ -207,6 +207,8 @@ fn build_history(
         .collect();
     let mut batches = Vec::new();
     let mut unclaimed = queue::UnclaimedIds::from_calls(calls);
+
+    // Convert each call, or note why the model cannot check it.
     for open_call in calls {
         if model == Model::Lock && open_call.op == "increment" && open_call.repeat_count() != 1 {
             batches.push(open_call);
@@ -233,6 +235,8 @@ fn build_history(
         }
     }
     remove_overlapping_counter_ops(&mut operations, &batches);
+
+    // It is an error if that leaves nothing to check.
     if !batches.is_empty() && operations.iter().all(|o| o.call == Call::Lost) {
         let message = "a repeated increment cannot be checked as one operation; request each \
                        increment separately";
@@ -250,6 +254,7 @@ fn build_history(
         );
         return Err(LineError::new(0, message));
     }
+
     operations.sort_by_key(|o| o.invoked.place);
     let skip_warning = |op: &&str| {
         format!(

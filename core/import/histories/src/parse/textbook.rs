@@ -36,7 +36,7 @@ fn is_word(text: &str) -> bool {
             .all(|c| c.is_alphanumeric() || "_-.'".contains(c))
 }
 
-/// The process and its operations.
+/// Splits `P2: R(x)1 W(x)2` into the process and its operations.
 fn split_row(line: &str) -> Option<(&str, &str)> {
     let (process, operations) = line.split_once(':')?;
     let is_name = process.trim_end().split(' ').all(is_word);
@@ -48,7 +48,9 @@ fn split_operation(text: &str) -> Option<(&str, Call, &str)> {
     let (verb, rest) = text.split_once('(')?;
     let (arguments, rest) = rest.split_once(')')?;
     let (key, value, rest) = match arguments.split_once([',', '=']) {
+        // The value is inside the brackets: `W(x, 1)` or `W(x=1)`.
         Some((key, value)) => (key, value.trim(), rest.trim_start_matches('.')),
+        // The value follows them: `R(x)1`, `R(x)=1` or `R(x) -> 1`.
         None => {
             let rest = rest
                 .trim_start()
@@ -58,16 +60,18 @@ fn split_operation(text: &str) -> Option<(&str, Call, &str)> {
             (arguments, value.trim_end_matches('.'), rest)
         }
     };
+
     let value = if INITIAL_VALUES.contains(&value.to_lowercase().as_str()) {
         Value::Nil
+    } else if is_word(value) {
+        Value::Plain(value.into())
     } else {
-        is_word(value).then(|| Value::Plain(value.into()))?
+        return None;
     };
-    let call = match verb
-        .trim_end_matches(char::is_numeric)
-        .to_lowercase()
-        .as_str()
-    {
+
+    // The 2 of `W2(x)1` is ignored, since the row already names the process.
+    let verb = verb.trim_end_matches(char::is_numeric).to_lowercase();
+    let call = match verb.as_str() {
         "r" | "read" => Call::Read(value),
         "w" | "write" => Call::Write(value),
         _ => return None,
@@ -86,6 +90,7 @@ pub(super) fn matches_format(text: &str) -> bool {
             return false;
         }
         match split_row(line) {
+            // A row without operations, such as `P3:`, counts for neither side.
             Some((_, "")) => {}
             Some((_, operations)) if split_operation(operations).is_some() => rows += 1,
             _ => others += 1,
@@ -102,6 +107,7 @@ pub(super) fn parse(text: &str, model: Model) -> Result<History, LineError> {
         );
         return Err(LineError::new(0, message));
     }
+
     let mut history = History::default();
     // A second row of a process continues its first.
     let mut row_widths: BTreeMap<&str, usize> = BTreeMap::new();
@@ -137,6 +143,7 @@ pub(super) fn parse(text: &str, model: Model) -> Result<History, LineError> {
             rest = after;
         }
     }
+
     // The chart follows the text's columns. No verdict depends on them.
     history
         .operations

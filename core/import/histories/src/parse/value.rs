@@ -150,16 +150,29 @@ pub(super) fn excerpt(text: &str) -> String {
 /// adjacent ones.
 pub(super) fn is_misspelling(a: &str, b: &str) -> bool {
     let same = |(x, y): &(&u8, &u8)| x.eq_ignore_ascii_case(y);
-    let start = a
+
+    // Only the part between the common prefix and the common suffix differs.
+    let prefix = a
         .as_bytes()
         .iter()
         .zip(b.as_bytes())
         .take_while(same)
         .count();
-    let (x, y) = (&a.as_bytes()[start..], &b.as_bytes()[start..]);
-    let end = x.iter().rev().zip(y.iter().rev()).take_while(same).count();
-    match (&x[..x.len() - end], &y[..y.len() - end]) {
+    let a_rest = &a.as_bytes()[prefix..];
+    let b_rest = &b.as_bytes()[prefix..];
+    let suffix = a_rest
+        .iter()
+        .rev()
+        .zip(b_rest.iter().rev())
+        .take_while(same)
+        .count();
+    let a_middle = &a_rest[..a_rest.len() - suffix];
+    let b_middle = &b_rest[..b_rest.len() - suffix];
+
+    match (a_middle, b_middle) {
+        // As in "Value", "valu" and "velue" for "value".
         ([] | [_], [] | [_]) => a != b,
+        // As in "vaule".
         ([p, q], [r, s]) => p == s && q == r,
         _ => false,
     }

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 const WORK_MAX: usize = 4_000_000;
 
 pub(super) fn check(operations: &[Operation]) -> Finding {
+    // An acknowledged add surely counts. The others may count, and are grouped by their amount.
     let mut certain = 0;
     let mut uncertain = BTreeMap::<i128, i128>::new();
     let mut reads = Vec::new();
@@ -35,6 +36,7 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
             "No final read returned, and earlier reads may have any value",
         );
     }
+
     let Some(ranges) = possible_sums(certain, &uncertain) else {
         return Finding::new(
             Verdict::Unknown,
@@ -42,15 +44,15 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
         );
     };
     let is_possible = |sum: i128| {
-        ranges
-            .get(ranges.partition_point(|range| range.1 < sum))
-            .is_some_and(|r| r.0 <= sum)
+        let index = ranges.partition_point(|&(_, high)| high < sum);
+        ranges.get(index).is_some_and(|&(low, _)| low <= sum)
     };
     let wrong: Vec<(usize, i128)> = reads
         .iter()
         .copied()
         .filter(|(_, sum)| !is_possible(*sum))
         .collect();
+
     let unknown_count = uncertain.values().sum::<i128>() as u64;
     let unknown = pluralize(
         unknown_count,
@@ -67,6 +69,7 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
         };
         return Finding::new(Verdict::Yes, evidence);
     };
+
     let line = return_line(&operations[first]);
     let mut evidence = format!(
         "The final read on line {line} returns {sum}, but the acknowledged adds sum to {certain}"

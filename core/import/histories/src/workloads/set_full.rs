@@ -37,26 +37,33 @@ impl Element {
     }
 }
 
+/// The reads that returned.
+fn completed_reads(operations: &[Operation]) -> Vec<Read<'_>> {
+    let mut reads = Vec::new();
+    for (n, operation) in operations.iter().enumerate() {
+        if let Call::ReadSet { values, is_final } = &operation.call
+            && let Some(returned) = operation.returned
+        {
+            reads.push(Read {
+                operation: n,
+                invoked: operation.invoked.place,
+                returned: returned.place,
+                values,
+                is_final: *is_final,
+            });
+        }
+    }
+    reads
+}
+
 pub(super) fn check(operations: &[Operation]) -> Finding {
-    let read = |(n, operation): (usize, &'_ Operation)| {
-        let Call::ReadSet { values, is_final } = &operations[n].call else {
-            return None;
-        };
-        let invoked = operation.invoked.place;
-        let returned = operation.returned?.place;
-        Some(Read {
-            operation: n,
-            invoked,
-            returned,
-            values,
-            is_final: *is_final,
-        })
-    };
-    let reads: Vec<Read<'_>> = operations.iter().enumerate().filter_map(read).collect();
+    let reads = completed_reads(operations);
     let Some(last) = reads.last() else {
         return Finding::new(Verdict::Unknown, "No read returned");
     };
     let elements = track_elements(operations, &reads);
+
+    // A value is lost if the last read lacks it, although it was known before that read began.
     let is_lost = |element: &Element| {
         element.last_present != Some(reads.len() - 1)
             && element.known.is_some_and(|(place, _)| place < last.invoked)
@@ -66,24 +73,15 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
         .filter(|(_, element)| is_lost(element))
         .collect();
     lost.sort_by_key(|(_, element)| element.add);
-    if let Some((
-        value,
-        Element {
-            known: Some((_, witness)),
-            add,
-            ..
-        },
-    )) = lost.first()
+    if let Some((value, element)) = lost.first()
+        && let Some((_, witness)) = element.known
     {
-        let witness = &operations[*witness];
+        let witness = &operations[witness];
+        let is_add = witness.call == operations[element.add].call;
+        let verb = if is_add { "acknowledged" } else { "read" };
         let mut evidence = format!(
-            "The value {} was {} on line {}, but the last read, on line {}, lacks it",
+            "The value {} was {verb} on line {}, but the last read, on line {}, lacks it",
             excerpt(value),
-            if witness.call == operations[*add].call {
-                "acknowledged"
-            } else {
-                "read"
-            },
             return_line(witness),
             return_line(&operations[last.operation]),
         );
@@ -100,11 +98,12 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
             ..Finding::new(Verdict::No, evidence)
         };
     }
+
     // Reads that returned before a value's add began say nothing about it.
     let mut latest_returns = vec![0; reads.len() + 1];
-    (0..reads.len())
-        .rev()
-        .for_each(|n| latest_returns[n] = latest_returns[n + 1].max(reads[n].returned));
+    for n in (0..reads.len()).rev() {
+        latest_returns[n] = latest_returns[n + 1].max(reads[n].returned);
+    }
     let is_stable = |element: &&Element| {
         element
             .last_present

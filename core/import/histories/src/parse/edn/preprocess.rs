@@ -20,8 +20,11 @@ pub(super) fn preprocess(text: &str) -> Result<Cow<'_, str>, LineError> {
         let token = &text
             [offset..text.ceil_char_boundary(offset + token_length(&text.as_bytes()[offset..]))];
         match token.as_bytes() {
+            // A comment or white space.
             [b';' | b',' | ..=b' ', ..] => {}
+            // `#_` discards the next value.
             [b'#', b'_'] => open.push(b'_'),
+            // A bracket or a tag. `##Inf` is a value.
             [first @ (b'[' | b'{' | b'(' | b'#'), ..] if !token.starts_with("##") => {
                 open.push(*first)
             }
@@ -29,8 +32,11 @@ pub(super) fn preprocess(text: &str) -> Result<Cow<'_, str>, LineError> {
                 if matches!(value, b"]" | b"}" | b")") {
                     open.pop();
                 }
+
+                // A value is complete. That ends its tags, and one `#_` before them.
                 while open.pop_if(|kind| *kind == b'#').is_some() {}
                 open.pop_if(|kind| *kind == b'_');
+
                 if let Some(digits) = exact_number(token) {
                     out.extend([&text[copied..offset], "#", NUMBER_TAG, " \"", digits, "\""]);
                     copied = offset + token.len();
