@@ -139,11 +139,17 @@ impl HostState {
             self.value = value.map(|(_, value)| value.into()).or(self.value.take());
             return;
         }
+
         let role = roles.stated_role(event).map(str::to_lowercase);
-        // A process adopts any higher term that it sees, so a lower one is somebody else's, unless
-        // it starts again.
+
+        // A process adopts any higher term that it sees, so a lower term is another process's. The
+        // exception is a process that starts again, with a role in term 0 or 1.
         let stated = stated_term(event);
-        let term = stated.filter(|term| Some(*term) > self.term || role.is_some() && *term <= 1);
+        let term = stated.filter(|&term| {
+            let starts_again = role.is_some() && term <= 1;
+            Some(term) > self.term || starts_again
+        });
+
         // Few logs say that a leader or candidate steps down, but neither outlasts its term.
         let is_new_term = term.is_some() && (self.term.is_some() || self.is_term_over);
         let campaigns =
@@ -151,12 +157,16 @@ impl HostState {
         let is_advanced = term.is_some_and(|term| term > 0) && term != self.term;
         self.is_term_over = (self.is_term_over || campaigns) && !is_advanced;
         self.role.take_if(|role| {
-            is_new_term && role != "follower"
-                || may_end_role(event, role)
-                || roles.is_restart(event, role)
+            let ends_with_term = is_new_term && role != "follower";
+            ends_with_term || may_end_role(event, role) || roles.is_restart(event, role)
         });
+
         self.term = term.or(self.term);
-        self.role = role.or(self.role.take()).filter(|_| word == ROLE);
+        self.role = if word == ROLE {
+            role.or(self.role.take())
+        } else {
+            None
+        };
     }
 
     fn describe(
@@ -228,7 +238,8 @@ fn named_values(event: &LogEvent) -> Vec<(&str, &str)> {
                 [value, ..] if is_value(value) => values.push((word.text, value.text)),
                 // "Sends its term to 2" states no term.
                 _ if TERM_KEYS.contains(word.text) => {}
-                [link, value, ..] if link.is("to") && value.is_number || link.is("is") => {
+                [link, value, ..] if link.is("is") => values.push((word.text, value.text)),
+                [link, value, ..] if link.is("to") && value.is_number => {
                     values.push((word.text, value.text))
                 }
                 _ => {}

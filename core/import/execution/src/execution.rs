@@ -149,15 +149,12 @@ impl Execution {
     /// The kind of the message that an event sends, if the log has message ids and the event has a
     /// field `type`.
     pub fn message_kind(&self, send: u32) -> &str {
-        let fields = self.events[send as usize]
-            .fields
-            .iter()
-            .filter(|_| self.clocks == ClockKind::Messages);
-        fields
-            .filter(|(name, _)| name == "type")
-            .map(|(_, value)| value.as_str())
-            .next()
-            .unwrap_or_default()
+        let fields = &self.events[send as usize].fields;
+        if self.clocks != ClockKind::Messages {
+            return "";
+        }
+        let kind = fields.iter().find(|(name, _)| name == "type");
+        kind.map_or("", |(_, value)| value.as_str())
     }
 
     /// Whether the logged clocks count only writes. Each event then has its clock in the field

@@ -45,7 +45,8 @@ fn clause<'t, 'a>(tokens: &'t [Token<'a>], end: usize) -> &'t [Token<'a>] {
     &tokens[tokens[..=end].iter().rposition(starts_clause).unwrap_or(0)..end]
 }
 
-/// Whether an event that states no role hints at a change, after which the role is unknown.
+/// Whether an event that states no role hints at a change, as a leader's "stepping down" does.
+/// After it, the role is unknown.
 pub(super) fn may_end_role(event: &LogEvent, role: &str) -> bool {
     let hints = Words(match role {
         "leader" | "primary" => "stepping steps stepped resigns longer election following looking",
@@ -64,17 +65,23 @@ fn banner(event: &LogEvent) -> Option<String> {
     is_about_start.then(|| words.map(|word| word.text).collect())
 }
 
+/// The id that starts a text such as "8e9e05c52164694d became leader". A plain number is no id.
+fn leading_id(text: &str) -> Option<&str> {
+    let first = *tokenize(text, 0).first()?;
+    let is_id = first.is_number && first.text.contains(char::is_alphabetic);
+    is_id.then_some(first.text)
+}
+
+/// The id that starts a host's sentences, if there is exactly one.
+fn only_leading_id(execution: &Execution, events: &[u32]) -> Option<String> {
+    let sample = events.iter().take(SAMPLED_EVENTS);
+    let ids =
+        BTreeSet::from_iter(sample.filter_map(|n| leading_id(&execution.events[*n as usize].text)));
+    (ids.len() == 1).then(|| String::from_iter(ids))
+}
+
 impl RoleReader {
     pub(super) fn new(execution: &Execution) -> RoleReader {
-        let leading_id = |n: &u32| {
-            let first = *tokenize(&execution.events[*n as usize].text, 0).first()?;
-            (first.is_number && first.text.contains(char::is_alphabetic)).then_some(first.text)
-        };
-        let only_id = |events: Vec<u32>| {
-            let ids =
-                BTreeSet::from_iter(events.iter().take(SAMPLED_EVENTS).filter_map(leading_id));
-            (ids.len() == 1).then(|| String::from_iter(ids))
-        };
         let sample = execution.events.iter().take(SAMPLED_EVENTS);
         let prefixed_count = sample.clone().filter_map(role_in_prefix).count();
         let by_host = execution.by_host();
@@ -86,24 +93,41 @@ impl RoleReader {
                     .map(|events| banner(&execution.events[*events.first()? as usize])),
             ),
             names: HostNames::new(&execution.hosts),
-            own_ids: by_host.into_iter().map(only_id).collect(),
+            own_ids: by_host
+                .iter()
+                .map(|events| only_leading_id(execution, events))
+                .collect(),
         }
     }
 
     /// The role that an event gives its own process. "AppendEntries from leader 1" gives none.
     pub(super) fn stated_role<'a>(&self, event: &'a LogEvent) -> Option<&'a str> {
-        let tokens = tokenize(&event.text, 0);
-        let stated = |at: usize| {
-            let role = role_at(&tokens, at)?;
+        if let Some(role) = self.role_in_text(&event.text, event.host) {
+            return Some(role);
+        }
+        if self.has_role_column
+            && let Some(role) = role_in_prefix(event)
+        {
+            return Some(role);
+        }
+        role_in_field(event)
+    }
+
+    /// The last role that a text such as "became leader" gives to `host`.
+    fn role_in_text<'a>(&self, text: &'a str, host: u32) -> Option<&'a str> {
+        let tokens = tokenize(text, 0);
+        for at in (0..tokens.len()).rev() {
+            let Some(role) = role_at(&tokens, at) else {
+                continue;
+            };
+            // As in "elected leader S2", written by S1.
             let is_followed_by_other = tokens.get(at + 1).is_some_and(Token::is_attached)
-                && self.names_other(&tokens[at + 1..], event.host);
-            (!is_followed_by_other && self.is_about_self(clause(&tokens, at), event.host))
-                .then_some(role)
-        };
-        let in_text = (0..tokens.len()).rev().find_map(stated);
-        in_text
-            .or_else(|| role_in_prefix(event).filter(|_| self.has_role_column))
-            .or_else(|| role_in_field(event))
+                && self.names_other(&tokens[at + 1..], host);
+            if !is_followed_by_other && self.is_about_self(clause(&tokens, at), host) {
+                return Some(role);
+            }
+        }
+        None
     }
 
     /// Whether an event says that its process starts again, and so has lost its role.
@@ -115,17 +139,21 @@ impl RoleReader {
         else {
             return false;
         };
-        // Other roles repeat a first line such as "starting the timer" without a restart.
+
+        // A leader that repeats its first line has restarted. Other roles repeat a first line such
+        // as "starting the timer" without a restart.
         if Words("leader primary").contains(role)
             && banner(event) == self.banners[event.host as usize]
         {
             return true;
         }
-        // What starts must be the process, and not a timer or a peer.
+
+        // What starts must be the process, as in "starting up" and "starting server", and not a
+        // timer or a peer.
         let rest = &tokens[verb + 1..];
         let has_no_other_object = rest.first().is_none_or(|next| {
-            Words("on up again after").contains(next.text)
-                || PEER_NOUNS.contains(next.text) && !self.names_other(rest, event.host)
+            let is_own_name = PEER_NOUNS.contains(next.text) && !self.names_other(rest, event.host);
+            Words("on up again after").contains(next.text) || is_own_name
         });
         let subject = clause(&tokens, verb);
         let names_role = subject.iter().any(|word| word.is(role));
@@ -135,14 +163,17 @@ impl RoleReader {
     /// Whether the host is the subject of a clause such as "counted 2 votes".
     fn is_own_action(&self, clause: &[Token<'_>], host: u32) -> bool {
         for (at, word) in clause.iter().enumerate() {
+            // S2 is a possible subject in "S2 got a vote", but not in "got a vote from S2".
             let follows_preposition = at > 0 && Words("from to by").contains(clause[at - 1].text);
-            let is_name = is_process_noun(word.text)
-                || !word.is_number && self.names.at_start(&clause[at..]).is_some();
+            let is_host_name = !word.is_number && self.names.at_start(&clause[at..]).is_some();
+            let is_name = is_host_name || is_process_noun(word.text);
             let is_other = is_name && !follows_preposition && self.names_other(&clause[at..], host);
             if is_other || word.is("that") || NEGATIONS.contains(word.text) {
                 return false;
             }
         }
+
+        // The words before the first verb are the subject.
         let is_verb = |word: &Token<'_>| {
             Words("got won have").contains(word.text)
                 || ["ed", "s"].iter().any(|ending| word.text.ends_with(ending))
@@ -162,7 +193,8 @@ impl RoleReader {
         }
     }
 
-    /// If two hosts start their sentences with the same id, they talk about a third.
+    /// Whether `host`, and no other host, starts its sentences with `id`. Two hosts that use the
+    /// same id talk about a third.
     fn is_own_id(&self, id: &str, host: u32) -> bool {
         let mut ids = (0..).zip(&self.own_ids);
         ids.all(|(other, own)| (own.as_deref() == Some(id)) == (other == host))
@@ -170,35 +202,45 @@ impl RoleReader {
 
     /// Whether a clause has only the host's name and the words that announce a role.
     fn is_about_self(&self, clause: &[Token<'_>], host: u32) -> bool {
-        // What follows "and" has the subject of what precedes it.
+        // In "counted 2 votes and became leader", both halves have the same subject.
         if let Some(and) = clause.iter().rposition(|word| word.is("and")) {
             return self.is_own_action(&clause[..and], host)
                 && self.is_about_self(&clause[and + 1..], host);
         }
+
         let lists = [OWN_WORDS, ARTICLES, CHANGE_WORDS, ROLE_KEYS, WINNING_VERBS];
         let stems = [BECOMING_STEMS, CHANGING_STEMS, CAMPAIGN_STEMS];
         clause.iter().enumerate().all(|(at, word)| {
+            // The 2 of "term 2" is not another process.
             let is_term = at > 0 && word.is_number && clause[at - 1].is("term");
+            if is_term {
+                return true;
+            }
             let is_known = lists.iter().any(|list| list.contains(word.text))
                 || stems.iter().any(|stems| stems.starts(word.text))
                 || is_process_noun(word.text)
                 || word.is_number
                 || self.names.at_start(&clause[at..]).is_some();
-            is_term || is_known && !self.names_other(&clause[at..], host)
+            is_known && !self.names_other(&clause[at..], host)
         })
     }
 }
 
+/// The role in a prefix such as `[S1 LEADER]`.
 fn role_in_prefix(event: &LogEvent) -> Option<&str> {
-    // `leader=2` names the leader, and `Leader@358` is a place in the source code.
-    let is_key = |next: &Token<'_>| {
-        next.is("election") || next.is_attached() && next.gap.contains(['=', ':', '@', '-'])
-    };
     let tokens = tokenize(prefix(event), 0);
     let at = tokens.iter().position(|word| ROLES.contains(word.text))?;
-    (!tokens.get(at + 1).is_some_and(is_key)).then_some(tokens[at].text)
+    if let Some(next) = tokens.get(at + 1) {
+        // `leader=2` names the leader, and `Leader@358` is a place in the source code.
+        let is_key = next.is_attached() && next.gap.contains(['=', ':', '@', '-']);
+        if is_key || next.is("election") {
+            return None;
+        }
+    }
+    Some(tokens[at].text)
 }
 
+/// The role in a field such as `state=leader`.
 fn role_in_field(event: &LogEvent) -> Option<&str> {
     let mut fields = event.fields.iter();
     let (_, role) = fields.find(|(key, value)| ROLE_KEYS.contains(key) && ROLES.contains(value))?;
@@ -211,46 +253,66 @@ fn role_at<'a>(tokens: &[Token<'a>], at: usize) -> Option<&'a str> {
     if !ROLES.contains(word.text) && !word.is("election") {
         return None;
     }
+
+    // "Election won" makes the subject the leader, but "election won by S2" does not.
     let next = tokens.get(at + 1);
     if word.is("election") && next.is_some_and(|next| next.is("won")) {
         let names_winner = tokens[at..].iter().any(|token| token.is("by"));
         return (!names_winner).then_some("leader");
     }
-    let is_whole = next.is_none_or(|next| match next.gap {
-        _ if Words("false is").contains(next.text) => false,
-        " " => next.is_number || FILLERS.contains(next.text) || ROLE_ENDINGS.contains(next.text),
-        gap => !["=", "'", "-"].contains(&gap),
-    });
+    if !next.is_none_or(may_follow_role) {
+        return None;
+    }
+
+    // The link is the last word before the role, apart from articles: "became" in "became the
+    // leader".
     let mut before = tokens[..at]
         .iter()
         .rev()
         .map(|token| token.text)
         .skip_while(|word| ARTICLES.contains(word));
     let link = before.next()?;
-    if !is_whole {
-        return None;
-    }
+
+    // As in "won the election" and "starting an election".
     if word.is("election") {
-        return WINNING_VERBS
-            .contains(link)
-            .then_some("leader")
-            .or(CAMPAIGN_STEMS.starts(link).then_some("candidate"));
+        if WINNING_VERBS.contains(link) {
+            return Some("leader");
+        }
+        return CAMPAIGN_STEMS.starts(link).then_some("candidate");
     }
+
     let follows_arrow = ["->", "=>", "→"]
         .iter()
         .any(|arrow| word.gap.contains(arrow));
     let is_taken = if follows_arrow {
+        // As in "candidate -> leader" and "state -> leader".
         ROLES.contains(link) || ROLE_KEYS.contains(link)
     } else if Words("to as into").contains(link) {
-        // "Switching to the new leader" is what a follower does.
+        // As in "switching to leader". "Switching to the new leader" is what a follower does.
         let is_definite = link == "to" && Words("the new").contains(tokens[at - 1].text);
         !is_definite && before.any(|verb| CHANGING_STEMS.starts(verb))
     } else {
-        // The voters say "elected a new leader" and "elected leader: anna".
+        // As in "I am the leader", "became leader" and "elected leader". But it is the voters who
+        // say "elected a new leader" and "elected leader: anna".
         let has_article = !tokens[at - 1].is(link);
         let names_winner = next.is_some_and(|next| next.gap.contains(':'));
         let is_vote = link.eq_ignore_ascii_case("elected") && (has_article || names_winner);
-        Words("is am m").contains(link) || BECOMING_STEMS.starts(link) && !is_vote
+        let is_becoming = BECOMING_STEMS.starts(link) && !is_vote;
+        Words("is am m").contains(link) || is_becoming
     };
     is_taken.then_some(word.text)
+}
+
+/// Whether the word before `next` can be a role that the subject takes.
+fn may_follow_role(next: &Token<'_>) -> bool {
+    // As in "is leader: false" and "the leader is S2".
+    if Words("false is").contains(next.text) {
+        return false;
+    }
+    // As in "leader 1" and "leader again", but not in "leader election".
+    if next.gap == " " {
+        return next.is_number || FILLERS.contains(next.text) || ROLE_ENDINGS.contains(next.text);
+    }
+    // Not in "leader=2", "leader's log" or "leader-only".
+    !["=", "'", "-"].contains(&next.gap)
 }

@@ -29,9 +29,12 @@ impl HostNames {
         } else {
             0
         };
+
         let mut hosts = BTreeMap::new();
         let mut ambiguous = BTreeSet::new();
         for (host, tokens) in (0..).zip(&names) {
+            // The id is the number after a process noun, or else the first number, or else the last
+            // word.
             let mut numbers = (shared..tokens.len()).filter(|at| tokens[*at].is_number);
             let noun_of = |at: usize| {
                 tokens[..at]
@@ -48,12 +51,14 @@ impl HostNames {
             };
             let noun = noun_of(at).to_lowercase();
             let id = tokens[at].text.to_lowercase();
-            let is_peer = !OTHER_NOUNS.contains(&noun) && !FILE_NOUNS.contains(&noun);
-            for key in is_peer
-                .then(|| (String::new(), id.clone()))
-                .into_iter()
-                .chain([(noun, id)])
-            {
+
+            // "Server 1" may also be called "peer 1" or "1", but "Client 1" may not.
+            let mut keys = Vec::new();
+            if !OTHER_NOUNS.contains(&noun) && !FILE_NOUNS.contains(&noun) {
+                keys.push((String::new(), id.clone()));
+            }
+            keys.push((noun, id));
+            for key in keys {
                 if *hosts.entry(key.clone()).or_insert(host) != host {
                     ambiguous.insert(key);
                 }
@@ -79,18 +84,24 @@ impl HostNames {
                 .copied()
         };
         let first = tokens.first()?;
-        if let Some(next) = tokens
-            .get(1)
-            .filter(|next| next.is_attached() && !first.is_number)
+
+        // A noun and an id, as in "S1" and "peer 1".
+        if let Some(next) = tokens.get(1)
+            && next.is_attached()
+            && !first.is_number
         {
+            if let Some(host) = get(first.text, next) {
+                return Some((host, 2));
+            }
             let is_peer_noun = is_process_noun(first.text) && !OTHER_NOUNS.contains(first.text);
-            if let Some(host) =
-                get(first.text, next).or_else(|| get("", next).filter(|_| is_peer_noun))
-            {
+            if is_peer_noun && let Some(host) = get("", next) {
                 return Some((host, 2));
             }
         }
-        // "a" is an article unless the name is written like it, and "2 peers" is a count.
+
+        // An id alone, as in "anna" and "2". But "2 peers" is a count, and a small "a" before
+        // another word is an article.
+        let is_article = first.text == "a" && tokens.len() > 1;
         let is_count = first.is_number
             && tokens
                 .get(1)
@@ -102,11 +113,12 @@ impl HostNames {
         if let Some(host) = get("", first)
             && !is_count
             && !is_other_number
-            && (first.text != "a" || tokens.len() == 1)
+            && !is_article
         {
             return Some((host, 1));
         }
-        // As in "the leader S1" and "raft.ProcessID@2".
+
+        // A word before the name, as in "the leader S1" and "raft.ProcessID@2".
         let is_qualifier = first.is("the") || is_process_noun(first.text);
         let later = tokens
             .get(1..tokens.len().min(4))
