@@ -70,6 +70,7 @@ pub(super) fn detect(text: &str, head: &str) -> Option<FileKind> {
     if !head.starts_with(['{', '[']) {
         return None;
     }
+
     let has_key = |key: &&str| {
         head.split(&format!("\"{key}\""))
             .skip(1)
@@ -84,8 +85,12 @@ pub(super) fn detect(text: &str, head: &str) -> Option<FileKind> {
     {
         return Some(*kind);
     }
+
     let mut records = split_records(text);
-    let first = records.next().map_or(Some(""), |(_, record)| record.ok())?;
+    let first = match records.next() {
+        Some((_, record)) => record.ok()?,
+        None => "",
+    };
     let is_one_value = head.starts_with('[') || records.next().is_none();
     // A scenario that lacks a key gets a more exact error from its parser.
     let is_other = is_one_value && !is_json_event(first) && !["format", "lab"].iter().any(has_key);

@@ -137,7 +137,9 @@ pub fn may_be_script(labs: Labs, text: &str) -> bool {
 pub fn is_script_file(labs: Labs, name: &str, text: &str) -> bool {
     let extension = name.rsplit_once('.').unwrap_or_default().1.to_lowercase();
     let has_extension = [script::EXTENSION, "mmd", "puml"].contains(&extension.as_str());
-    let seems_script = script::is_script(labs, text) || has_extension && may_be_script(labs, text);
+    let seems_script =
+        script::is_script(labs, text) || (has_extension && may_be_script(labs, text));
+
     // A textbook's history has rows too.
     let is_textbook_history = || {
         is_history(text)

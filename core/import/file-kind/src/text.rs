@@ -116,17 +116,18 @@ pub(super) fn source_code(head: &str) -> Option<FileKind> {
             unsupported("a script", USE_OUTPUT)
         });
     }
+
     // Code in a guide or around a scenario is an example.
     let has_fence = lines.iter().any(|line| line.starts_with("```"));
     if has_fence && (first.starts_with("```json") || starts_markdown(first)) {
         return None;
     }
+
     let count = |kind: FileKind, patterns: &[(&str, &str)]| {
         let is_typical = |line: &&&str| {
-            patterns
-                .iter()
-                .any(|(start, end)| line.starts_with(start) && line.ends_with(end))
-                || kind == FileKind::Program && is_python_import(line)
+            let fits = |(start, end): &(&str, &str)| line.starts_with(start) && line.ends_with(end);
+            let is_import = kind == FileKind::Program && is_python_import(line);
+            is_import || patterns.iter().any(fits)
         };
         // The start has the imports, and the rest may be a few long functions.
         lines.iter().take(SOURCE_LINES).filter(is_typical).count()
@@ -210,18 +211,6 @@ fn is_memory_trace(head: &str, lines: &[&str]) -> bool {
 
 /// A log's lines may all look like `S1: text`, so YAML must also have nested keys.
 fn is_yaml(lines: &[&str]) -> bool {
-    let is_key = |line: &str| {
-        let key = line
-            .split_once(": ")
-            .map(|(key, _)| key)
-            .or_else(|| line.trim_end().strip_suffix(':'));
-        key.is_some_and(|key| {
-            !key.is_empty()
-                && key
-                    .chars()
-                    .all(|c| c.is_alphanumeric() || "_-./\"".contains(c))
-        })
-    };
     let lines: Vec<&str> = lines
         .iter()
         .copied()
@@ -230,13 +219,28 @@ fn is_yaml(lines: &[&str]) -> bool {
     let (nested, top): (Vec<&str>, Vec<&str>) = lines
         .iter()
         .partition(|line| line.starts_with(' ') || line.starts_with("- "));
+
     // The last line may be cut off.
-    let has_only_keys = top.iter().rev().skip(1).all(|line| is_key(line));
+    let has_only_keys = top
+        .iter()
+        .rev()
+        .skip(1)
+        .all(|line| starts_with_yaml_key(line));
     let opens_block =
         |pair: &[&str]| pair[0].trim_end().ends_with(':') && pair[1].starts_with([' ', '-']);
     let nested_keys = nested
         .iter()
-        .filter(|line| is_key(line.trim_start_matches([' ', '-'])))
+        .filter(|line| starts_with_yaml_key(line.trim_start_matches([' ', '-'])))
         .count();
     has_only_keys && 4 * nested_keys >= lines.len() && lines.windows(2).any(opens_block)
+}
+
+/// Whether a line is like `image: raft` or `services:`.
+fn starts_with_yaml_key(line: &str) -> bool {
+    let key = line
+        .split_once(": ")
+        .map(|(key, _)| key)
+        .or_else(|| line.trim_end().strip_suffix(':'));
+    let is_key_char = |c: char| c.is_alphanumeric() || "_-./\"".contains(c);
+    key.is_some_and(|key| !key.is_empty() && key.chars().all(is_key_char))
 }

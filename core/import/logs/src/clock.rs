@@ -46,17 +46,22 @@ impl<'a> ParsedClock<'a> {
             .trim_matches(['"', '\''])
             .trim_start_matches(|c: char| c.is_ascii_alphabetic());
         let mut parser = ClockParser(inner);
-        let bracketed = parser.parse_clock().filter(|_| parser.0.trim().is_empty());
+        if let Some(clock) = parser.parse_clock()
+            && parser.0.trim().is_empty()
+        {
+            return Some(clock);
+        }
+
         // An expression may capture the entries without their brackets.
-        bracketed
-            .or_else(|| ClockParser(text).parse_entries(None))
-            .or_else(|| {
-                let map: BTreeMap<String, u64> = serde_json::from_str(text).ok()?;
-                Some(ParsedClock {
-                    counters: map.values().copied().collect(),
-                    names: map.into_keys().map(Cow::Owned).collect(),
-                })
-            })
+        if let Some(clock) = ClockParser(text).parse_entries(None) {
+            return Some(clock);
+        }
+
+        let map: BTreeMap<String, u64> = serde_json::from_str(text).ok()?;
+        Some(ParsedClock {
+            counters: map.values().copied().collect(),
+            names: map.into_keys().map(Cow::Owned).collect(),
+        })
     }
 
     /// Whether hosts are identified by position only.
@@ -156,8 +161,10 @@ impl<'a> ClockParser<'a> {
         let name = self.parse_name()?;
         // In `VectorClock([1, 0])`, the inner brackets are a list and not a pair.
         let is_pair = pair.is_some() && (is_quoted || name.contains(char::is_alphabetic));
-        let has_separator = ENTRY_SEPARATORS.iter().any(|separator| self.eat(separator))
-            || is_pair && self.eat(",");
+        let mut has_separator = ENTRY_SEPARATORS.iter().any(|separator| self.eat(separator));
+        if !has_separator && is_pair {
+            has_separator = self.eat(",");
+        }
         let counter = self.parse_number()?;
         if !has_separator && !is_keyword && !is_quoted {
             return None;

@@ -48,25 +48,31 @@ pub(super) fn is_json_document(text: &str) -> bool {
 /// Whether the start of a log has a JSON object with a host, a description, and something that
 /// orders it.
 pub fn has_json_events(text: &str) -> bool {
-    let is_event = |text: &str| {
-        let record = text
-            .find('{')
-            .and_then(|start| split_records(&text[start..]).next()?.1.ok());
-        let Some(Ok(fields)) = record.map(serde_json::from_str::<JsonFields<'_>>) else {
-            return false;
-        };
-        let has_any = |keys: &[&str]| keys.iter().any(|key| fields.contains_key(*key));
-        has_any(&HOST_KEYS)
-            && has_any(&EVENT_KEYS)
-            && (has_any(&CLOCK_KEYS) || has_any(&[SEND, RECEIVE, "at_us"]))
-    };
     if is_json_document(text) {
-        return is_event(text);
+        return has_event_keys(text);
     }
-    // In a log of another form, a description may quote a message that has the same keys.
-    let count = text.lines().filter(|line| is_event(line)).count();
-    count > 0 && text.trim_start().starts_with('{')
-        || 2 * count > text.lines().filter(|line| line.contains('{')).count()
+
+    let event_count = text.lines().filter(|line| has_event_keys(line)).count();
+    if event_count > 0 && text.trim_start().starts_with('{') {
+        return true;
+    }
+
+    // In a log of another form, a description may quote a message that has the same keys. So most
+    // lines with a brace must be events.
+    2 * event_count > text.lines().filter(|line| line.contains('{')).count()
+}
+
+/// Whether the first JSON object of a text has the keys of an event.
+fn has_event_keys(text: &str) -> bool {
+    let record = text
+        .find('{')
+        .and_then(|start| split_records(&text[start..]).next()?.1.ok());
+    let Some(Ok(fields)) = record.map(serde_json::from_str::<JsonFields<'_>>) else {
+        return false;
+    };
+    let has_any = |keys: &[&str]| keys.iter().any(|key| fields.contains_key(*key));
+    let has_order = has_any(&CLOCK_KEYS) || has_any(&[SEND, RECEIVE, "at_us"]);
+    has_any(&HOST_KEYS) && has_any(&EVENT_KEYS) && has_order
 }
 
 /// Whether a line is a JSON object with a host and a description, such as a Lightcone record.

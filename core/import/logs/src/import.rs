@@ -93,6 +93,8 @@ pub fn import_log(
     if format.is_none() && !is_corrected && suggested_expression(text).is_some() {
         return None;
     }
+
+    // Unless the format is certain, it competes with readings as free text.
     let mut doubts = Vec::new();
     let mut best = match known {
         Some(known) if known.is_certain(text, files) => known,
@@ -107,11 +109,12 @@ pub fn import_log(
         best.format,
         LogFormat::WithoutClocks | LogFormat::Embedded(_)
     ) {
-        best.log
-            .executions
-            .iter_mut()
-            .for_each(receives::check_merges);
+        for execution in &mut best.log.executions {
+            receives::check_merges(execution);
+        }
     }
+
+    // Collect what the user needs to check the result.
     let lines_total = if best.lines.is_empty() {
         count_filled_lines(text)
     } else {
@@ -125,17 +128,14 @@ pub fn import_log(
         preview: Vec::new(),
     };
     if !best.is_structured() {
-        reading
-            .doubts
-            .extend(doubts::about_result(&best, &reading, files));
-        reading.doubts.extend(
-            best.log
-                .executions
-                .iter()
-                .find_map(|execution| spellings::doubt(&execution.hosts)),
-        );
+        let about_result = doubts::about_result(&best, &reading, files);
+        reading.doubts.extend(about_result);
+        let mut executions = best.log.executions.iter();
+        let about_spelling = executions.find_map(|execution| spellings::doubt(&execution.hosts));
+        reading.doubts.extend(about_spelling);
         reading.preview = preview::first_lines(text, files, &best);
     }
+
     Some(ImportedLog {
         log: best.log,
         format: best.format,
@@ -146,47 +146,50 @@ pub fn import_log(
 /// Compares a format that does not fit perfectly with readings as free text.
 fn choose<'a>(source: &LogText<'a>, known: Option<Candidate<'a>>) -> Option<Candidate<'a>> {
     let known = known.filter(|known| {
-        known.has_vectors() && 10 * known.score() >= 9 * known.event_count() as i64
-            || known.keeps_sources_apart(source.text, source.files)
+        let has_good_vectors =
+            known.has_vectors() && 10 * known.score() >= 9 * known.event_count() as i64;
+        has_good_vectors || known.keeps_sources_apart(source.text, source.files)
     });
     let known = known.filter(|known| !known.takes_data_for_clocks(source));
+
     match (known, read_with_clocks(source)) {
-        (Some(known), Some(free))
-            if known.has_vectors()
-                && known.outscores(&free)
-                && (known.lane_count() > free.lane_count()
-                    || 2 * free.score() < free.event_count() as i64) =>
-        {
-            Some(known)
-        }
+        (Some(known), Some(free)) if known.beats_free_text(&free) => Some(known),
         (_, Some(best)) | (Some(best), None) => Some(best),
-        (None, None) => {
-            let guess = source
-                .choices
-                .first()
-                .filter(|choice| choice.is_likely)
-                .map(|choice| choice.rule.clone());
-            // Correcting the time or the clock must not lose the processes of a fixed format.
-            let fixed = || {
-                if *source.corrections != Corrections::default() {
-                    LogFormat::detect(source.text).and(Some(ProcessRule::Position(1)))
-                } else {
-                    None
-                }
-            };
-            let mut lines =
-                source.lines(source.corrections.process_rule().or(guess).or_else(fixed)?);
-            let log = clockless::read_lines(source, &mut lines);
-            Some(Candidate {
-                log,
-                format: LogFormat::WithoutClocks,
-                lines: lines.lines,
-            })
-        }
+        (None, None) => read_without_clocks(source),
     }
 }
 
-/// Clocks verify a rule for the processes: under the right one, they tick.
+fn read_without_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
+    let mut lines = source.lines(rule_without_clocks(source)?);
+    let log = clockless::read_lines(source, &mut lines);
+    Some(Candidate {
+        log,
+        format: LogFormat::WithoutClocks,
+        lines: lines.lines,
+    })
+}
+
+/// The rule for the processes if no clocks can verify one: the user's, or else the best guess.
+fn rule_without_clocks(source: &LogText<'_>) -> Option<ProcessRule> {
+    if let Some(rule) = source.corrections.process_rule() {
+        return Some(rule);
+    }
+    if let Some(best) = source.choices.first()
+        && best.is_likely
+    {
+        return Some(best.rule.clone());
+    }
+
+    // Correcting the time or the clock must not lose the processes of a fixed format.
+    let is_corrected = *source.corrections != Corrections::default();
+    if is_corrected && LogFormat::detect(source.text).is_some() {
+        return Some(ProcessRule::Position(1));
+    }
+    None
+}
+
+/// Reads free text with printed clocks. It tries several rules for the processes, since the clocks
+/// tick only under the right one.
 fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
     let clock_rule = source.corrections.value_rule(LinePart::Clock);
     let notation = Notation::detect(source.text)?;
@@ -195,6 +198,8 @@ fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
     {
         return None;
     }
+
+    // List the rules to try, the preferred one first.
     let mut rules = Vec::from_iter(source.choices.iter().map(|choice| choice.rule.clone()));
     let is_by_source = source.choices.first().is_some_and(|choice| {
         choice.has_several() && matches!(choice.rule, ProcessRule::File | ProcessRule::PREFIX)
@@ -216,13 +221,14 @@ fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
     } else if !source.guesses.first().is_some_and(Guess::is_trusted) {
         rules.sort_by_key(|rule| *rule != ProcessRule::Numbered);
     }
+
     let readings = rules.into_iter().flat_map(|rule| {
         let split = source.lines(rule);
         // The clocks also show whether a line of equals signs starts a new run.
         let mut whole = (split.parts.len() > 1).then(|| split.clone());
-        whole
-            .iter_mut()
-            .for_each(|lines| lines.parts = source.whole());
+        if let Some(lines) = &mut whole {
+            lines.parts = source.whole();
+        }
         whole.into_iter().chain([split])
     });
     let candidates = readings.map(|mut lines| {
@@ -236,6 +242,8 @@ fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
     let best = candidates
         .filter(|candidate| candidate.log.has_events())
         .reduce(|best, other| if other.outscores(&best) { other } else { best })?;
+
+    // Lists that the log does not call clocks may be data, so they need more evidence.
     let events = best.event_count();
     let faults = best.count_lines(|execution| &execution.impossible);
     let has_several_hosts = best.lane_count() > 1;
@@ -248,6 +256,20 @@ fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
             && 2 * best.score() >= events as i64
     };
     (is_credible || clock_rule.is_some()).then_some(best)
+}
+
+/// How many events have a clock that tells them apart. Version vectors may repeat or stay at zero,
+/// and then they do not count.
+fn count_distinct_clocks(execution: &Execution) -> usize {
+    if !execution.has_version_vectors() {
+        return execution.events.len();
+    }
+    let clocks = execution
+        .events
+        .iter()
+        .filter_map(|event| Some((event.host, &event.fields.first()?.1)));
+    let nonzero = clocks.filter(|(_, clock)| clock.contains(|c| matches!(c, '1'..='9')));
+    BTreeSet::from_iter(nonzero).len()
 }
 
 impl Candidate<'_> {
@@ -292,20 +314,8 @@ impl Candidate<'_> {
     fn score(&self) -> i64 {
         let penalty = 2 * self.count_lines(|execution| &execution.impossible)
             + self.count_lines(|execution| &execution.gaps);
-        let distinct = |execution: &Execution| match execution.has_version_vectors() {
-            true => {
-                let clocks = execution
-                    .events
-                    .iter()
-                    .filter_map(|event| Some((event.host, &event.fields.first()?.1)));
-                BTreeSet::from_iter(
-                    clocks.filter(|(_, clock)| clock.contains(|c| matches!(c, '1'..='9'))),
-                )
-                .len()
-            }
-            false => execution.events.len(),
-        };
-        self.log.executions.iter().map(distinct).sum::<usize>() as i64 - penalty as i64
+        let distinct: usize = self.log.executions.iter().map(count_distinct_clocks).sum();
+        distinct as i64 - penalty as i64
     }
 
     /// Whether it is clearly better than a reading with more evidence. A student's bug must not tip
@@ -315,10 +325,20 @@ impl Candidate<'_> {
         self.score() > score + score.abs() / 4
     }
 
+    /// Whether this reading in a known format is better than one as free text. A higher score is
+    /// not enough: the free text must also have fewer lanes, or many faults.
+    fn beats_free_text(&self, free: &Candidate<'_>) -> bool {
+        if !self.has_vectors() || !self.outscores(free) {
+            return false;
+        }
+        self.lane_count() > free.lane_count() || 2 * free.score() < free.event_count() as i64
+    }
+
     fn has_vectors(&self) -> bool {
         self.log.executions.iter().any(|execution| {
-            execution.clocks == ClockKind::Vector && !execution.events.is_empty()
-                || execution.has_version_vectors()
+            let has_vector_clocks =
+                execution.clocks == ClockKind::Vector && !execution.events.is_empty();
+            has_vector_clocks || execution.has_version_vectors()
         })
     }
 
@@ -349,15 +369,17 @@ impl Candidate<'_> {
         let is_flawless = self.log.executions.iter().all(is_flawless);
         match self.format {
             LogFormat::Embedded(_) => {
+                if !is_flawless || self.lane_count() < 2 {
+                    return false;
+                }
+                if text.len() > SEARCHED_BYTES_MAX {
+                    return true;
+                }
                 // A bare map names its host, as in ShiViz.
-                let is_bare_map = || {
-                    Notation::detect(text)
-                        .is_none_or(|notation| notation.has_names() && !notation.is_named)
-                };
-                is_flawless
-                    && self.lane_count() > 1
-                    && (text.len() > SEARCHED_BYTES_MAX
-                        || self.log.left_over.is_none() && !text.contains(" | ") && is_bare_map())
+                let is_bare_map = |notation: Notation| notation.has_names() && !notation.is_named;
+                self.log.left_over.is_none()
+                    && !text.contains(" | ")
+                    && Notation::detect(text).is_none_or(is_bare_map)
             }
             LogFormat::Plain | LogFormat::PrefixedPlain => {
                 is_flawless
@@ -377,18 +399,20 @@ impl Candidate<'_> {
     /// processes.
     fn keeps_sources_apart(&self, text: &str, files: &[(String, usize)]) -> bool {
         let containers = Vec::from_iter(text.lines().map(container_name));
-        let mut used = BTreeSet::new();
-        let mut is_apart = |execution: &Execution| {
+        let mut used_files = BTreeSet::new();
+        for execution in &self.log.executions {
             let mut sources = BTreeMap::new();
-            execution.events.iter().all(|event| {
-                let source = (
-                    file_of(files, event.line),
-                    containers.get(event.line - 1).copied().flatten(),
-                );
-                used.insert(source.0);
-                *sources.entry(event.host).or_insert(source) == source
-            })
-        };
-        self.log.executions.iter().all(&mut is_apart) && (files.len() < 2 || used.len() > 1)
+            for event in &execution.events {
+                let file = file_of(files, event.line);
+                let container = containers.get(event.line - 1).copied().flatten();
+                used_files.insert(file);
+
+                let first_source = *sources.entry(event.host).or_insert((file, container));
+                if first_source != (file, container) {
+                    return false;
+                }
+            }
+        }
+        files.len() < 2 || used_files.len() > 1
     }
 }

@@ -72,36 +72,46 @@ pub fn read_split_log(
     text: &str,
     first_line: usize,
     format: LogFormat,
+    parts: Vec<ExecutionMatches>,
+) -> ParsedLog {
+    match format {
+        LogFormat::Maelstrom => maelstrom::read(text, first_line, parts),
+        LogFormat::Spans => spans::read(text, first_line),
+        LogFormat::JsonLines => read_json_parts(text, first_line, parts),
+        LogFormat::WithoutClocks => {
+            clockless::read_parts(text, first_line, &ClocklessOptions::default(), Some(parts))
+        }
+        _ => read_matched_parts(text, first_line, format, parts),
+    }
+}
+
+fn read_json_parts(text: &str, first_line: usize, parts: Vec<ExecutionMatches>) -> ParsedLog {
+    let mut lines = LineCounter {
+        text,
+        offset: 0,
+        line: first_line,
+    };
+    let mut log = ParsedLog::default();
+    for part in parts {
+        let mut builder = ExecutionBuilder::default();
+        json::read_events(
+            &text[part.range.clone()],
+            lines.line_at(part.range.start),
+            &mut builder,
+            &mut |prefix| log.record_prefix(prefix),
+        );
+        push_execution(&mut log, builder, part.label);
+    }
+    log
+}
+
+/// Reads a format that reports its events like the matches of a regular expression.
+fn read_matched_parts(
+    text: &str,
+    first_line: usize,
+    format: LogFormat,
     mut parts: Vec<ExecutionMatches>,
 ) -> ParsedLog {
-    if format == LogFormat::Maelstrom {
-        return maelstrom::read(text, first_line, parts);
-    }
-    if format == LogFormat::Spans {
-        return spans::read(text, first_line);
-    }
-    if format == LogFormat::JsonLines {
-        let mut lines = LineCounter {
-            text,
-            offset: 0,
-            line: first_line,
-        };
-        let mut log = ParsedLog::default();
-        for part in parts {
-            let mut builder = ExecutionBuilder::default();
-            json::read_events(
-                &text[part.range.clone()],
-                lines.line_at(part.range.start),
-                &mut builder,
-                &mut |prefix| log.record_prefix(prefix),
-            );
-            push_execution(&mut log, builder, part.label);
-        }
-        return log;
-    }
-    if format == LogFormat::WithoutClocks {
-        return clockless::read_parts(text, first_line, &ClocklessOptions::default(), Some(parts));
-    }
     for part in &mut parts {
         part.rows = format.match_offsets(&text[part.range.clone()], part.range.start);
     }
@@ -110,6 +120,8 @@ pub fn read_split_log(
         parts,
     };
     let mut log = read_matches(text, first_line, &matches);
+
+    // The prefix is what a line has before its host or its clock, whichever comes first.
     if format.skips_prefixes() {
         let columns = [HOST, CLOCK].map(|name| matches.column(name));
         for row in matches.parts.iter().flat_map(|part| matches.rows(part)) {
@@ -117,12 +129,8 @@ pub fn read_split_log(
                 .iter()
                 .filter_map(|column| Some(row.range((*column)?, text)?.start))
                 .min();
-            log.record_prefix(
-                text[..start.unwrap_or(0)]
-                    .rsplit('\n')
-                    .next()
-                    .unwrap_or_default(),
-            );
+            let before = &text[..start.unwrap_or(0)];
+            log.record_prefix(before.rsplit('\n').next().unwrap_or_default());
         }
     }
     log

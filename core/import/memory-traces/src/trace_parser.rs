@@ -334,6 +334,7 @@ impl TraceReader {
                 ));
             }
         };
+
         self.has_fetch_label |= *label == "2";
         let label = AccessLabel::parse(label).ok_or_else(|| {
             let labels = if label.bytes().all(|b| b.is_ascii_digit()) {
@@ -343,9 +344,15 @@ impl TraceReader {
             };
             format!("expected r or w{labels}, found {label:?}")
         })?;
+
         let is_padded = address.len() > 1 && address.starts_with('0');
         let looks_decimal = !is_padded && address.bytes().all(|b| b.is_ascii_digit());
-        self.decimal_count = self.decimal_count.filter(|_| looks_decimal).map(|n| n + 1);
+        if !looks_decimal {
+            self.decimal_count = None;
+        } else if let Some(count) = &mut self.decimal_count {
+            *count += 1;
+        }
+
         let (base, parsed) = if self.decimal {
             ("decimal", parse_decimal_address(address))
         } else {
@@ -354,6 +361,7 @@ impl TraceReader {
         let address = parsed.ok_or_else(|| {
             format!("expected a {base} address of at most 64 bits, found {address:?}")
         })?;
+
         let mut emit = |write, escape| {
             on_access(Access {
                 processor,

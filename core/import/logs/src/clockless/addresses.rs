@@ -38,17 +38,25 @@ impl Address {
     /// The address that the first tokens spell, and how many they are.
     fn at_start(tokens: &[Token<'_>]) -> Option<(Address, usize)> {
         let first = tokens.first()?;
+
+        // `127.0.0.1:7001` is a single token.
         if let Some((machine, port)) = first.text.split_once(':') {
             return Some((Address::new(machine, port)?, 1));
         }
+
+        // A port alone: `7001`.
         if let Some(address) = Address::new("", first.text) {
             return Some((address, 1));
         }
+
+        // As in `tcp://anna:7001` and "port 7001".
         let second = tokens.get(1)?;
         if second.gap == "://" || Words("port address addr").contains(first.text) {
             let (address, length) = Address::at_start(&tokens[1..])?;
             return Some((address, length + 1));
         }
+
+        // A name of several tokens, as in `kv-node-1:7001`.
         let mut machine = first.text.to_string();
         for (length, token) in (2..).zip(&tokens[1..]).take(MACHINE_TOKENS_MAX) {
             match token.gap {
@@ -182,14 +190,16 @@ fn announces_own_address(
     if verb.is_none() && !is_banner {
         return false;
     }
+
+    // The line must not be about another process, as "starting a connection to 7002" is.
     for (at, word) in words.iter().enumerate() {
         let is_other = match names.at_start(&words[at..]) {
             Some((host, _)) => host != event.host,
             None => is_role(word.text),
         };
         // The "to" of "bound to" names no peer.
-        let is_remote = REMOTE_WORDS.contains(word.text)
-            && !(word.is("to") && verb.is_some_and(|verb| at == verb + 1));
+        let belongs_to_verb = word.is("to") && verb.is_some_and(|verb| at == verb + 1);
+        let is_remote = REMOTE_WORDS.contains(word.text) && !belongs_to_verb;
         if is_other || is_remote || NEGATIONS.contains(word.text) {
             return false;
         }

@@ -18,6 +18,7 @@ pub(super) fn read_ends(execution: &Execution) -> Vec<Option<MessageEnd>> {
     if execution.hosts.len() > INFERRED_HOSTS_MAX {
         return vec![None; events.len()];
     }
+
     let mut names = HostNames::new(&execution.hosts);
     // A program that counts its peers from 0 does not mean the files node1 and node2 by 1 and 2.
     let mentions_zero = |event: &LogEvent| {
@@ -25,10 +26,13 @@ pub(super) fn read_ends(execution: &Execution) -> Vec<Option<MessageEnd>> {
             && read_message_end(&event.text, event.host, &names).is_some()
     };
     names.accepts_bare_numbers = names.find("0").is_some() || !events.iter().any(mentions_zero);
+
     let addresses = Addresses::new(events, &names);
     let sentence = |n: usize| Sentence::new(&events[n].text, events[n].host, &names, &addresses);
     let mut ends = Vec::from_iter((0..events.len()).map(|n| sentence(n).stated_end()));
-    // "Sending heartbeats" only announces the lines "Sending heartbeat to S2".
+
+    // Drop a line such as "Sending heartbeats", which only announces the lines "Sending heartbeat
+    // to S2".
     let topic = |n: usize, end: &MessageEnd| (events[n].host, end.is_send, end.canonical_kind());
     let explicit = numbered(&ends).filter(|(_, end)| end.is_explicit);
     let explicit = BTreeSet::from_iter(explicit.map(|(n, end)| topic(n, end)));
@@ -57,11 +61,28 @@ pub(super) fn read_ends(execution: &Execution) -> Vec<Option<MessageEnd>> {
     ends
 }
 
+/// The ends of messages with the numbers of their events, by canonical kind.
+type ByKind<'a> = BTreeMap<String, Vec<(usize, &'a MessageEnd)>>;
+
+/// What two hosts say about the messages from one to the other.
+#[derive(Default)]
+struct Link<'a> {
+    sends: ByKind<'a>,
+    receives: ByKind<'a>,
+}
+
+/// The kinds among `others` that have the same object as `end`.
+fn counterparts(end: &MessageEnd, others: &ByKind<'_>) -> Vec<String> {
+    let alike = others
+        .iter()
+        .filter(|(_, lines)| lines.iter().any(|(_, other)| has_same_object(end, other)));
+    Vec::from_iter(alike.map(|(kind, _)| kind.clone()))
+}
+
 /// Gives "sent signed order to B" and "got order from A" one kind, if neither wording has another
 /// counterpart between these hosts.
 fn reconcile_kinds(events: &[LogEvent], ends: &mut [Option<MessageEnd>]) {
-    type ByKind<'a> = BTreeMap<String, Vec<(usize, &'a MessageEnd)>>;
-    let mut links: BTreeMap<(u32, u32), (ByKind<'_>, ByKind<'_>)> = BTreeMap::new();
+    let mut links: BTreeMap<(u32, u32), Link<'_>> = BTreeMap::new();
     let mut unaddressed = BTreeSet::new();
     for (n, end) in numbered(ends) {
         let host = events[n].host;
@@ -69,9 +90,10 @@ fn reconcile_kinds(events: &[LogEvent], ends: &mut [Option<MessageEnd>]) {
             unaddressed.insert((host, end.is_send, end.canonical_kind()));
             continue;
         };
-        let by_kind = match end.is_send {
-            true => &mut links.entry((host, peer)).or_default().0,
-            false => &mut links.entry((peer, host)).or_default().1,
+        let by_kind = if end.is_send {
+            &mut links.entry((host, peer)).or_default().sends
+        } else {
+            &mut links.entry((peer, host)).or_default().receives
         };
         by_kind
             .entry(end.canonical_kind())
@@ -80,36 +102,34 @@ fn reconcile_kinds(events: &[LogEvent], ends: &mut [Option<MessageEnd>]) {
     }
 
     let mut renamings = Vec::new();
-    for (&(from, to), (sends, receives)) in &links {
+    for (&(from, to), Link { sends, receives }) in &links {
         if sends.len().max(receives.len()) > KINDS_PER_LINK_MAX {
             continue;
         }
-        let counterparts = |end: &MessageEnd, others: &ByKind<'_>| {
-            let alike = others
-                .iter()
-                .filter(|(_, lines)| lines.iter().any(|(_, other)| has_same_object(end, other)));
-            Vec::from_iter(alike.map(|(kind, _)| kind.clone()))
-        };
         for (sent_kind, sent) in sends {
-            let [received_kind] = &counterparts(sent[0].1, receives)[..] else {
+            let (_, first_send) = sent[0];
+            let [received_kind] = &counterparts(first_send, receives)[..] else {
                 continue;
             };
             let received = &receives[received_kind];
+            let (_, first_receive) = received[0];
+
             let has_rival = receives.contains_key(sent_kind)
                 || sends.contains_key(received_kind)
                 || unaddressed.contains(&(to, false, sent_kind.clone()))
                 || unaddressed.contains(&(from, true, received_kind.clone()))
-                || counterparts(received[0].1, sends).len() > 1;
+                || counterparts(first_receive, sends).len() > 1;
             let all_agree = sent.len() == received.len()
                 && sent
                     .iter()
                     .zip(received)
                     .all(|((_, send), (_, receive))| has_same_object(send, receive));
             if all_agree && !has_rival {
-                renamings.extend(received.iter().map(|(n, _)| (*n, sent[0].1.kind.clone())));
+                renamings.extend(received.iter().map(|(n, _)| (*n, first_send.kind.clone())));
             }
         }
     }
+
     for (n, kind) in renamings {
         if let Some(end) = &mut ends[n] {
             end.kind = kind;
@@ -151,15 +171,18 @@ pub(super) fn pair_up(events: &[LogEvent], ends: &[Option<MessageEnd>]) -> Vec<C
         let needs_kind = end.id.is_none() || kinds.get(&end.id).is_some_and(|all| all.len() > 1);
         (end.id.clone(), needs_kind.then(|| end.canonical_kind()))
     };
+
     let mut sends: BTreeMap<_, Vec<_>> = BTreeMap::new();
     let mut inboxes: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (n, end) in numbered(ends).filter(|(_, end)| end.can_pair_by_order()) {
-        let list = match end.is_send {
-            true => sends.entry(key(end)).or_default(),
-            false => inboxes.entry((key(end), events[n].host)).or_default(),
+        let list = if end.is_send {
+            sends.entry(key(end)).or_default()
+        } else {
+            inboxes.entry((key(end), events[n].host)).or_default()
         };
         list.push((n, end));
     }
+
     let has_two_hosts = events.iter().all(|event| event.host < 2);
     let mut channels = Vec::new();
     for ((key, to), inbox) in inboxes {
@@ -174,10 +197,13 @@ pub(super) fn pair_up(events: &[LogEvent], ends: &[Option<MessageEnd>]) -> Vec<C
                     is_implied || end.peer.is_some() || end.is_broadcast || end.id.is_some();
             }
         }
+
+        // A receive that names no sender can be joined only if a single host surely sent to it.
         let has_certain_sender = by_sender.len() == 1 && is_addressed;
         if !has_certain_sender && inbox.iter().any(|(_, end)| end.peer.is_none()) {
             continue;
         }
+
         for (from, sent) in by_sender {
             let is_from_sender = |end: &MessageEnd| end.peer.is_none_or(|peer| peer == from);
             let received = inbox.iter().filter(|(_, end)| is_from_sender(end));

@@ -14,12 +14,17 @@ const TEXT_KEYS: [&str; 6] = ["event", "action", "message", "msg", "text", "desc
 
 /// Turns the text `send` with the fields `type` and `to` into "send PING to B".
 pub(super) fn complete_text(event: &mut LogEvent) {
-    let (preposition, peer_keys) = match &*event.text {
-        text if text.contains(' ') => return,
-        text if SEND_STEMS.starts(text) => ("to", RECEIVER_KEYS),
-        text if RECEIVE_STEMS.starts(text) => ("from", SENDER_KEYS),
-        _ => return,
+    if event.text.contains(' ') {
+        return;
+    }
+    let (preposition, peer_keys) = if SEND_STEMS.starts(&event.text) {
+        ("to", RECEIVER_KEYS)
+    } else if RECEIVE_STEMS.starts(&event.text) {
+        ("from", SENDER_KEYS)
+    } else {
+        return;
     };
+
     let value = |keys: Words| {
         event
             .fields
@@ -39,8 +44,10 @@ pub(super) fn complete_text(event: &mut LogEvent) {
 #[derive(Clone, Copy)]
 pub(crate) struct TableColumns {
     pub(crate) delimiter: u8,
-    /// The process of an event that is not a receipt, and of one that is.
-    hosts: [usize; 2],
+    /// The process of an event that is not a receipt.
+    actor: usize,
+    /// The process of a receipt.
+    receiver: usize,
     pub(crate) text: usize,
 }
 
@@ -65,30 +72,35 @@ impl TableColumns {
             .split(char::from(delimiter))
             .map(|name| name.trim_matches([' ', '"']))
             .collect();
+
         let find = |fits: &dyn Fn(&str) -> bool| names.iter().position(|name| fits(name));
         let text = TEXT_KEYS
             .iter()
             .find_map(|key| find(&|name| name.eq_ignore_ascii_case(key)))?;
+
         let own = match process {
             Some(process) => Some(find(&|name| name.eq_ignore_ascii_case(process))?),
             None => {
                 find(&|name| name.len() > 2 && is_process_noun(name) && !SENDER_KEYS.contains(name))
             }
         };
-        let ends = || {
-            Some([
-                find(&|name| SENDER_KEYS.contains(name))?,
-                find(&|name| RECEIVER_KEYS.contains(name))?,
-            ])
-        };
+        // Without a column for the process, as in `from,to,event`, the sender or the receiver acts.
+        let actor = own.or_else(|| find(&|name| SENDER_KEYS.contains(name)))?;
+        let receiver = own.or_else(|| find(&|name| RECEIVER_KEYS.contains(name)))?;
         Some(TableColumns {
             delimiter,
-            hosts: own.map(|own| [own; 2]).or_else(ends)?,
+            actor,
+            receiver,
             text,
         })
     }
 
+    /// The column with the process of an event that has this text.
     pub(crate) fn host(self, text: &str) -> usize {
-        self.hosts[usize::from(RECEIVE_STEMS.starts(text))]
+        if RECEIVE_STEMS.starts(text) {
+            self.receiver
+        } else {
+            self.actor
+        }
     }
 }

@@ -28,13 +28,18 @@ pub(crate) fn is_logger_word(word: &str) -> bool {
 /// The name in a prefix of Docker Compose, such as `node1-1  | `.
 pub(crate) fn container_name(line: &str) -> Option<&str> {
     let (name, rest) = line.trim_start().split_once(' ')?;
-    let is_name = name
+    let is_spelled_like_name = name
         .chars()
         .all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
-        && name.contains(char::is_lowercase)
-        && (name.ends_with(|c: char| c.is_ascii_digit())
-            || !LOGGER_WORDS.contains(name) && Action::of(name).is_none());
-    (is_name && rest.trim_start().starts_with('|')).then_some(name)
+        && name.contains(char::is_lowercase);
+    if !is_spelled_like_name {
+        return None;
+    }
+
+    // `info | …` and `send | …` are the columns of a logger.
+    let is_numbered = name.ends_with(|c: char| c.is_ascii_digit());
+    let is_column = !is_numbered && (LOGGER_WORDS.contains(name) || Action::of(name).is_some());
+    (!is_column && rest.trim_start().starts_with('|')).then_some(name)
 }
 
 /// The message of a line that names its process in `name`. The line's timestamp ends at `from`.
@@ -42,16 +47,24 @@ pub(crate) fn message_range(line: &str, from: usize, name: Range<usize>) -> Rang
     if let Some(range) = quoted_message(line) {
         return range;
     }
+
     let before = line.get(from..name.start).unwrap_or_default();
     // `syslog` writes the machine and the program first: `pc raft[77]: `.
     let before = before.rsplit_once("]: ").map_or(before, |(_, rest)| rest);
-    let (depth, is_prose) = scan_header(before);
+    let Header {
+        open_brackets,
+        is_prose,
+    } = scan_header(before);
     let whole = skip_logger_fields(line, from);
+
+    // The message starts after the name and any brackets around it, as in `[S1 term 2] voted`.
     let mut start = name.end.max(from);
-    if depth > 0 {
-        start += closing_bracket_end(&line[start..], depth).unwrap_or(0);
+    if open_brackets > 0 {
+        start += closing_bracket_end(&line[start..], open_brackets).unwrap_or(0);
     }
     let start = skip_logger_fields(line, start);
+
+    // A name inside a sentence or at its end, as in "vote cast by S1", stays in the message.
     let end = line.trim_end().len();
     if is_prose || start >= end {
         whole.min(end)..end
@@ -60,7 +73,7 @@ pub(crate) fn message_range(line: &str, from: usize, name: Range<usize>) -> Rang
     }
 }
 
-/// The value of the key `msg` in a structured line.
+/// The message of a structured line, such as `level=info msg="voted"` or `{"msg":"voted"}`.
 fn quoted_message(line: &str) -> Option<Range<usize>> {
     let keys = [
         "msg=\"",
@@ -74,9 +87,12 @@ fn quoted_message(line: &str) -> Option<Range<usize>> {
             .split(' ')
             .next()
             .is_some_and(|first| first.contains('='));
+    if !is_structured {
+        return None;
+    }
+
     let start = keys
         .iter()
-        .filter(|_| is_structured)
         .find_map(|key| Some(line.find(key)? + key.len()))?;
     let (end, _) = line[start..]
         .match_indices('"')
@@ -84,9 +100,15 @@ fn quoted_message(line: &str) -> Option<Range<usize>> {
     Some(start..start + end)
 }
 
-/// How many brackets are open after `text`, and whether it has words of a sentence outside
-/// brackets.
-fn scan_header(text: &str) -> (usize, bool) {
+/// What a line has before the name of its process.
+struct Header {
+    /// How many brackets are open at the name.
+    open_brackets: usize,
+    /// Whether words of a sentence stand outside the brackets.
+    is_prose: bool,
+}
+
+fn scan_header(text: &str) -> Header {
     let mut depth = 0_usize;
     let mut outside = String::new();
     for c in text.chars() {
@@ -97,14 +119,18 @@ fn scan_header(text: &str) -> (usize, bool) {
             _ => {}
         }
     }
-    let is_prose =
-        |word: &str| word.chars().all(char::is_alphabetic) && word.ends_with(char::is_lowercase);
-    (
-        depth,
-        outside
-            .split_whitespace()
-            .any(|word| is_prose(word) && !is_logger_word(word) && !is_process_noun(word)),
-    )
+    Header {
+        open_brackets: depth,
+        is_prose: outside.split_whitespace().any(is_prose_word),
+    }
+}
+
+/// Whether a word belongs to a sentence, as "Voted" does, but not "INFO", "main" or "server".
+fn is_prose_word(word: &str) -> bool {
+    word.chars().all(char::is_alphabetic)
+        && word.ends_with(char::is_lowercase)
+        && !is_logger_word(word)
+        && !is_process_noun(word)
 }
 
 fn closing_bracket_end(text: &str, mut depth: usize) -> Option<usize> {
@@ -120,27 +146,34 @@ fn skip_logger_fields(line: &str, from: usize) -> usize {
     let mut rest = &line[from..];
     loop {
         rest = rest.trim_start_matches([' ', '\t', ':', ',', ';', '|', ']', ')', '}', '"']);
-        let word = &rest[..prefix_length(rest, |c| !c.is_whitespace())];
-        // "error" and "time" may start a sentence, so a level needs capitals.
-        let is_module = word.contains("::") && word.ends_with(':');
-        let is_logger = is_module
-            || is_logger_word(word.trim_end_matches(':'))
-                && (word.contains('.') || !word.contains(char::is_lowercase));
-        let length = match rest.chars().next() {
-            Some('[' | '(') => {
-                // A tag such as `[SEND]` is the line's verb.
-                closing_bracket_end(&rest[1..], 1)
-                    .map(|end| end + 1)
-                    .filter(|end| *end > VERB_TAG_BYTES_MAX || Action::of(&rest[..*end]).is_none())
+        match logger_field_length(rest) {
+            Some(length) if rest[length..].contains(char::is_alphanumeric) => {
+                rest = &rest[length..];
             }
-            _ if matches!(word, "-" | "--" | "'s") || is_logger && !word.contains('(') => {
-                Some(word.len())
-            }
-            _ => None,
-        };
-        match length.filter(|length| rest[*length..].contains(char::is_alphanumeric)) {
-            Some(length) => rest = &rest[length..],
-            None => return line.len() - rest.len(),
+            _ => return line.len() - rest.len(),
         }
     }
+}
+
+/// The length of the field that starts a text, such as `[main]`, `INFO`, `raft::node:` or `--`.
+fn logger_field_length(text: &str) -> Option<usize> {
+    if text.starts_with(['[', '(']) {
+        let end = closing_bracket_end(&text[1..], 1)? + 1;
+        // A tag such as `[SEND]` is the line's verb.
+        let is_verb = end <= VERB_TAG_BYTES_MAX && Action::of(&text[..end]).is_some();
+        return (!is_verb).then_some(end);
+    }
+
+    let word = &text[..prefix_length(text, |c| !c.is_whitespace())];
+    if matches!(word, "-" | "--" | "'s") {
+        return Some(word.len());
+    }
+
+    // "error" and "time" may start a sentence, so a level needs capitals.
+    let may_be_prose = word.contains(char::is_lowercase) && !word.contains('.');
+    let is_logger = !may_be_prose && is_logger_word(word.trim_end_matches(':'));
+    let is_module = word.contains("::") && word.ends_with(':');
+    // A call such as `node.send(x)` is the message.
+    let is_call = word.contains('(');
+    ((is_logger || is_module) && !is_call).then_some(word.len())
 }

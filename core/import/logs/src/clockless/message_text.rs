@@ -50,12 +50,14 @@ impl MessageEnd {
         if self.unknown_verb.is_some() {
             return self.peer.is_some() && has_kind;
         }
-        self.peer.is_some() || self.id.is_some() || has_kind && !self.has_unknown_peer
+        let is_known_by_kind = has_kind && !self.has_unknown_peer;
+        self.peer.is_some() || self.id.is_some() || is_known_by_kind
     }
 
     /// The kind, spelled so that both ends of a message agree.
     pub(super) fn canonical_kind(&self) -> String {
         let kind = self.kind.to_lowercase().replace([' ', '_'], "");
+        // "AppendRequest" is "append", but "VoteRequest" is not the vote that answers it.
         let bare = kind
             .strip_suffix("request")
             .filter(|bare| !["", "vote"].contains(bare))
@@ -83,8 +85,32 @@ pub(crate) fn read_message_end(text: &str, host: u32, names: &HostNames) -> Opti
     Sentence::new(text, host, names, &Addresses::default()).stated_end()
 }
 
-/// Whether it is a send, the other host, and the position of the verb.
-type Direction = (bool, Option<u32>, Option<usize>);
+/// Which way a message goes, according to a sentence.
+#[derive(Clone, Copy)]
+struct Direction {
+    is_send: bool,
+    /// The other host.
+    peer: Option<u32>,
+    /// The position of the verb among the tokens.
+    verb: Option<usize>,
+}
+
+/// A verb for sending or receiving.
+#[derive(Clone, Copy)]
+struct Verb {
+    /// The position among the tokens.
+    at: usize,
+    is_send: bool,
+}
+
+/// Whether a number alone, such as the 2 of "to 2", may name a host.
+#[derive(Clone, Copy)]
+enum BareNumbers {
+    Any,
+    /// Only those with at least [`LONG_NAME_DIGITS`] digits. Without a verb for sending or
+    /// receiving, a short number is too often an index.
+    OnlyLong,
+}
 
 /// The "Heartbeat" of "sendHeartbeat".
 fn kind_in_verb(verb: &str) -> Option<&str> {
@@ -105,12 +131,21 @@ fn means_broadcast(word: &str) -> bool {
 
 /// Whether a word says nothing about a message's content. "A" and "no" may be all of it.
 fn is_padding(word: &str) -> bool {
-    let may_be_content = word.len() == 1 && word != "a" || NEGATIONS.contains(word);
-    means_broadcast(word) || FILLERS.contains(word) && !may_be_content
+    let is_letter = word.len() == 1 && word != "a";
+    let may_be_content = is_letter || NEGATIONS.contains(word);
+    let is_filler = FILLERS.contains(word) && !may_be_content;
+    is_filler || means_broadcast(word)
 }
 
 fn is_preposition(token: &Token<'_>) -> bool {
     token.is("to") || token.is("from")
+}
+
+/// Whether two words name one kind of message: "vote reply", "not ready" or "request vote".
+fn is_two_word_kind(first: &str, second: &str) -> bool {
+    let is_request_vote =
+        first.eq_ignore_ascii_case("request") && second.eq_ignore_ascii_case("vote");
+    KIND_SUFFIXES.contains(second) || first.eq_ignore_ascii_case("not") || is_request_vote
 }
 
 impl<'a> Sentence<'a> {
@@ -131,12 +166,20 @@ impl<'a> Sentence<'a> {
 
     /// The send or receive that the text states.
     pub(super) fn stated_end(&self) -> Option<MessageEnd> {
-        let (is_send, peer, verb) = self.by_arrow().or_else(|| self.by_words())?;
-        if self.is_negated() || self.verb().is_some_and(|(_, sends)| sends != is_send) {
+        let direction = self.by_arrow().or_else(|| self.by_words())?;
+        if self.is_negated() {
             return None;
         }
-        let end = self.end((is_send, peer, verb));
-        let is_identified = peer.is_some() || end.id.is_some() || !end.kind.is_empty();
+        // The verb may contradict an arrow, as in "S1 -> S2 received", written by S1.
+        if self
+            .verb()
+            .is_some_and(|verb| verb.is_send != direction.is_send)
+        {
+            return None;
+        }
+
+        let end = self.end(direction);
+        let is_identified = end.peer.is_some() || end.id.is_some() || !end.kind.is_empty();
         (is_identified || end.payload.is_set_apart()).then_some(end)
     }
 
@@ -152,9 +195,11 @@ impl<'a> Sentence<'a> {
         else {
             return Vec::new();
         };
+
+        // Only the preposition tells which way the message goes.
         let preposition = self.tokens.iter().position(is_preposition);
         let other_after = |word| {
-            self.peer_after(word, false)
+            self.peer_after(word, BareNumbers::OnlyLong)
                 .filter(|peer| *peer != self.host)
         };
         let (is_send, peer) = match (other_after("to"), other_after("from")) {
@@ -163,10 +208,13 @@ impl<'a> Sentence<'a> {
             (None, None) if preposition.is_none() && self.may_quote_payload(verb) => (false, None),
             _ => return Vec::new(),
         };
+
+        // As in "expects a vote from S2".
         let is_absent = self.tokens.iter().any(|word| {
-            NEGATIONS.contains(word.text)
-                || ABSENCE_STEMS.starts(word.text) && !word.is("timestamp")
+            let means_absence = ABSENCE_STEMS.starts(word.text) && !word.is("timestamp");
+            means_absence || NEGATIONS.contains(word.text)
         });
+        // As in "P3 paid 5 coins to P2", written by P1.
         let is_hearsay = self
             .subject(preposition.unwrap_or(1))
             .is_some_and(|subject| subject != self.host);
@@ -174,10 +222,18 @@ impl<'a> Sentence<'a> {
             return Vec::new();
         }
 
-        let mut ends = vec![self.end((is_send, peer, Some(verb)))];
+        let mut ends = vec![self.end(Direction {
+            is_send,
+            peer,
+            verb: Some(verb),
+        })];
         // In "vote granted to S2", the first word is the kind.
         if peer.is_some() {
-            ends.push(self.end((is_send, peer, None)));
+            ends.push(self.end(Direction {
+                is_send,
+                peer,
+                verb: None,
+            }));
         }
         for end in &mut ends {
             end.unknown_verb = Some(self.tokens[verb].text.to_lowercase());
@@ -186,19 +242,30 @@ impl<'a> Sentence<'a> {
         ends
     }
 
-    /// As in "consumed: apples" and "delivered apples", but not in "queue: apples".
+    /// Whether a message's content may follow an unknown verb, as in "consumed: apples" and
+    /// "delivered apples", but not in "queue: apples".
     fn may_quote_payload(&self, verb: usize) -> bool {
         let word = self.tokens[verb].text.to_lowercase();
-        word.starts_with("deliver")
-            || is_participle(&word) && self.payload(Some(verb)).is_set_apart()
+        if word.starts_with("deliver") {
+            return true;
+        }
+        is_participle(&word) && self.payload(Some(verb)).is_set_apart()
     }
 
-    fn end(&self, (is_send, peer, verb): Direction) -> MessageEnd {
+    fn end(
+        &self,
+        Direction {
+            is_send,
+            peer,
+            verb,
+        }: Direction,
+    ) -> MessageEnd {
         let has_word = |fits: fn(&str) -> bool| self.tokens.iter().any(|token| fits(token.text));
         let is_broadcast = has_word(means_broadcast);
-        let names_peer = match is_send {
-            true => !is_broadcast && has_word(|word| RECEIVER_KEYS.contains(word)),
-            false => has_word(|word| SENDER_KEYS.contains(word)),
+        let names_peer = if is_send {
+            !is_broadcast && has_word(|word| RECEIVER_KEYS.contains(word))
+        } else {
+            has_word(|word| SENDER_KEYS.contains(word))
         };
         MessageEnd {
             is_send,
@@ -230,13 +297,14 @@ impl<'a> Sentence<'a> {
         self.names.at_start(tokens).or_else(by_address)
     }
 
-    /// The only clock of a send, or the one that a receive attributes to the sender.
+    /// The sender's Lamport clock: the only clock of a send ("sent m1, clock 4"), or the one that a
+    /// receive attributes to the sender ("got m1, sender clock 4").
     fn stamp(&self, is_send: bool) -> Option<u64> {
         let mut clocks = self.tokens.windows(3).filter(|words| {
-            Words("clock lamport lc").contains(words[1].text)
-                && words[2].is_number
-                && !words[2].gap.contains(['[', '(', '{'])
-                && (is_send || Words("sender remote").contains(words[0].text))
+            let [owner, label, value] = [&words[0], &words[1], &words[2]];
+            let is_scalar = value.is_number && !value.gap.contains(['[', '(', '{']);
+            let is_senders = is_send || Words("sender remote").contains(owner.text);
+            is_scalar && is_senders && Words("clock lamport lc").contains(label.text)
         });
         let clock = clocks.next()?;
         if clocks.next().is_some() {
@@ -245,37 +313,38 @@ impl<'a> Sentence<'a> {
         clock[2].text.parse().ok()
     }
 
+    /// The content of the message: "vote 3" in "S1 sends a vote 3 to S2 at time 9".
     fn payload(&self, verb: Option<usize>) -> Payload {
         let mut positions = Vec::new();
         let mut at = 0;
         while let Some(token) = self.tokens.get(at) {
             let rest = &self.tokens[at..];
-            // Elsewhere, a name or an address is part of the content.
+
+            // Skip the subject and the peer. Elsewhere, a name or an address is content.
             let may_be_peer = at == 0 || is_preposition(&self.tokens[at - 1]);
-            if may_be_peer
-                && let Some(length) = self
-                    .host_at(rest)
-                    .map(|(_, length)| length)
-                    .or_else(|| address_length(rest))
-            {
+            if may_be_peer && let Some(length) = self.name_or_address_length(rest) {
                 at += length;
                 // A further sentence is a remark.
-                if self
+                let ends_sentence = self
                     .tokens
                     .get(at)
-                    .is_some_and(|next| next.gap.contains(". "))
-                    && !positions.is_empty()
-                {
+                    .is_some_and(|next| next.gap.contains(". "));
+                if ends_sentence && !positions.is_empty() {
                     break;
                 }
                 continue;
             }
+
+            // Skip the writer's own values, as in "my clock 4", since the other end lacks them.
             if LOCAL_STEMS.starts(token.text) || token.is("my") || token.is("time") {
                 let value = rest.iter().take(3).position(|word| word.is_number);
-                at += value.unwrap_or(0);
-            } else if (Some(at) != verb || kind_in_verb(token.text).is_some())
-                && !is_padding(token.text)
-            {
+                at += value.unwrap_or(0) + 1;
+                continue;
+            }
+
+            // "Send" is no content, but "sendHeartbeat" is.
+            let is_bare_verb = Some(at) == verb && kind_in_verb(token.text).is_none();
+            if !is_bare_verb && !is_padding(token.text) {
                 positions.push(at);
             }
             at += 1;
@@ -283,7 +352,16 @@ impl<'a> Sentence<'a> {
         Payload::new(&self.tokens, &positions)
     }
 
-    /// As in `S1 -> S2 heartbeat`, of which the text has everything after "S1".
+    /// How many of the first tokens spell a host's name or any address.
+    fn name_or_address_length(&self, tokens: &[Token<'_>]) -> Option<usize> {
+        match self.host_at(tokens) {
+            Some((_, length)) => Some(length),
+            None => address_length(tokens),
+        }
+    }
+
+    /// Reads an arrow, as in `S1 -> S2 heartbeat`. The text may start at the arrow, because the
+    /// host's own name has been cut off.
     fn by_arrow(&self) -> Option<Direction> {
         let has_gap = |token: &Token<'_>, arrows: &[&str]| {
             arrows.iter().any(|arrow| token.gap.contains(arrow))
@@ -294,51 +372,77 @@ impl<'a> Sentence<'a> {
             .take(VERB_POSITION_MAX)
             .position(|token| has_gap(token, &["->", "→", "<-", "←"]))?;
         let rightwards = has_gap(&self.tokens[at], &["->", "→"]);
-        let right = self.host_at(&self.tokens[at..]).map(|(host, _)| host);
-        let left = (1..=at.min(2)).rev().find_map(|length| {
-            let (host, name_length) = self.host_at(&self.tokens[at - length..at])?;
-            (name_length == length).then_some(host)
-        });
+
         // A change such as "index 0->1" has a word before it that is no host.
         let is_value =
             at > 1 && self.tokens[at - 1].is_number && !is_process_noun(self.tokens[at - 2].text);
-        let verb = self.verb().map(|(verb, _)| verb);
-        match (left.or((at == 0).then_some(self.host)), right) {
-            _ if is_value && verb.is_none() => None,
+        let verb = self.verb().map(|verb| verb.at);
+        if is_value && verb.is_none() {
+            return None;
+        }
+
+        let left = if at == 0 {
+            Some(self.host)
+        } else {
+            self.host_before(at)
+        };
+        let right = self.host_at(&self.tokens[at..]).map(|(host, _)| host);
+        let (is_send, peer) = match (left, right) {
             (Some(left), Some(right)) if left == self.host && right != self.host => {
-                Some((rightwards, Some(right), verb))
+                (rightwards, Some(right))
             }
             (Some(left), Some(right)) if left != self.host && right == self.host => {
-                Some((!rightwards, Some(left), verb))
+                (!rightwards, Some(left))
             }
+            // As in `S1 -> all`.
             (_, None) if rightwards && BROADCAST_TARGETS.contains(self.tokens[at].text) => {
-                Some((true, None, verb))
+                (true, None)
             }
-            _ => None,
-        }
+            _ => return None,
+        };
+        Some(Direction {
+            is_send,
+            peer,
+            verb,
+        })
+    }
+
+    /// The host whose name, of one or two tokens, ends right before a position.
+    fn host_before(&self, end: usize) -> Option<u32> {
+        (1..=end.min(2)).rev().find_map(|length| {
+            let (host, name_length) = self.host_at(&self.tokens[end - length..end])?;
+            (name_length == length).then_some(host)
+        })
     }
 
     /// Whether the message was only planned, or failed.
     fn is_negated(&self) -> bool {
-        let preposition = || self.tokens.iter().position(is_preposition);
-        let end = self
-            .verb()
-            .map(|(at, _)| at)
-            .or_else(preposition)
-            .unwrap_or(0);
-        let is_negation =
-            |at: usize| NEGATIONS.contains(self.tokens[at].text) && !self.tokens[at + 1].is_number;
+        let verb = self.verb();
+        let end = match verb {
+            Some(verb) => verb.at,
+            None => self.tokens.iter().position(is_preposition).unwrap_or(0),
+        };
+
+        // As in "will send" and "didn't send". The "t" of "t=5" is a name.
+        let has_negation = (0..end)
+            .any(|at| NEGATIONS.contains(self.tokens[at].text) && !self.tokens[at + 1].is_number);
+
+        // As in "received no reply".
         let has_no_object = self
             .tokens
             .get(end + 1)
             .is_some_and(|next| ["no", "nothing", "error"].contains(&next.text));
+
+        // As in "sending to S2 failed". In "received vote: failed", a message did arrive.
         let has_failed = self.tokens.iter().any(|token| token.text == "failed")
             || self
                 .tokens
                 .last()
                 .is_some_and(|last| FAILURES.contains(last.text));
-        let is_receive = self.verb().is_some_and(|(_, is_send)| !is_send);
-        (0..end).any(is_negation) || has_no_object || has_failed && !is_receive
+        let is_receive = verb.is_some_and(|verb| !verb.is_send);
+        let is_failed_send = has_failed && !is_receive;
+
+        has_negation || has_no_object || is_failed_send
     }
 
     /// The host that is named before the verb, unless it follows a preposition.
@@ -354,91 +458,124 @@ impl<'a> Sentence<'a> {
         None
     }
 
+    /// Reads a verb and its preposition, as in "sent a heartbeat to S2".
     fn by_words(&self) -> Option<Direction> {
-        let Some((at, is_send)) = self.verb() else {
+        let Some(Verb { at, is_send }) = self.verb() else {
             return self.without_verb();
         };
         let is_other = |host: u32| host != self.host;
+
         // As in "S2 sent a heartbeat", written by S1.
-        let actor = self.subject(at).or_else(|| self.peer_after("by", false));
+        let actor = self
+            .subject(at)
+            .or_else(|| self.peer_after("by", BareNumbers::OnlyLong));
         if actor.is_some_and(is_other) {
             return None;
         }
-        let to = self.peer_after("to", true);
-        let from = self.peer_after("from", true);
+
+        let from = self.peer_after("from", BareNumbers::Any);
         let peer = if is_send {
-            // As in "sends S2 a heartbeat".
-            let object = self
-                .host_at(&self.tokens[at + 1..])
-                .filter(|(_, length)| *length > 1);
-            let peer = to
-                .or(object.map(|(host, _)| host))
-                .or(from.filter(|_| self.is_replying(at)));
-            if peer.is_none() && from.is_some_and(is_other) {
-                return None;
-            }
-            peer
+            self.recipient(at, from)
         } else {
             from
         };
-        peer.is_none_or(is_other)
-            .then_some((is_send, peer, Some(at)))
+
+        // As in "heartbeat sent from S2", written by S1.
+        if peer.is_none() && from.is_some_and(is_other) {
+            return None;
+        }
+        peer.is_none_or(is_other).then_some(Direction {
+            is_send,
+            peer,
+            verb: Some(at),
+        })
     }
 
-    /// As in "heartbeat from S2". After any other word, as in "queues request from S2", the message
-    /// may have arrived earlier.
+    /// The host that a send goes to. `from` is the host after "from".
+    fn recipient(&self, verb: usize, from: Option<u32>) -> Option<u32> {
+        if let Some(to) = self.peer_after("to", BareNumbers::Any) {
+            return Some(to);
+        }
+        // As in "sends S2 a heartbeat", but not in "sends 2 entries".
+        if let Some((host, length)) = self.host_at(&self.tokens[verb + 1..])
+            && length > 1
+        {
+            return Some(host);
+        }
+        // As in "replying to the request from S2".
+        if self.is_replying(verb) { from } else { None }
+    }
+
+    /// Reads a receive such as "heartbeat from S2". After any other word, as in "queues request
+    /// from S2", the message may have arrived earlier.
     fn without_verb(&self) -> Option<Direction> {
         let is_receive =
             self.tokens.get(1)?.is("from") && MESSAGE_STEMS.starts(self.tokens[0].text);
-        let peer = self.peer_after("from", false)?;
-        (is_receive && peer != self.host).then_some((false, Some(peer), None))
+        let peer = self.peer_after("from", BareNumbers::OnlyLong)?;
+        if !is_receive || peer == self.host {
+            return None;
+        }
+        Some(Direction {
+            is_send: false,
+            peer: Some(peer),
+            verb: None,
+        })
     }
 
-    /// The position of the first verb, and whether it sends.
-    fn verb(&self) -> Option<(usize, bool)> {
+    /// The first verb for sending or receiving.
+    fn verb(&self) -> Option<Verb> {
         self.tokens
             .iter()
             .take(VERB_POSITION_MAX)
             .enumerate()
             .find_map(|(at, token)| {
-                let sends = is_send_verb(token.text);
-                (sends || is_receive_verb(token.text)).then_some((at, sends))
+                let is_send = is_send_verb(token.text);
+                (is_send || is_receive_verb(token.text)).then_some(Verb { at, is_send })
             })
     }
 
-    /// The host after a preposition. Without a verb for sending or receiving, a bare number is too
-    /// often an index.
-    fn peer_after(&self, preposition: &str, may_be_bare: bool) -> Option<u32> {
-        let places = self
-            .tokens
-            .iter()
-            .enumerate()
-            .filter(|(_, token)| token.is(preposition));
-        let found = places.filter_map(|(at, _)| {
-            let (host, length) = self.host_at(&self.tokens[at + 1..])?;
-            let is_bare = length == 1
-                && self.tokens[at + 1].is_number
-                && !self.tokens[at + 1].text.contains('.');
-            // As in "entries 1 to 3" and "sets its term to 2".
-            let earlier = self.tokens[..at]
-                .iter()
-                .rev()
-                .find(|token| !token.is_number);
-            let is_value = earlier.is_some_and(|word| {
-                if self.tokens[at - 1].is_number {
-                    word.text == "entries"
-                } else {
-                    Words("term index clock time").contains(word.text)
-                }
-            });
-            let is_long = self.tokens[at + 1].text.len() >= LONG_NAME_DIGITS;
-            let allows_bare =
-                (may_be_bare || is_long) && self.names.accepts_bare_numbers && !is_value;
-            (allows_bare || !is_bare).then_some((is_bare, host))
-        });
-        found
-            .min_by_key(|(is_bare, _)| *is_bare)
-            .map(|(_, host)| host)
+    /// The first host after a preposition. A name, as in "to S2", is preferred to a bare number, as
+    /// in "to 2".
+    fn peer_after(&self, preposition: &str, bare_numbers: BareNumbers) -> Option<u32> {
+        let mut first_bare = None;
+        for (at, token) in self.tokens.iter().enumerate() {
+            if !token.is(preposition) {
+                continue;
+            }
+            let Some((host, length)) = self.host_at(&self.tokens[at + 1..]) else {
+                continue;
+            };
+
+            // A number with dots is an address.
+            let name = &self.tokens[at + 1];
+            let is_bare = length == 1 && name.is_number && !name.text.contains('.');
+            if !is_bare {
+                return Some(host);
+            }
+
+            let is_allowed = match bare_numbers {
+                BareNumbers::Any => true,
+                BareNumbers::OnlyLong => name.text.len() >= LONG_NAME_DIGITS,
+            };
+            if is_allowed && self.names.accepts_bare_numbers && !self.introduces_value(at) {
+                first_bare = first_bare.or(Some(host));
+            }
+        }
+        first_bare
+    }
+
+    /// Whether the number after a preposition is a value, as in "entries 1 to 3" and "sets its term
+    /// to 2".
+    fn introduces_value(&self, preposition: usize) -> bool {
+        let before = &self.tokens[..preposition];
+        let Some(word) = before.iter().rfind(|token| !token.is_number) else {
+            return false;
+        };
+        if self.tokens[preposition - 1].is_number {
+            word.text == "entries"
+        } else {
+            Words("term index clock time").contains(word.text)
+        }
     }
 
     fn is_replying(&self, verb: usize) -> bool {
@@ -458,13 +595,16 @@ impl<'a> Sentence<'a> {
             let is_key = next.gap.contains([':', '=']) && !is_heading;
             next.is_number && next.is_attached() && (is_named || is_key)
         });
+        // "NO" and "not ready" may be answers.
+        let is_filler = FILLERS.contains(token.text) && token.text != "NO" && !token.is("not");
         !token.is_number
             && !is_value
+            && !is_filler
             && !token.is("deferred")
-            && (!FILLERS.contains(token.text) || token.text == "NO" || token.is("not"))
             && !is_process_noun(token.text)
     }
 
+    /// The words of the verb's object: "signed order" in "sends a signed order to P2".
     fn object(&self, verb: usize) -> Vec<String> {
         (verb + 1..self.tokens.len())
             .skip_while(|at| Words("a an the").contains(self.tokens[*at].text))
@@ -486,24 +626,15 @@ impl<'a> Sentence<'a> {
                 return "reply".into();
             }
             words.extend(kind_in_verb(self.tokens[at].text));
-            // As in "heartbeat received from S1".
-            let has_object = self
-                .tokens
-                .get(at + 1)
-                .is_some_and(|next| !is_preposition(next));
-            if words.is_empty() && !has_object && at > 0 && self.may_be_kind(at - 1) {
-                let last = self.tokens[at - 1];
-                // "Vote request" and "commit request" are different kinds.
-                if at > 1
-                    && last.gap == " "
-                    && KIND_SUFFIXES.contains(last.text)
-                    && self.may_be_kind(at - 2)
-                {
-                    return format!("{} {}", self.tokens[at - 2].text, last.text);
-                }
-                return last.text.into();
+            if words.is_empty()
+                && let Some(kind) = self.kind_before(at)
+            {
+                return kind;
             }
         }
+
+        // Take up to two adjacent words after the verb. Names before them are skipped, as in "sends
+        // S2 a vote reply".
         let mut at = verb.map_or(0, |at| at + 1);
         while at < self.tokens.len() && words.len() < 2 {
             let name = self.host_at(&self.tokens[at..]).map(|(_, length)| length);
@@ -514,20 +645,34 @@ impl<'a> Sentence<'a> {
             }
             at += name.unwrap_or(1);
         }
+
         match words.as_slice() {
-            [first, second]
-                if KIND_SUFFIXES.contains(second)
-                    || first.eq_ignore_ascii_case("not")
-                    || first.eq_ignore_ascii_case("request")
-                        && second.eq_ignore_ascii_case("vote") =>
-            {
-                format!("{first} {second}")
-            }
+            [first, second] if is_two_word_kind(first, second) => format!("{first} {second}"),
             [first, ..] => (*first).into(),
             [] => String::new(),
         }
     }
 
+    /// The kind before a verb that has no object, as in "heartbeat received from S1".
+    fn kind_before(&self, verb: usize) -> Option<String> {
+        let has_object = self
+            .tokens
+            .get(verb + 1)
+            .is_some_and(|next| !is_preposition(next));
+        if has_object || verb == 0 || !self.may_be_kind(verb - 1) {
+            return None;
+        }
+
+        // "Vote request" and "commit request" are different kinds.
+        let last = self.tokens[verb - 1];
+        let is_suffix = last.gap == " " && KIND_SUFFIXES.contains(last.text);
+        if is_suffix && verb > 1 && self.may_be_kind(verb - 2) {
+            return Some(format!("{} {}", self.tokens[verb - 2].text, last.text));
+        }
+        Some(last.text.into())
+    }
+
+    /// The message's id: 7 in "msg 7" and `id=7`, but not in "from id 7", which names a peer.
     fn id(&self) -> Option<String> {
         let introduces_peer = |token: &Token<'_>| {
             Words("to from sender receiver").contains(token.text) || is_process_noun(token.text)

@@ -19,6 +19,7 @@ pub(crate) fn infer_order(execution: &mut Execution) {
     execution.events.iter_mut().for_each(complete_text);
     let ends = read_ends(execution);
     let events = &execution.events;
+
     let times = comparable_times(events, execution.hosts.len());
     let is_by_host = is_one_host_after_another(execution, &ends);
     let (source, times) = match times {
@@ -26,6 +27,7 @@ pub(crate) fn infer_order(execution: &mut Execution) {
         None if is_by_host => (EventOrder::Messages, vec![0; events.len()]),
         None => (EventOrder::Lines, (0..events.len() as u128).collect()),
     };
+
     // The order of files means nothing, so their simultaneous events take turns.
     let mut turns = vec![0; events.len()];
     for n in 1..events.len() {
@@ -35,6 +37,7 @@ pub(crate) fn infer_order(execution: &mut Execution) {
     }
     let mut order = Vec::from_iter(0..events.len());
     order.sort_by_key(|n| (times[*n], turns[*n]));
+
     let mut channels = find_channels(events, &ends, &times);
     let order = put_sends_first(execution, &order, &mut channels);
     execution.order = source;
@@ -46,13 +49,15 @@ fn find_channels(events: &[LogEvent], ends: &[Option<MessageEnd>], times: &[u128
     let end = |n: usize| ends[n].as_ref().expect("only message ends are paired");
     let verbs =
         |(send, receive): (usize, usize)| [&end(send).unknown_verb, &end(receive).unknown_verb];
-    // With an unknown verb, nothing else may be in doubt.
+    // A pair with an unknown verb counts only if its times and its payloads agree.
     let is_credible = |(send, receive): (usize, usize)| {
-        verbs((send, receive)) == [&None; 2]
-            || times[send] <= times[receive]
-                && !end(send).payload.contradicts(&end(receive).payload)
+        if verbs((send, receive)) == [&None; 2] {
+            return true;
+        }
+        times[send] <= times[receive] && !end(send).payload.contradicts(&end(receive).payload)
     };
 
+    // The send of each receive that its payload identifies.
     let mut sources = BTreeMap::new();
     for (send, receive) in pair_by_payload(events, ends) {
         if is_credible((send, receive)) && fits_times(&[(send, receive)], events, times) {
@@ -67,6 +72,10 @@ fn find_channels(events: &[LogEvent], ends: &[Option<MessageEnd>], times: &[u128
             .all(|&pair| is_credible(pair) && verbs(pair) == verbs(channel[0]))
     });
     channels.retain(|channel| {
+        let (first_send, _) = channel[0];
+        if end(first_send).id.is_some() {
+            return true;
+        }
         let fits_payloads = channel
             .iter()
             .all(|(send, receive)| sources.get(receive).is_none_or(|source| source == send));
@@ -74,11 +83,10 @@ fn find_channels(events: &[LogEvent], ends: &[Option<MessageEnd>], times: &[u128
         let needs_order = channel
             .iter()
             .any(|(_, receive)| !sources.contains_key(receive));
-        end(channel[0].0).id.is_some()
-            || needs_order
-                && fits_payloads
-                && fits_times(channel, events, times)
-                && !may_overtake(channel, times)
+        needs_order
+            && fits_payloads
+            && fits_times(channel, events, times)
+            && !may_overtake(channel, times)
     });
 
     // A message arrives at most once at each host.
@@ -97,19 +105,21 @@ fn find_channels(events: &[LogEvent], ends: &[Option<MessageEnd>], times: &[u128
 
 /// Sorts "S2" before "S10".
 fn sort_hosts(execution: &mut Execution) {
-    let key = |name: &str| -> Vec<(usize, String)> {
-        let width = |is_number: bool, text: &str| if is_number { text.len() } else { usize::MAX };
-        tokenize(name, 0)
-            .iter()
-            .map(|token| {
-                (
-                    width(token.is_number, token.text),
-                    token.text.to_lowercase(),
-                )
-            })
-            .collect()
-    };
-    execution.sort_hosts_by(key);
+    execution.sort_hosts_by(natural_sort_key);
+}
+
+/// Each token of a name after its rank. Shorter numbers come first, and words last.
+fn natural_sort_key(name: &str) -> Vec<(usize, String)> {
+    let tokens = tokenize(name, 0);
+    let ranked = tokens.iter().map(|token| {
+        let rank = if token.is_number {
+            token.text.len()
+        } else {
+            usize::MAX
+        };
+        (rank, token.text.to_lowercase())
+    });
+    ranked.collect()
 }
 
 /// A time for each event that never falls at a host. `None` if most events have none, or if a clock
@@ -124,7 +134,8 @@ fn comparable_times(events: &[LogEvent], host_count: usize) -> Option<Vec<u128>>
     if 2 * logged.iter().flatten().count() <= events.len() {
         return None;
     }
-    // Threads take the time before they get their turn to write.
+
+    // Times may fall a little, because threads read the clock before they get their turn to write.
     let tolerance = ((last - first) / 100).max(SECOND);
     let mut latest = vec![0; host_count];
     let mut times: Vec<u128> = Vec::with_capacity(events.len());
@@ -136,6 +147,7 @@ fn comparable_times(events: &[LogEvent], host_count: usize) -> Option<Vec<u128>>
         *latest = time.unwrap_or(0).max(*latest);
         times.push(time.or(times.last().copied()).unwrap_or(0).max(*latest));
     }
+
     // A line without a time follows the line above, which may be the end of another host's file.
     let mut next = vec![u128::MAX; host_count];
     for (event, time) in events.iter().zip(&mut times).rev() {
@@ -234,6 +246,7 @@ fn store(
     for (position, n) in (0..).zip(order) {
         positions[*n] = position;
     }
+
     let mut is_joined = vec![false; order.len()];
     for &(send, receive) in pairs {
         is_joined[send] = true;
@@ -251,6 +264,7 @@ fn store(
     }
     execution.messages.sort_unstable();
     execution.inferred.sort_by_key(|message| message.send);
+
     let mut events = Vec::from_iter(execution.events.drain(..).enumerate());
     for (n, event) in events.iter_mut().filter(|(n, _)| !is_joined[*n]) {
         let Some(end) = &ends[*n] else { continue };
@@ -261,6 +275,7 @@ fn store(
         let field = (UNJOINED_FIELD.into(), side.into());
         event.fields = event.fields.iter().cloned().chain([field]).collect();
     }
+
     events.sort_by_key(|(n, _)| positions[*n]);
     execution.events = events.into_iter().map(|(_, event)| event).collect();
 }

@@ -65,7 +65,7 @@ impl Payload {
             .split_at(self.body_start.unwrap_or(self.terms.len()))
     }
 
-    /// Whether each has a number that the other lacks.
+    /// Whether each payload has a number that the other lacks, like "paid 5" and "got 7".
     pub(super) fn contradicts(&self, other: &Payload) -> bool {
         !is_nested(&self.numbers(), &other.numbers())
     }
@@ -105,7 +105,7 @@ pub(super) struct Quotation {
 }
 
 impl Quotation {
-    /// Finds one that follows the verb and a colon.
+    /// Finds a quotation after the verb and a colon, as in `sent: "…"`.
     pub(super) fn after(line: &str, verb: &Token<'_>) -> Option<Quotation> {
         let end = line.floor_char_boundary(EXAMINED_BYTES);
         let (head, body) = line

@@ -58,6 +58,8 @@ impl<'a> SendIndex<'a> {
 
     /// The sends that fit a receive, or `None` if there are too many to compare.
     fn candidates(&self, (n, receive): Numbered<'_>) -> Option<Vec<Numbered<'a>>> {
+        // Look the sends up by the sender's clock, by the quoted message, or else by the rarest
+        // term.
         let terms = receive.payload.terms.iter();
         let lists = terms.filter_map(|term| self.by_term.get(term.as_str()));
         let origin = receive.peer.zip(receive.stamp);
@@ -79,6 +81,7 @@ impl<'a> SendIndex<'a> {
         if sends.len() > SENDS_PER_TERM_MAX {
             return None;
         }
+
         let to = self.events[n].host;
         let fits = |&(n, send): &Numbered<'_>| {
             let from = self.events[n].host;
@@ -101,6 +104,8 @@ pub(super) fn pair_by_payload(
     let index = SendIndex::new(events, ends);
     let wording =
         |(n, end): Numbered<'_>| (events[n].host, end.peer, end.payload.terms.first().cloned());
+
+    // For each send, collect the receives that fit no other.
     let mut claims: BTreeMap<usize, (&MessageEnd, Vec<Numbered<'_>>)> = BTreeMap::new();
     let mut unreliable_wordings = BTreeSet::new();
     for receive in numbered(ends).filter(|(_, end)| !end.is_send) {
@@ -109,11 +114,10 @@ pub(super) fn pair_by_payload(
             Some([]) => {
                 unreliable_wordings.insert(wording(receive));
             }
-            Some(&[(n, send)]) => claims
-                .entry(n)
-                .or_insert((send, Vec::new()))
-                .1
-                .push(receive),
+            Some(&[(n, send)]) => {
+                let (_, receives) = claims.entry(n).or_insert((send, Vec::new()));
+                receives.push(receive);
+            }
             _ => {}
         }
     }
@@ -121,31 +125,39 @@ pub(super) fn pair_by_payload(
     let mut pairs = Vec::new();
     for (n, (send, receives)) in claims {
         let mut by_host: BTreeMap<u32, Vec<Numbered<'_>>> = BTreeMap::new();
-        for receive in receives {
+        for (line, end) in receives {
             by_host
-                .entry(events[receive.0].host)
+                .entry(events[line].host)
                 .or_default()
-                .push(receive);
+                .push((line, end));
         }
-        // One receiver may have passed it on to the next without saying so.
+
+        // One receiver may have passed the message on to the next without saying so.
         let may_be_relayed = by_host.len() > 1 && !send.is_broadcast;
         for receive in by_host.values().filter_map(|lines| arrival(lines)) {
             let (receive_number, end) = receive;
-            let has_unknown_peer = send.has_unknown_peer || end.has_unknown_peer;
             let is_quoted = quotes_whole_message(send, end);
-            let is_distinctive = is_quoted
-                || send.payload.is_distinctive && end.payload.is_distinctive
-                || end.peer.is_some() && end.stamp.is_some();
-            let is_doubtful = may_be_relayed && end.peer.is_none()
-                || has_unknown_peer && !is_distinctive
-                || send.unknown_verb.is_some() && end.unknown_verb.is_some()
-                || !is_quoted && unreliable_wordings.contains(&wording(receive));
+
+            let may_be_from_relay = may_be_relayed && end.peer.is_none();
+            let has_unknown_peer = send.has_unknown_peer || end.has_unknown_peer;
+            let may_involve_outsider = has_unknown_peer && !is_quoted && !is_distinctive(send, end);
+            let has_no_known_verb = send.unknown_verb.is_some() && end.unknown_verb.is_some();
+            let is_unreliable = !is_quoted && unreliable_wordings.contains(&wording(receive));
+            let is_doubtful =
+                may_be_from_relay || may_involve_outsider || has_no_known_verb || is_unreliable;
             if !is_doubtful {
                 pairs.push((n, receive_number));
             }
         }
     }
     pairs
+}
+
+/// Whether the contents, or the sender's name and clock, are unlikely to match by chance.
+fn is_distinctive(send: &MessageEnd, receive: &MessageEnd) -> bool {
+    let has_rare_content = send.payload.is_distinctive && receive.payload.is_distinctive;
+    let names_origin = receive.peer.is_some() && receive.stamp.is_some();
+    has_rare_content || names_origin
 }
 
 /// Which of a host's lines about a message is its arrival, as opposed to its later handling.

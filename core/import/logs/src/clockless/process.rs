@@ -30,6 +30,8 @@ const GUESSED_SCORE_MIN: usize = 20;
 /// Below this, the user is asked to check the lanes.
 const TRUSTED_SCORE_MIN: usize = 65;
 const CHOICES_MAX: usize = 6;
+/// How many words of a line are searched for "to" and "from".
+const PEER_SEARCH_WORDS: usize = 40;
 
 /// How to find the process of a line.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -97,7 +99,16 @@ struct Mention<'a> {
     id: &'a str,
 }
 
-impl Mention<'_> {
+impl<'a> Mention<'a> {
+    /// A name that has no noun. `name` must be a part of `line`.
+    fn without_noun(line: &str, name: &'a str) -> Mention<'a> {
+        Mention {
+            range: range_in(line, name),
+            noun: "",
+            id: name,
+        }
+    }
+
     /// Whether its number is apart from those of the servers, as with "Client 1" and the container
     /// "leader-1".
     fn is_own_kind(&self, line: &str) -> bool {
@@ -172,25 +183,7 @@ impl ProcessFinder {
                     .filter_map(|line| finder.word_at(line, position));
                 finder.shape = NameShape::of_most(&words.collect::<Vec<_>>());
             }
-            ProcessRule::Numbered => {
-                let found = sample
-                    .iter()
-                    .filter_map(|line| Some((*line, finder.find_mention(line)?)));
-                let peers: Vec<_> = found
-                    .filter(|(line, mention)| !mention.is_own_kind(line))
-                    .collect();
-                let mut counts: BTreeMap<String, usize> = BTreeMap::new();
-                for (line, mention) in peers
-                    .iter()
-                    .filter(|(_, mention)| !ROLES.contains(mention.noun))
-                {
-                    *counts.entry(mention.name_prefix(line)).or_default() += 1;
-                }
-                finder.has_single_peer = peers.is_empty();
-                let usual = counts.into_iter().max_by_key(|(_, count)| *count);
-                finder.usual_prefix =
-                    Some(usual.map_or_else(|| "Server ".into(), |(prefix, _)| prefix));
-            }
+            ProcessRule::Numbered => finder.learn_peer_names(sample),
             ProcessRule::After(_) => {
                 finder.accepts_words = sample
                     .iter()
@@ -199,6 +192,29 @@ impl ProcessFinder {
             ProcessRule::File => {}
         }
         finder
+    }
+
+    /// Finds out whether the sample numbers its servers, and what it usually calls them.
+    fn learn_peer_names(&mut self, sample: &[&str]) {
+        let mut has_peers = false;
+        let mut prefix_counts: BTreeMap<String, usize> = BTreeMap::new();
+        for line in sample {
+            let Some(mention) = self.find_mention(line) else {
+                continue;
+            };
+            if mention.is_own_kind(line) {
+                continue;
+            }
+            has_peers = true;
+            // A role changes, so "Leader 1" must not name the lane.
+            if !ROLES.contains(mention.noun) {
+                *prefix_counts.entry(mention.name_prefix(line)).or_default() += 1;
+            }
+        }
+
+        self.has_single_peer = !has_peers;
+        let usual = prefix_counts.into_iter().max_by_key(|(_, count)| *count);
+        self.usual_prefix = Some(usual.map_or_else(|| "Server ".into(), |(prefix, _)| prefix));
     }
 
     /// Where a line names its process, and the name of the lane.
@@ -225,79 +241,69 @@ impl ProcessFinder {
     }
 
     fn find_mention<'a>(&self, line: &'a str) -> Option<Mention<'a>> {
+        // Docker Compose lists its containers first.
+        if line.starts_with("Attaching to ") {
+            return None;
+        }
         match &self.rule {
-            // Docker Compose lists its containers first.
-            _ if line.starts_with("Attaching to ") => None,
-            ProcessRule::Numbered => {
-                let tokens = self.tokens(line);
-                let is_single = |word: &&str| {
-                    OTHER_NOUNS.contains(word) || self.has_single_peer && is_process_noun(word)
-                };
-                let bare = self
-                    .word_at(line, 1)
-                    .filter(|word| word.len() > 2)
-                    .filter(is_single);
-                let bare = bare.map(|noun| Mention {
-                    range: range_in(line, noun),
-                    noun,
-                    id: "",
-                });
-                let numbered =
-                    mentions(line, &tokens).find(|mention| is_process_noun(mention.noun));
-                numbered
-                    .into_iter()
-                    .chain(bare)
-                    .min_by_key(|mention| mention.range.start)
-            }
-            ProcessRule::After(word) if self.accepts_words => {
-                let mut words = split_words(line).skip_while(|other| other.to_lowercase() != *word);
-                let first = words.nth(1)?;
-                let last = words
-                    .next()
-                    .filter(|next| is_process_noun(first) && next.parse::<u64>().is_ok())
-                    .unwrap_or(first);
-                let range = range_in(line, first).start..range_in(line, last).end;
-                Some(Mention {
-                    id: &line[range.clone()],
-                    range,
-                    noun: "",
-                })
-            }
-            &ProcessRule::PREFIX => {
-                let id = if self.has_containers {
-                    container_name(line)
-                } else {
-                    split_words(line).next()
-                }?;
-                Some(Mention {
-                    range: range_in(line, id),
-                    noun: "",
-                    id,
-                })
-            }
+            ProcessRule::Numbered => self.numbered_mention(line),
+            ProcessRule::After(word) if self.accepts_words => name_after(line, word),
             ProcessRule::After(word) => {
                 mentions(line, &self.tokens(line)).find(|m| m.noun.to_lowercase() == *word)
             }
-            ProcessRule::Position(position) => {
-                let id = self.word_at(line, *position)?;
-                let range = range_in(line, id);
-                // "Client" is only half of the name "Client 1".
-                let is_half = is_process_noun(id)
-                    && id.len() > 2
-                    && line[range.end..]
-                        .trim_start()
-                        .starts_with(|c: char| c.is_ascii_digit());
-                let is_peer = ["to", "from"].contains(&word_before(line, range.start));
-                (self.shape.fits(id) && !is_half && !is_peer).then_some(Mention {
-                    range,
-                    noun: "",
-                    id,
-                })
+            &ProcessRule::PREFIX => {
+                let name = if self.has_containers {
+                    container_name(line)?
+                } else {
+                    split_words(line).next()?
+                };
+                Some(Mention::without_noun(line, name))
             }
+            ProcessRule::Position(position) => self.mention_at(line, *position),
             ProcessRule::File => None,
         }
     }
 
+    /// The first process with a noun: "Server 1", or a noun alone, as in "Coordinator commits".
+    fn numbered_mention<'a>(&self, line: &'a str) -> Option<Mention<'a>> {
+        let tokens = self.tokens(line);
+        let numbered = mentions(line, &tokens).find(|mention| is_process_noun(mention.noun));
+
+        let first_word = self.word_at(line, 1);
+        let lone_noun = first_word.filter(|word| self.is_process_without_number(word));
+        let bare = lone_noun.map(|noun| Mention {
+            range: range_in(line, noun),
+            noun,
+            id: "",
+        });
+
+        numbered
+            .into_iter()
+            .chain(bare)
+            .min_by_key(|mention| mention.range.start)
+    }
+
+    /// Whether a word alone can name a process. "Coordinator" can, and "C" cannot.
+    fn is_process_without_number(&self, word: &str) -> bool {
+        let is_single_peer = self.has_single_peer && is_process_noun(word);
+        word.len() > 2 && (is_single_peer || OTHER_NOUNS.contains(word))
+    }
+
+    /// The word at a position, if it looks like the names that most lines have there.
+    fn mention_at<'a>(&self, line: &'a str, position: usize) -> Option<Mention<'a>> {
+        let name = self.word_at(line, position)?;
+        let mention = Mention::without_noun(line, name);
+
+        // "Client" is only half of the name "Client 1".
+        let after = line[mention.range.end..].trim_start();
+        let is_half = is_process_noun(name)
+            && name.len() > 2
+            && after.starts_with(|c: char| c.is_ascii_digit());
+        let is_peer = ["to", "from"].contains(&word_before(line, mention.range.start));
+        (self.shape.fits(name) && !is_half && !is_peer).then_some(mention)
+    }
+
+    /// The tokens of a line without its timestamp and its vector clocks.
     fn tokens<'a>(&self, line: &'a str) -> Vec<Token<'a>> {
         let time = self.timestamps.find(line).unwrap_or_default();
         let mut tokens = tokenize(&line[..time.start], 0);
@@ -309,28 +315,34 @@ impl ProcessFinder {
 
     /// The vector clocks in a line. Their digits and names say nothing about who wrote it.
     fn clock_ranges(&self, line: &str) -> Vec<Range<usize>> {
-        let is_clock = |(range, clock): &(Range<usize>, ParsedClock<'_>)| {
-            let stems = BTreeSet::from_iter(
-                clock
-                    .names
-                    .iter()
-                    .map(|name| name.trim_end_matches(|c: char| !c.is_lowercase())),
-            );
-            let label = word_before(line, range.start);
-            // `{id: 1, term: 2}` and `Raft[1 2]` are records.
-            CLOCK_WORDS.contains(label)
-                || if clock.is_list() {
-                    self.has_leading_clocks
-                        || !label.is_empty() && !is_logger_word(label) && !is_process_noun(label)
-                } else {
-                    clock.names.len() > 1 && stems.len() == 1
-                }
-        };
         find_clocks(line)
             .into_iter()
-            .filter(is_clock)
+            .filter(|(range, clock)| self.is_clock(word_before(line, range.start), clock))
             .map(|(range, _)| range)
             .collect()
+    }
+
+    /// Whether a list or map is a vector clock and not a record. `label` is the word before it.
+    fn is_clock(&self, label: &str, clock: &ParsedClock<'_>) -> bool {
+        // As in `clock=[1, 2]`.
+        if CLOCK_WORDS.contains(label) {
+            return true;
+        }
+
+        // `sends [1 2]` is a clock. `Raft[1 2]` and `INFO [1 2]` are records, unless the log's
+        // lines start with clocks.
+        if clock.is_list() {
+            let follows_prose =
+                !label.is_empty() && !is_logger_word(label) && !is_process_noun(label);
+            return self.has_leading_clocks || follows_prose;
+        }
+
+        // `{node1: 1, node2: 2}` is a clock, but `{id: 1, term: 2}` is a record.
+        let names = clock.names.iter();
+        let stems = BTreeSet::from_iter(
+            names.map(|name| name.trim_end_matches(|c: char| !c.is_lowercase())),
+        );
+        clock.names.len() > 1 && stems.len() == 1
     }
 
     /// The words that positions count.
@@ -363,6 +375,8 @@ impl ProcessFinder {
         {
             return Some(self.rule.clone());
         }
+
+        // Next best is the word that introduces it, as in `S1`, `host=anna` and "by anna".
         let tokens = self.tokens(line);
         let mention = mentions(line, &tokens)
             .find(|mention| overlaps(&mention.range) && !is_logger_word(mention.noun));
@@ -374,13 +388,17 @@ impl ProcessFinder {
         let noun = mention
             .map(|mention| mention.noun)
             .or(is_value.then_some(previous));
-        let position = || {
-            self.words(line)
-                .position(|other| overlaps(&range_in(line, other)))
-        };
-        noun.map(|noun| ProcessRule::After(noun.to_lowercase()))
-            .or_else(|| position().map(|index| ProcessRule::Position(index + 1)))
-            .or(is_first.then_some(ProcessRule::PREFIX))
+        if let Some(noun) = noun {
+            return Some(ProcessRule::After(noun.to_lowercase()));
+        }
+
+        match self
+            .words(line)
+            .position(|other| overlaps(&range_in(line, other)))
+        {
+            Some(index) => Some(ProcessRule::Position(index + 1)),
+            None => is_first.then_some(ProcessRule::PREFIX),
+        }
     }
 }
 
@@ -395,8 +413,8 @@ enum NameShape {
 impl NameShape {
     fn of_most(words: &[&str]) -> NameShape {
         let count = |shape: NameShape| words.iter().filter(|word| shape.fits(word)).count();
-        // Libraries write many lines without a number, and a "client" may stand among "server1" and
-        // "server2".
+        // A quarter suffices for numbers, since libraries write many lines without one. Numbered
+        // words need 95 %, since a "client" may stand among "server1" and "server2".
         if 4 * count(NameShape::Number) >= words.len() {
             NameShape::Number
         } else if 20 * count(NameShape::NumberedWord) >= 19 * words.len() {
@@ -407,10 +425,10 @@ impl NameShape {
     }
 
     fn fits(self, word: &str) -> bool {
-        let is_common = word.len() > 1 && FILLERS.contains(word)
-            || is_send_verb(word)
-            || is_receive_verb(word)
-            || CLOCK_WORDS.contains(word);
+        // "A" may be a name.
+        let is_filler = word.len() > 1 && FILLERS.contains(word);
+        let is_common =
+            is_filler || is_send_verb(word) || is_receive_verb(word) || CLOCK_WORDS.contains(word);
         match self {
             NameShape::Number => matches!(tokenize(word, 0).as_slice(), [token] if token.is_number),
             NameShape::NumberedWord => {
@@ -421,65 +439,92 @@ impl NameShape {
     }
 }
 
+/// The name after a word: for "by", "anna" in "voted by anna" and "node 2" in "voted by node 2".
+fn name_after<'a>(line: &'a str, word: &str) -> Option<Mention<'a>> {
+    let mut words = split_words(line).skip_while(|other| other.to_lowercase() != word);
+    let first = words.nth(1)?;
+    let last = words
+        .next()
+        .filter(|next| is_process_noun(first) && next.parse::<u64>().is_ok())
+        .unwrap_or(first);
+    let range = range_in(line, first).start..range_in(line, last).end;
+    Some(Mention {
+        id: &line[range.clone()],
+        range,
+        noun: "",
+    })
+}
+
 /// Each word with a value, except for those that name the other end of a message.
 fn mentions<'a>(line: &'a str, tokens: &[Token<'a>]) -> impl Iterator<Item = Mention<'a>> {
-    tokens.windows(2).enumerate().filter_map(move |(n, pair)| {
+    tokens.windows(2).enumerate().filter_map(move |(at, pair)| {
         let [noun, value] = [pair[0], pair[1]];
-        // "Sent from P1" and "clock for P1" are about P1.
-        let is_subject = n > 1
-            && (tokens[n - 1].is("from") && is_send_verb(tokens[n - 2].text)
-                || tokens[n - 1].is("for") && CLOCK_WORDS.contains(tokens[n - 2].text));
-        let is_peer = n > 0
-            && !is_subject
-            && ["to", "from", "for"]
-                .iter()
-                .any(|word| tokens[n - 1].is(word));
-        let is_file_extension = noun.gap == "." && value.gap == ":";
-        let after = &line[value.start + value.text.len()..];
-        let has_unit = value.is_number && after.starts_with(|c: char| c.is_ascii_lowercase());
-        let is_key = after.starts_with("\":");
-        // Akka writes an actor's path: `akka://system/user/anna`.
-        let is_actor = noun.text == "user" && noun.gap == "/" && value.gap == "/";
-        let is_inside_word =
-            noun.gap.is_empty() && n > 0 && noun.text.is_ascii() && tokens[n - 1].text.is_ascii();
-        if noun.is_number
-            || is_inside_word
-            || !(value.is_attached() || is_actor)
-            || is_peer
-            || is_file_extension
-            || has_unit
-            || is_key
-        {
+        let before = &tokens[..at];
+        if noun.is_number || introduces_peer(before) || is_inside_word(before, &noun) {
             return None;
         }
-        let is_letter = value.text.len() == 1
-            && value.text.starts_with(char::is_uppercase)
-            && value.text != "I";
-        let is_assigned = value.gap.contains(['=', '"']);
-        let rest = &line[value.start..];
-        let name = rest
-            .split(|c: char| !c.is_alphanumeric() && !"-_".contains(c))
-            .next()
-            .unwrap_or(rest);
-        // "node n1" and "Process A" have a name instead of a number.
-        let is_numbered_name =
-            name.len() > value.text.len() && name.ends_with(|c: char| c.is_ascii_digit());
-        let id = match value.is_number {
-            true => value.text,
-            false
-                if is_process_noun(noun.text) && (is_letter || is_assigned || is_numbered_name) =>
-            {
-                name
-            }
-            false if value.gap == "=" || is_actor => name,
-            false => return None,
-        };
+        let id = id_after(line, &noun, &value)?;
         Some(Mention {
             range: noun.start..value.start + id.len(),
             noun: noun.text,
             id,
         })
     })
+}
+
+/// Whether the name after these tokens is another process, as in "vote for P1".
+fn introduces_peer(before: &[Token<'_>]) -> bool {
+    match before {
+        // "Sent from P1" and "clock for P1" are about P1 itself.
+        [.., verb, last] if last.is("from") && is_send_verb(verb.text) => false,
+        [.., noun, last] if last.is("for") && CLOCK_WORDS.contains(noun.text) => false,
+        [.., last] => ["to", "from", "for"].iter().any(|word| last.is(word)),
+        [] => false,
+    }
+}
+
+/// Whether a token continues a word, like the "c" of `3c7`.
+fn is_inside_word(before: &[Token<'_>], token: &Token<'_>) -> bool {
+    // Scripts without spaces have no gap between their words.
+    token.gap.is_empty()
+        && token.text.is_ascii()
+        && before.last().is_some_and(|last| last.text.is_ascii())
+}
+
+/// The id that two adjacent tokens give: 1 in `S1`, and anna in `node=anna`.
+fn id_after<'a>(line: &'a str, noun: &Token<'a>, value: &Token<'a>) -> Option<&'a str> {
+    // Akka writes an actor's path: `akka://system/user/anna`.
+    let is_actor = noun.text == "user" && noun.gap == "/" && value.gap == "/";
+    if !value.is_attached() && !is_actor {
+        return None;
+    }
+
+    // Skip the 12 of `raft.go:12`, the 150 of `wait 150ms`, and a JSON key such as `"term":`.
+    let after = &line[value.start + value.text.len()..];
+    let is_file_extension = noun.gap == "." && value.gap == ":";
+    let has_unit = value.is_number && after.starts_with(|c: char| c.is_ascii_lowercase());
+    let is_key = after.starts_with("\":");
+    if is_file_extension || has_unit || is_key {
+        return None;
+    }
+    if value.is_number {
+        return Some(value.text);
+    }
+
+    // "Process A", `"node": "anna"` and "node n1" have a name instead of a number.
+    let rest = &line[value.start..];
+    let name = rest
+        .split(|c: char| !c.is_alphanumeric() && !"-_".contains(c))
+        .next()
+        .unwrap_or(rest);
+    let is_letter =
+        value.text.len() == 1 && value.text.starts_with(char::is_uppercase) && value.text != "I";
+    let is_assigned = value.gap.contains(['=', '"']);
+    let is_numbered_name =
+        name.len() > value.text.len() && name.ends_with(|c: char| c.is_ascii_digit());
+    let names_process =
+        is_process_noun(noun.text) && (is_letter || is_assigned || is_numbered_name);
+    (names_process || value.gap == "=" || is_actor).then_some(name)
 }
 
 fn sample_lines(text: &str) -> Vec<&str> {
@@ -495,12 +540,16 @@ fn sample_lines(text: &str) -> Vec<&str> {
 
 fn has_containers(sample: &[&str]) -> bool {
     let names = Vec::from_iter(sample.iter().filter_map(|line| container_name(line)));
-    // Compose also prints its build, but a word without a number may be the first column of a
-    // table.
+    // 30 % of the lines suffice, since Compose also prints its build. Names without a number need
+    // 75 %, since they may be the first column of a table.
     let is_numbered = names
         .iter()
         .any(|name| name.contains(|c: char| c.is_ascii_digit()));
-    names.len() * if is_numbered { 10 } else { 4 } > 3 * sample.len()
+    if is_numbered {
+        10 * names.len() > 3 * sample.len()
+    } else {
+        4 * names.len() > 3 * sample.len()
+    }
 }
 
 /// The first three names.
@@ -518,16 +567,18 @@ pub(crate) fn likely_processes(text: &str) -> Option<ProcessChoice> {
 pub(crate) fn rank_processes(text: &str) -> Vec<Guess> {
     let sample = sample_lines(text);
     let finder = ProcessFinder::from_sample(&sample, ProcessRule::File);
+
+    // Count the lines in which each noun has a value, and collect the words after "to" and "from".
     let mut nouns: BTreeMap<String, usize> = BTreeMap::new();
     let mut peers = BTreeSet::new();
     for line in &sample {
         let found: BTreeSet<String> = mentions(line, &finder.tokens(line))
             .map(|m| m.noun.to_lowercase())
             .collect();
-        found
-            .into_iter()
-            .for_each(|noun| *nouns.entry(noun).or_default() += 1);
-        let words: Vec<&str> = split_words(line).take(40).collect();
+        for noun in found {
+            *nouns.entry(noun).or_default() += 1;
+        }
+        let words: Vec<&str> = split_words(line).take(PEER_SEARCH_WORDS).collect();
         peers.extend(
             words
                 .windows(2)
@@ -535,20 +586,26 @@ pub(crate) fn rank_processes(text: &str) -> Vec<Guess> {
                 .map(|pair| pair[1]),
         );
     }
-    let nouns = nouns
-        .into_iter()
-        .filter(|(noun, count)| 10 * count >= sample.len() && !QUANTITIES.contains(noun));
-    let rules = finder
-        .has_containers
-        .then_some(ProcessRule::PREFIX)
-        .into_iter()
-        .chain([ProcessRule::Numbered])
-        .chain(nouns.map(|(noun, _)| ProcessRule::After(noun)))
-        .chain((1..=POSITIONS_MAX).map(ProcessRule::Position));
+
+    // Of two rules with equal scores, the earlier one wins.
+    let mut rules = Vec::new();
+    if finder.has_containers {
+        rules.push(ProcessRule::PREFIX);
+    }
+    rules.push(ProcessRule::Numbered);
+    for (noun, count) in nouns {
+        if 10 * count >= sample.len() && !QUANTITIES.contains(&noun) {
+            rules.push(ProcessRule::After(noun));
+        }
+    }
+    rules.extend((1..=POSITIONS_MAX).map(ProcessRule::Position));
+
     let mut guesses: Vec<Guess> = rules
+        .into_iter()
         .map(|rule| Guess::new(&sample, rule, &peers))
         .collect();
     guesses.sort_by_key(|guess| std::cmp::Reverse(guess.score));
+
     // The user tells rules apart by their examples, and gains nothing from one that splits the
     // lines in the same way.
     let mut splits = BTreeSet::new();
@@ -591,105 +648,191 @@ impl Guess {
 
     /// `peers` has the words that follow "to" and "from".
     fn new(sample: &[&str], rule: ProcessRule, peers: &BTreeSet<&str>) -> Guess {
-        let mut finder = ProcessFinder::from_sample(sample, rule.clone());
-        let mut names = Vec::<String>::new();
-        let mut lanes = Vec::new();
-        let mut points = 0;
-        let mut delimited = 0;
-        for line in sample {
-            let time = finder.timestamps.find(line).unwrap_or_default();
-            lanes.push(finder.find(line).map(|(range, name)| {
-                // A line names its own process early, and others later.
-                let earlier = split_words(line.get(time.end..range.start).unwrap_or_default());
-                points += 100 - 6 * earlier.filter(|word| !is_logger_word(word)).count().min(10);
-                delimited += usize::from(
-                    line[range.end..]
-                        .trim_start()
-                        .starts_with([':', ']', '|', ')', '>']),
-                );
-                names
-                    .iter()
-                    .position(|other| other == name)
-                    .unwrap_or_else(|| {
-                        names.push(name.into());
-                        names.len() - 1
-                    })
-            }));
-        }
-        let found = lanes.iter().flatten().count();
-        let is_noun = matches!(&rule, ProcessRule::After(word) if is_process_noun(word))
-            || rule == ProcessRule::Numbered;
-        let named_as_peer = names
-            .iter()
-            .filter(|name| peers.contains(name.as_str()))
-            .count();
-        let repeats = 3 * names.len() <= 2 * found;
-        let is_capitalised =
-            |name: &String| name.starts_with(char::is_uppercase) && name.chars().count() < 3;
-        // A leader and a follower are two processes only if they start the lines and mention each
-        // other.
-        let are_named =
-            named_as_peer > 0 && matches!(rule, ProcessRule::Position(1) | ProcessRule::Numbered);
-        let are_states =
-            names.len() > 1 && !are_named && names.iter().all(|name| ROLES.contains(name));
-        let has_name = |wanted: &str| names.iter().any(|name| name == wanted);
-        let confidence = match rule {
-            _ if names.len() > PROCESSES_MAX
-                && 2 * named_as_peer < names.len()
-                && !(rule == ProcessRule::Numbered && repeats) =>
-            {
-                0
-            }
-            _ if are_states => 10,
-            // etcd and glog shorten their levels to I, W and E.
-            _ if has_name("I") && !has_name("H") => 0,
-            _ if is_noun && names.len() > 1 => 100,
-            _ if is_noun
-                && names.len() == 1
-                && names[0].ends_with(|c: char| c.is_ascii_digit()) =>
-            {
-                45
-            }
-            _ if names.len() < 2 => 0,
-            ProcessRule::Position(1) if 2 * named_as_peer >= names.len() => 99,
-            ProcessRule::Position(_) if 2 * named_as_peer >= names.len() => 85,
-            ProcessRule::Position(1) if names.iter().all(is_capitalised) => 70,
-            _ if !repeats => 0,
-            // Such a number may be a port, but also an operating system's id for a thread.
-            ProcessRule::Position(1) if finder.shape == NameShape::Number && names[0].len() > 3 => {
-                65
-            }
-            ProcessRule::Position(1) if finder.shape != NameShape::Word => 95,
-            ProcessRule::Position(_) if 10 * delimited >= 9 * found => 55,
-            ProcessRule::After(_)
-                if 2 * found > sample.len() && names.len() <= USUAL_PROCESSES_MAX =>
-            {
-                60
-            }
-            _ if names.len() > USUAL_PROCESSES_MAX => 0,
+        let trial = Trial::run(sample, rule.clone());
+        let score = trial.score(sample, peers);
 
-            _ => 10,
-        };
-        let has_time = |line: &&str| finder.timestamps.find(line).is_some();
-        let is_one_machine = names.len() == 1 && repeats && sample.iter().all(has_time);
-        let score = match rule {
-            ProcessRule::PREFIX if names.len() > 1 => 100,
-            // One container may run all processes.
-            ProcessRule::PREFIX => GUESSED_SCORE_MIN,
-            // `syslog` names the machine after the time, and a distributed program has peers.
-            ProcessRule::Position(1) if is_one_machine && !peers.is_empty() => GUESSED_SCORE_MIN,
-            _ => points * confidence / (100 * sample.len().max(1)),
-        };
+        let Trial {
+            mut names, lanes, ..
+        } = trial;
         names.sort();
-        let examples = list_examples(&names);
         Guess {
             choice: ProcessChoice {
                 rule,
-                examples,
+                examples: list_examples(&names),
                 is_likely: score >= GUESSED_SCORE_MIN,
             },
             score,
             lanes,
         }
+    }
+}
+
+/// What a rule finds in the sample.
+struct Trial {
+    finder: ProcessFinder,
+    /// The name of each lane.
+    names: Vec<String>,
+    /// For each line, its lane.
+    lanes: Vec<Option<usize>>,
+    /// How many lines have a name.
+    named_lines: usize,
+    /// In how many of them punctuation ends the name, as in `anna: …` and `[anna] …`.
+    delimited_lines: usize,
+    /// Up to 100 for each line with a name. The later the name comes, the fewer.
+    points: usize,
+}
+
+impl Trial {
+    fn run(sample: &[&str], rule: ProcessRule) -> Trial {
+        let mut trial = Trial {
+            finder: ProcessFinder::from_sample(sample, rule),
+            names: Vec::new(),
+            lanes: Vec::new(),
+            named_lines: 0,
+            delimited_lines: 0,
+            points: 0,
+        };
+        for line in sample {
+            trial.add_line(line);
+        }
+        trial
+    }
+
+    fn add_line(&mut self, line: &str) {
+        let time = self.finder.timestamps.find(line).unwrap_or_default();
+        let Some((range, name)) = self.finder.find(line) else {
+            self.lanes.push(None);
+            return;
+        };
+        self.named_lines += 1;
+
+        // A line names its own process early, and others later.
+        let earlier = split_words(line.get(time.end..range.start).unwrap_or_default());
+        let earlier_count = earlier.filter(|word| !is_logger_word(word)).count();
+        self.points += 100 - 6 * earlier_count.min(10);
+
+        let after = line[range.end..].trim_start();
+        if after.starts_with([':', ']', '|', ')', '>']) {
+            self.delimited_lines += 1;
+        }
+
+        let known_lane = self.names.iter().position(|other| other == name);
+        self.lanes
+            .push(Some(known_lane.unwrap_or(self.names.len())));
+        if known_lane.is_none() {
+            self.names.push(name.into());
+        }
+    }
+
+    /// Whether a name has, on average, at least one and a half lines.
+    fn names_repeat(&self) -> bool {
+        3 * self.names.len() <= 2 * self.named_lines
+    }
+
+    /// How well the rule fits, in percent.
+    fn score(&self, sample: &[&str], peers: &BTreeSet<&str>) -> usize {
+        let has_time = |line: &&str| self.finder.timestamps.find(line).is_some();
+        let is_one_machine =
+            self.names.len() == 1 && self.names_repeat() && sample.iter().all(has_time);
+        match self.finder.rule {
+            ProcessRule::PREFIX if self.names.len() > 1 => 100,
+            // One container may run all processes.
+            ProcessRule::PREFIX => GUESSED_SCORE_MIN,
+            // `syslog` names the machine after the time, and a distributed program has peers.
+            ProcessRule::Position(1) if is_one_machine && !peers.is_empty() => GUESSED_SCORE_MIN,
+            _ => self.points * self.confidence(peers) / (100 * sample.len().max(1)),
+        }
+    }
+
+    /// How likely the names are processes, in percent. The first sign that applies decides.
+    fn confidence(&self, peers: &BTreeSet<&str>) -> usize {
+        let rule = &self.finder.rule;
+        let names = &self.names;
+        let peer_count = names
+            .iter()
+            .filter(|name| peers.contains(name.as_str()))
+            .count();
+        let are_mostly_peers = 2 * peer_count >= names.len();
+
+        // So many names are rather values, such as the ids of requests.
+        let are_numbered_servers = *rule == ProcessRule::Numbered && self.names_repeat();
+        if names.len() > PROCESSES_MAX && !are_mostly_peers && !are_numbered_servers {
+            return 0;
+        }
+
+        // A leader and a follower are two processes only if they start the lines and mention each
+        // other. Otherwise they are states.
+        let mention_each_other =
+            peer_count > 0 && matches!(rule, ProcessRule::Position(1) | ProcessRule::Numbered);
+        let are_roles = names.len() > 1 && names.iter().all(|name| ROLES.contains(name));
+        if are_roles && !mention_each_other {
+            return 10;
+        }
+
+        // etcd and glog shorten their levels to I, W and E. Processes from A to I include H.
+        let has_name = |wanted: &str| names.iter().any(|name| name == wanted);
+        if has_name("I") && !has_name("H") {
+            return 0;
+        }
+
+        // A noun, as in "node 1", is the best sign, and the only one that accepts a single name.
+        let has_noun = match rule {
+            ProcessRule::Numbered => true,
+            ProcessRule::After(word) => is_process_noun(word),
+            ProcessRule::Position(_) | ProcessRule::File => false,
+        };
+        match names.as_slice() {
+            [only] if has_noun && only.ends_with(|c: char| c.is_ascii_digit()) => 45,
+            [] | [_] => 0,
+            _ if has_noun => 100,
+            _ => self.confidence_without_noun(are_mostly_peers),
+        }
+    }
+
+    /// [`Trial::confidence`] for two or more names that no noun such as "node" introduces.
+    fn confidence_without_noun(&self, are_mostly_peers: bool) -> usize {
+        let rule = &self.finder.rule;
+        let names = &self.names;
+        let is_by_position = matches!(rule, ProcessRule::Position(_));
+        let is_first_word = matches!(rule, ProcessRule::Position(1));
+
+        // As in "anna sends to bob" and "bob sends to anna".
+        if is_by_position && are_mostly_peers {
+            return if is_first_word { 99 } else { 85 };
+        }
+
+        // As in "A starts" and "B starts".
+        let is_initial =
+            |name: &String| name.starts_with(char::is_uppercase) && name.chars().count() < 3;
+        if is_first_word && names.iter().all(is_initial) {
+            return 70;
+        }
+
+        // The remaining signs are too weak for names that hardly repeat.
+        if !self.names_repeat() {
+            return 0;
+        }
+
+        // As in "2 starts" and "alpha2 starts". A long number may be a port, but also an operating
+        // system's id for a thread.
+        if is_first_word && self.finder.shape != NameShape::Word {
+            let is_long_number = self.finder.shape == NameShape::Number && names[0].len() > 3;
+            return if is_long_number { 65 } else { 95 };
+        }
+
+        // As in "anna: starts", on nine lines in ten.
+        if is_by_position && 10 * self.delimited_lines >= 9 * self.named_lines {
+            return 55;
+        }
+        if names.len() > USUAL_PROCESSES_MAX {
+            return 0;
+        }
+
+        // As in `who=anna`, on most lines.
+        let is_on_most_lines = 2 * self.named_lines > self.lanes.len();
+        if matches!(rule, ProcessRule::After(_)) && is_on_most_lines {
+            return 60;
+        }
+        10
     }
 }

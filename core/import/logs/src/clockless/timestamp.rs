@@ -27,15 +27,12 @@ impl TimestampFinder {
             .windows(2)
             .filter(|pair| parse_time(pair[1]) < parse_time(pair[0]))
             .count();
-        let is_formatted = |number: &&str| {
-            !number.bytes().all(|b| b.is_ascii_digit())
-                || number.len() > 5
-                || number.len() > 3 && number.starts_with('0')
-        };
+
+        // Times rarely fall (less than a fifth of them) and mostly differ (more than two thirds).
         let counts_up =
             5 * decreases < numbers.len() && 3 * distinct > 2 * numbers.len() && numbers.len() > 3;
-        let starts_with_time =
-            numbers.iter().all(is_formatted) || counts_up || distinct > PROCESS_NUMBERS_MAX;
+        let are_formatted = numbers.iter().all(|number| is_formatted_as_time(number));
+        let starts_with_time = are_formatted || counts_up || distinct > PROCESS_NUMBERS_MAX;
         TimestampFinder { starts_with_time }
     }
 
@@ -43,27 +40,47 @@ impl TimestampFinder {
         let start = container_name(line)
             .and_then(|_| line.find('|'))
             .map_or(0, |bar| bar + 1);
-        let time =
-            find_time_of_day(&line[start..]).map(|time| start + time.start..start + time.end);
-        time.or_else(|| leading_number(line).filter(|_| self.starts_with_time))
+        if let Some(time) = find_time_of_day(&line[start..]) {
+            return Some(start + time.start..start + time.end);
+        }
+        if self.starts_with_time {
+            leading_number(line)
+        } else {
+            None
+        }
     }
+}
+
+/// Whether a number looks like a time and not like a process: `12.5`, `170000` or `0120`.
+fn is_formatted_as_time(number: &str) -> bool {
+    let is_integer = number.bytes().all(|b| b.is_ascii_digit());
+    let is_padded = number.len() > 3 && number.starts_with('0');
+    !is_integer || number.len() > 5 || is_padded
 }
 
 /// A number such as `000120`, `[12.5]`, `02:30`, `t=120` or `120ms` that starts a line.
 fn leading_number(line: &str) -> Option<Range<usize>> {
     let rest = line.trim_start_matches([' ', '\t', '[', '(', '+', '@']);
-    let key = ["t=", "T=", "time=", "ts="]
+    let key_length = ["t=", "T=", "time=", "ts="]
         .iter()
         .find(|key| rest.starts_with(**key))
         .map_or(0, |key| key.len());
     let start = line.len() - rest.len();
-    let mut end = start + key + Some(digits_at(line, start + key)).filter(|digits| *digits > 0)?;
+    let digits = digits_at(line, start + key_length);
+    if digits == 0 {
+        return None;
+    }
+
+    // Seconds and a fraction may follow, as in `02:30.5`.
+    let mut end = start + key_length + digits;
     if line[end..].starts_with(':') && digits_at(line, end + 1) == 2 {
         end += ":00".len();
     }
     if line[end..].starts_with('.') && digits_at(line, end + 1) > 0 {
         end += 1 + digits_at(line, end + 1);
     }
+
+    // The number must end its word, with or without a unit: `120ms`, but not `2PC`.
     let is_end = |rest: &str| rest.starts_with([' ', '\t', ']', ')', ':', '|', ',']);
     let has_unit = |unit: &&str| line[end..].strip_prefix(*unit).is_some_and(is_end);
     let unit = [" ms", "ms", "µs", "us", "ns", "s", ""]
@@ -82,40 +99,57 @@ fn zone_and_year_length(text: &str) -> Option<usize> {
     (is_zone && is_year).then_some(text.len() - year.len() + 4)
 }
 
-/// A time of day with its date, fraction and time zone.
+/// A time of day with its date, fraction and time zone, such as `2024-12-24T18:30:00.125+01:00`.
 fn find_time_of_day(line: &str) -> Option<Range<usize>> {
     let clock = find_clock(line)?;
+    Some(date_start(line, clock)..time_end(line, clock))
+}
+
+/// Where the timestamp ends whose hours start at `clock`.
+fn time_end(line: &str, clock: usize) -> usize {
     let mut end = clock + digits_at(line, clock) + ":00:00".len();
     if line[end..].starts_with(['.', ',', ':']) && digits_at(line, end + 1) > 0 {
         end += 1 + digits_at(line, end + 1);
     }
+
+    // An offset such as `+0100` or ` -05:00`.
     let zone = line[end..].strip_prefix(' ').unwrap_or(&line[end..]);
     if zone.starts_with(['+', '-']) && (digits_at(zone, 1) == 4 || zone.get(3..4) == Some(":")) {
-        end = line.len()
-            - zone[1..]
-                .trim_start_matches(|c: char| c.is_ascii_digit() || c == ':')
-                .len();
+        let after = zone[1..].trim_start_matches(|c: char| c.is_ascii_digit() || c == ':');
+        end = line.len() - after.len();
     }
+
     // Without a month, "PUT 2024" is the message.
     if MONTHS.iter().any(|month| line[..clock].contains(month)) {
         end += zone_and_year_length(&line[end..]).unwrap_or(0);
     }
-    end += ["Z", " AM", " PM", " UTC"]
+
+    let suffix = ["Z", " AM", " PM", " UTC"]
         .iter()
-        .find(|suffix| line[end..].starts_with(**suffix))
-        .map_or(0, |s| s.len());
-    let before = line[..clock].trim_end_matches([' ', 'T', '_']);
-    let date = before.trim_end_matches(|c: char| c.is_ascii_digit() || "-/.".contains(c));
-    let start = if before[date.len()..].matches(['-', '/', '.']).count() >= 2 {
-        date.len()
-    } else {
-        let month = |name: &&str| Some(date.trim_end().strip_suffix(*name)?.len());
-        // Google's loggers write a level, the month and the day: `I1224`.
-        let is_glog = date.len() == 1 && before.len() == 5;
-        MONTHS
-            .iter()
-            .find_map(month)
-            .unwrap_or(if is_glog { 0 } else { clock })
-    };
-    Some(start..end)
+        .find(|suffix| line[end..].starts_with(**suffix));
+    end + suffix.map_or(0, |suffix| suffix.len())
+}
+
+/// Where the date before the hours at `clock` starts, or `clock` if there is none.
+fn date_start(line: &str, clock: usize) -> usize {
+    let before_clock = line[..clock].trim_end_matches([' ', 'T', '_']);
+    let before_digits =
+        before_clock.trim_end_matches(|c: char| c.is_ascii_digit() || "-/.".contains(c));
+
+    // As in `2024-12-24` and `24.12.2024`.
+    let digits = &before_clock[before_digits.len()..];
+    if digits.matches(['-', '/', '.']).count() >= 2 {
+        return before_digits.len();
+    }
+
+    // As in `Dec 24`.
+    for month in MONTHS {
+        if let Some(before_month) = before_digits.trim_end().strip_suffix(month) {
+            return before_month.len();
+        }
+    }
+
+    // Google's loggers write a level, the month and the day: `I1224`.
+    let is_glog = before_digits.len() == 1 && before_clock.len() == 5;
+    if is_glog { 0 } else { clock }
 }

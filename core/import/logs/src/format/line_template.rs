@@ -217,28 +217,29 @@ impl LineTemplate {
         }
     }
 
+    /// The event in the line of `text` that starts at `offset`, if the line has one.
+    fn event_in_line(self, text: &str, offset: usize, line: &str) -> Option<EventRanges> {
+        let clocks = find_clocks(line);
+        let found = self.locate(line, &clocks)?;
+        let description = range_in(text, found.description(line));
+
+        // A description on a line of its own may quote a clock without being an event.
+        if self.description != DescriptionPosition::Inline && !description.is_empty() {
+            return None;
+        }
+        Some(EventRanges {
+            full: offset..offset + line.len(),
+            host: range_in(text, found.host),
+            clock: Some(offset + found.clock_range.start..offset + found.clock_range.end),
+            description,
+            message_id: None,
+        })
+    }
+
     /// Reports each event of a text.
     pub(super) fn for_each_event(self, text: &str, on_event: &mut dyn FnMut(EventRanges)) {
-        let row = |offset: usize, line: &str| {
-            let clocks = find_clocks(line);
-            let found = self.locate(line, &clocks)?;
-            let host = range_in(text, found.host);
-            let event = range_in(text, found.description(line));
-            let clock = Some(offset + found.clock_range.start..offset + found.clock_range.end);
-            Some(EventRanges {
-                full: offset..offset + line.len(),
-                host,
-                clock,
-                description: event,
-                message_id: None,
-            })
-        };
-        // A description on a line of its own may quote a clock without being an event.
-        let is_event = |row: &EventRanges| {
-            self.description == DescriptionPosition::Inline || row.description.is_empty()
-        };
         let mut lines = lines_with_offsets(text)
-            .map(|(offset, line)| (line, row(offset, line).filter(is_event)))
+            .map(|(offset, line)| (line, self.event_in_line(text, offset, line)))
             .peekable();
         let mut above = None;
         while let Some((line, row)) = lines.next() {
@@ -246,6 +247,7 @@ impl LineTemplate {
                 above = Some(line);
                 continue;
             };
+
             let other = match self.description {
                 DescriptionPosition::Inline => None,
                 DescriptionPosition::Below => lines
@@ -257,13 +259,8 @@ impl LineTemplate {
                 // Strip at most as many prefix fields from the description as the clock's line has.
                 let fields = prefix::suffixes_after_fields(line)
                     .take_while(|rest| range_in(text, rest).start <= row.host.start);
-                row.description = range_in(
-                    text,
-                    prefix::suffixes_after_fields(other)
-                        .take(fields.count())
-                        .last()
-                        .unwrap_or(other),
-                );
+                let suffixes = prefix::suffixes_after_fields(other).take(fields.count());
+                row.description = range_in(text, suffixes.last().unwrap_or(other));
                 row.full = row.full.start.min(range_in(text, other).start)
                     ..row.full.end.max(row.description.end);
             } else if row.description.is_empty() {

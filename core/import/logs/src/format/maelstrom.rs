@@ -222,13 +222,18 @@ fn parse_line(line: &str, text: &str) -> Option<(LoggedMessage, usize)> {
 }
 
 fn parse_message(reader: &mut LiteralReader<'_>) -> Option<LoggedMessage> {
+    // A struct may be printed without its keys, as `{n1 n2 BODY}` or `(msg n1 n2 BODY)`. Otherwise
+    // the message is a map.
     let mut fields = LiteralReader::new(reader.rest);
     let (src, dest, body) = if (fields.eat("{") || fields.eat("(msg "))
         && let Some(src) = fields.word()
         && let Some(dest) = fields.word()
     {
         let body = fields.value()?;
-        (fields.eat("}") || fields.eat(")")).then_some(())?;
+        let is_closed = fields.eat("}") || fields.eat(")");
+        if !is_closed {
+            return None;
+        }
         *reader = fields;
         (src.to_string(), dest.to_string(), body)
     } else {
@@ -242,6 +247,7 @@ fn parse_message(reader: &mut LiteralReader<'_>) -> Option<LoggedMessage> {
             map.remove("body")?,
         )
     };
+
     let Literal::Map(pairs) = &body else {
         return None;
     };
@@ -254,6 +260,8 @@ fn parse_message(reader: &mut LiteralReader<'_>) -> Option<LoggedMessage> {
         .and_then(Literal::as_text)
         .unwrap_or("message")
         .to_string();
+
+    // The label is like `echo(7)`, or has the keys if there are several arguments.
     let arguments: Vec<_> = pairs
         .iter()
         .filter(|(key, _)| !HEADER_KEYS.contains(&key.as_ref()))
@@ -268,17 +276,19 @@ fn parse_message(reader: &mut LiteralReader<'_>) -> Option<LoggedMessage> {
             .join(", "),
     };
     let name = shorten(&kind, ARGUMENTS_CHARS_MAX);
+    let label = if arguments.is_empty() {
+        name
+    } else {
+        format!("{name}({})", shorten(&arguments, ARGUMENTS_CHARS_MAX))
+    };
+
     Some(LoggedMessage {
         src,
         dest,
         body: body.to_json(),
         msg_id: id("msg_id"),
         in_reply_to: id("in_reply_to"),
-        label: if arguments.is_empty() {
-            name
-        } else {
-            format!("{name}({})", shorten(&arguments, ARGUMENTS_CHARS_MAX))
-        },
+        label,
         kind,
         is_abbreviated: reader.is_abbreviated,
         ..LoggedMessage::default()

@@ -99,6 +99,7 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
         ))
     };
     let clocks: Vec<(&str, u64)> = rows.iter().filter_map(clock).collect();
+
     let ids = |is_send: bool| -> Vec<&str> {
         rows.iter()
             .filter_map(|row| Some(&text[row.id(is_send)?]))
@@ -115,12 +116,15 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
         .any(|id| id.contains(|c: char| c.is_ascii_digit()));
     let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
     let is_noun = |host: &&str| host.len() > 1 && is_process_noun(host);
+
+    // If at most half of the rows have a clock, the ids decide.
     if 2 * clocks.len() <= rows.len() {
         let has_process_numbers = hosts.iter().any(is_noun);
         return has_ids
             && !has_process_numbers
             && are_hosts(text, rows, are_numbered, has_prefixes);
     }
+
     let rising = count_rising(clocks.iter().copied());
     if hosts.iter().all(is_noun) {
         // "Server 1" and "Server 2" are two processes, but "client 1" and "server 2" may be two
@@ -129,10 +133,14 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
         let is_counting = rising == rows.len() && 2 * values.len() > rows.len();
         return hosts.len() > 1 && !hosts.iter().any(|host| is_role(host)) && is_counting;
     }
+
+    // A single word, as in "step 1" and "step 2", is a host only if its numbers always rise.
     let is_word = |host: &&str| host.len() > 1 && !host.contains(|c: char| c.is_ascii_digit());
     if hosts.len() == 1 && hosts.iter().all(is_word) {
         return rising == clocks.len();
     }
+
+    // Many different hosts such as `[12:30:01]` are timestamps.
     let is_time = |host: &&str| {
         let bare = host.trim_start_matches('[');
         host.len() > 3 && bare.starts_with(|c: char| c.is_ascii_digit())
@@ -140,7 +148,8 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
     let are_times = hosts.iter().all(is_time) && 2 * hosts.len() > clocks.len() + 2;
     let are_small = clocks.iter().all(|(_, value)| *value < LAMPORT_CLOCK_MAX);
     let mostly_rise = 3 * rising + 2 > 2 * clocks.len();
-    !are_times && are_small && (has_ids && are_numbered || mostly_rise)
+    let has_numbered_ids = has_ids && are_numbered;
+    !are_times && are_small && (has_numbered_ids || mostly_rise)
 }
 
 /// Whether the words before "send" and "receive" are hosts. They may also be levels or roles.

@@ -142,10 +142,13 @@ pub(super) fn has_bare_vectors(text: &str) -> bool {
 /// A name, and the numbers up to `maximum` that follow it, if there are several.
 fn bare_vector(line: &str, maximum: usize) -> Option<(&str, Vec<u64>)> {
     prefix::suffixes_after_fields(line).find_map(|rest| {
-        let (host, rest) = rest
-            .split_once(char::is_whitespace)
-            .filter(|_| rest.starts_with(char::is_alphabetic))?;
-        let words = rest.split([' ', '\t', ',']).filter(|word| !word.is_empty());
+        if !rest.starts_with(char::is_alphabetic) {
+            return None;
+        }
+        let (host, numbers) = rest.split_once(char::is_whitespace)?;
+        let words = numbers
+            .split([' ', '\t', ','])
+            .filter(|word| !word.is_empty());
         let counters: Vec<u64> = words
             .map_while(|word| word.parse().ok().filter(|n| *n <= maximum as u64))
             .collect();

@@ -10,6 +10,7 @@ use crate::read::printed_clocks::rule_for_clock;
 use crate::text::{numbers, range_in, split_words, word_before};
 use lightcone_base::decode::truncate_to_bytes;
 use lightcone_base::table::read_csv;
+use lightcone_execution::Execution;
 use lightcone_execution::text::{EXAMINED_BYTES, TIME_KEYS};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -108,63 +109,61 @@ fn locate_parts<'a>(number: usize, text: &'a str, candidate: &Candidate<'_>) -> 
         text,
         ..Line::default()
     };
-    line.is_used = candidate.log.has_events()
-        && candidate
-            .log
-            .left_over
-            .is_none_or(|(first, _)| number < first);
-    for execution in &candidate.log.executions {
-        for (n, event) in execution
-            .events
-            .iter()
-            .enumerate()
-            .filter(|(_, event)| event.line.abs_diff(number) <= 1)
-        {
-            line.is_used |=
-                event.line == number || !event.text.is_empty() && text.ends_with(&*event.text);
-            if event.line != number {
-                continue;
+
+    // All lines before the first left-over one were understood.
+    let log = &candidate.log;
+    line.is_used = log.has_events() && log.left_over.is_none_or(|(first, _)| number < first);
+
+    for execution in &log.executions {
+        for (n, event) in execution.events.iter().enumerate() {
+            if event.line == number {
+                line.is_used = true;
+                locate_event(&mut line, execution, n, candidate);
+            } else if event.line.abs_diff(number) == 1 {
+                // A description may have a line of its own, above or below its clock.
+                line.is_used |= !event.text.is_empty() && text.ends_with(&*event.text);
             }
-            let mut clocks = find_clocks(text);
-            let find = |part: &str, from: usize| {
-                let is_free = |range: &Range<usize>| {
-                    !text[..range.start].ends_with(char::is_alphanumeric)
-                        && !text[range.end..].starts_with(char::is_alphanumeric)
-                        && !clocks.iter().any(|(clock, _)| clock.contains(&range.start))
-                };
-                text[from..]
-                    .matches(part)
-                    .map(|found| range_in(text, found))
-                    .find(is_free)
-            };
-            line.name = find(&execution.hosts[event.host as usize], 0);
-            line.time = event.time().and_then(|time| find(time, 0));
-            let after_name = line
-                .name
-                .as_ref()
-                .filter(|_| candidate.format != LogFormat::JsonLines)
-                .map_or(0, |name| name.end);
-            let lamport = execution
-                .lamport
-                .get(n)
-                .and_then(|value| find(&value.to_string(), after_name));
-            let sum: u128 = event.clock.iter().map(|(_, entry)| u128::from(entry)).sum();
-            clocks.sort_by_key(|(_, clock)| {
-                clock
-                    .counters
-                    .iter()
-                    .copied()
-                    .map(u128::from)
-                    .sum::<u128>()
-                    .abs_diff(sum)
-            });
-            line.clock = lamport.or(clocks
-                .first()
-                .filter(|_| candidate.has_vectors())
-                .map(|(range, _)| range.clone()));
         }
     }
     line
+}
+
+/// Marks the name, the time and the clock of event `n` in its line.
+fn locate_event(line: &mut Line<'_>, execution: &Execution, n: usize, candidate: &Candidate<'_>) {
+    let text = line.text;
+    let event = &execution.events[n];
+    let clocks = find_clocks(text);
+    let find = |part: &str, from: usize| {
+        let is_whole_word_outside_clocks = |range: &Range<usize>| {
+            !text[..range.start].ends_with(char::is_alphanumeric)
+                && !text[range.end..].starts_with(char::is_alphanumeric)
+                && !clocks.iter().any(|(clock, _)| clock.contains(&range.start))
+        };
+        text[from..]
+            .matches(part)
+            .map(|found| range_in(text, found))
+            .find(is_whole_word_outside_clocks)
+    };
+    line.name = find(&execution.hosts[event.host as usize], 0);
+    line.time = event.time().and_then(|time| find(time, 0));
+
+    // A Lamport clock follows the name, except in JSON, whose keys may come in any order.
+    let search_start = match &line.name {
+        Some(name) if candidate.format != LogFormat::JsonLines => name.end,
+        _ => 0,
+    };
+    let lamport = execution.lamport.get(n);
+    line.clock = lamport.and_then(|value| find(&value.to_string(), search_start));
+
+    // Of the line's vectors, take the one whose sum is closest to that of the event's clock.
+    if line.clock.is_none() && candidate.has_vectors() {
+        let event_sum: u128 = event.clock.iter().map(|(_, entry)| u128::from(entry)).sum();
+        let closest = clocks.iter().min_by_key(|(_, clock)| {
+            let sum: u128 = clock.counters.iter().copied().map(u128::from).sum();
+            sum.abs_diff(event_sum)
+        });
+        line.clock = closest.map(|(range, _)| range.clone());
+    }
 }
 
 struct Splitter<'a> {

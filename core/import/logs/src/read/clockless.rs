@@ -37,6 +37,7 @@ pub(super) fn read_parts(
     if let Some(log) = super::table::read(text, first_line, &corrections) {
         return log;
     }
+
     let source = LogText::new(text, first_line, options.files, &corrections);
     let Some(rule) = options
         .process
@@ -59,17 +60,19 @@ pub(crate) fn read_lines(source: &LogText<'_>, lines: &mut Lines<'_>) -> ParsedL
         for line in lines {
             let Some(host) = line.host else { continue };
             line.is_used = true;
-            let number = clock_rule.and_then(|rule| rule.find_number(line.text));
-            if let Some(value) = number
-                .clone()
-                .and_then(|number| line.text[number].parse().ok())
+
+            if let Some(rule) = clock_rule
+                && let Some(number) = rule.find_number(line.text)
+                && let Ok(value) = line.text[number.clone()].parse()
             {
-                line.clock = number;
+                line.clock = Some(number);
                 // Several lines may describe one tick.
-                if std::mem::replace(&mut lamport_clocks[host], value) != value {
+                if lamport_clocks[host] != value {
+                    lamport_clocks[host] = value;
                     builder.lamport_by_line.insert(line.number, value);
                 }
             }
+
             let host = &hosts[host];
             let text = line.message().into();
             builder.add_event(RawEvent {

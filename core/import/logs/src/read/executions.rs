@@ -23,12 +23,14 @@ fn test_boundary(line: &str) -> Option<TestBoundary<'_>> {
     {
         return Some(TestBoundary::End);
     }
-    let title = line
-        .strip_suffix("...")
-        .filter(|_| line.starts_with("Test (") || line.starts_with("Test: "));
-    title
-        .or_else(|| line.strip_prefix("=== RUN"))
-        .map(|title| TestBoundary::Start(title.trim()))
+
+    // As in `Test (2A): initial election ...`.
+    let is_course_title = line.starts_with("Test (") || line.starts_with("Test: ");
+    if is_course_title && let Some(title) = line.strip_suffix("...") {
+        return Some(TestBoundary::Start(title.trim()));
+    }
+    let title = line.strip_prefix("=== RUN")?;
+    Some(TestBoundary::Start(title.trim()))
 }
 
 /// Splits after each test, because its processes start writing before its title is printed.
@@ -61,13 +63,15 @@ pub(super) fn split_executions(text: &str, finder: &mut ProcessFinder) -> Vec<Ex
         }
         part.label = label.into();
     }
-    // Processes may go on writing after the last test.
-    match parts.last_mut().filter(|_| part.label.is_empty()) {
-        Some(last) => last.range.end = text.len(),
-        None => parts.push(ExecutionMatches {
-            range: part.range.start..text.len(),
-            ..part
-        }),
+
+    // Processes may keep writing after the last test.
+    if part.label.is_empty()
+        && let Some(last) = parts.last_mut()
+    {
+        last.range.end = text.len();
+    } else {
+        part.range.end = text.len();
+        parts.push(part);
     }
     parts
 }

@@ -13,6 +13,15 @@ use std::collections::BTreeMap;
 /// preceding event.
 const EVENT_RECORD_KINDS: [&str; 4] = ["local", "send", "receive", "timeout"];
 
+/// Splits a record such as `INFO {"host": "A"}` into its prefix and its fields.
+fn parse_record(record: &str) -> Result<(&str, JsonFields<'_>), String> {
+    let (prefix, object) = record.split_at(record.find('{').unwrap_or(0));
+    let fields = serde_json::from_str(object.trim()).map_err(|e| {
+        format!("this is not a JSON object: {e}").replace(" at line 1 column", " at column")
+    })?;
+    Ok((prefix, fields))
+}
+
 /// Reads the events of a part of a log that begins in line `first_line`, and reports each prefix
 /// that it skips.
 pub(super) fn read_events(
@@ -34,21 +43,17 @@ pub(super) fn read_events(
     };
     for (n, record) in records {
         let line_number = first_line + n - 1;
-        let parsed = record.and_then(|record| {
-            let (prefix, object) = record.split_at(record.find('{').unwrap_or(0));
-            let fields = serde_json::from_str::<JsonFields<'_>>(object.trim())
-                .inspect(|_| on_prefix(prefix));
-            fields.map_err(|e| {
-                format!("this is not a JSON object: {e}").replace(" at line 1 column", " at column")
-            })
-        });
-        let fields = match parsed {
-            Ok(fields) => fields,
+        let fields = match record.and_then(parse_record) {
+            Ok((prefix, fields)) => {
+                on_prefix(prefix);
+                fields
+            }
             Err(message) => {
                 builder.errors.push(Warning::new(line_number, &message));
                 continue;
             }
         };
+
         let is_lightcone_record = ["id", "at_us", "kind", "node"]
             .iter()
             .all(|key| fields.contains_key(*key));

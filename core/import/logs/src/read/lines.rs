@@ -106,25 +106,55 @@ fn file_names(files: &[(String, usize)]) -> Vec<String> {
     })
 }
 
-/// The names that stand right before the clocks of a line, if each clock has its own.
+/// The names right before the clocks of a line such as `P1 = [1,0], P2 = [1,1]`. Empty unless there
+/// are several clocks, each with a different name.
 fn name_clock_owners(line: &str, finder: &mut ProcessFinder) -> Vec<String> {
     let clocks = find_clocks(line);
+    if clocks.len() < 2 {
+        return Vec::new();
+    }
+
+    let mut owners = Vec::new();
     let mut end = 0;
-    let owner = |(range, _): &(Range<usize>, _)| {
-        let gap = &line[std::mem::replace(&mut end, range.end)..range.start];
-        let (place, name) = finder.find(gap)?;
+    for (range, _) in &clocks {
+        let gap = &line[end..range.start];
+        end = range.end;
+        let Some((place, name)) = finder.find(gap) else {
+            return Vec::new();
+        };
+        // "P1 clock" names an owner, but "P1 sends" describes an event.
         let is_numbered = name.ends_with(|c: char| c.is_ascii_digit() || c.is_uppercase());
-        (is_numbered && letter_runs(&gap[place.end..]).all(|word| CLOCK_WORDS.contains(word)))
-            .then(|| name.to_string())
-    };
-    let owners: Option<Vec<String>> = clocks
-        .iter()
-        .filter(|_| clocks.len() > 1)
-        .map(owner)
-        .collect();
-    owners
-        .filter(|names| are_distinct(names))
-        .unwrap_or_default()
+        let is_label = letter_runs(&gap[place.end..]).all(|word| CLOCK_WORDS.contains(word));
+        if !is_numbered || !is_label {
+            return Vec::new();
+        }
+        owners.push(name.to_string());
+    }
+    if are_distinct(&owners) {
+        owners
+    } else {
+        Vec::new()
+    }
+}
+
+/// The name on at least three quarters of a file's named lines, or `file_name` if it has none.
+fn dominant_name(counts: BTreeMap<String, usize>, file_name: &str) -> Option<String> {
+    let total: usize = counts.values().sum();
+    if total == 0 {
+        return Some(file_name.into());
+    }
+    let (name, _) = counts
+        .into_iter()
+        .find(|(_, count)| 4 * count >= 3 * total)?;
+    Some(name)
+}
+
+/// The number under a key for the time in a line of JSON, as in `{"time": 120}`.
+fn json_time(line: &str) -> Option<Range<usize>> {
+    numbers(line).find(|number| {
+        line[..number.start].trim_end().ends_with("\":")
+            && TIME_KEYS.contains(word_before(line, number.start))
+    })
 }
 
 impl<'a> LogText<'a> {
@@ -203,20 +233,10 @@ impl<'a> LogText<'a> {
                 *counts[file].entry(name.into()).or_default() += 1;
             }
         }
-        let own_name = |(counts, file_name): (BTreeMap<String, usize>, &String)| match counts
-            .values()
-            .sum::<usize>()
-        {
-            0 => Some(file_name.clone()),
-            total => counts
-                .into_iter()
-                .find(|(_, count)| 4 * count >= 3 * total)
-                .map(|(name, _)| name),
-        };
         counts
             .into_iter()
             .zip(&self.file_hosts)
-            .map(own_name)
+            .map(|(counts, file_name)| dominant_name(counts, file_name))
             .collect()
     }
 
@@ -231,18 +251,21 @@ impl<'a> LogText<'a> {
         } else {
             ProcessFinder::new(self.text, rule.clone())
         };
+
         // A banner in one process's output does not start a new run of the others.
-        let is_joined = is_by_file && self.files.len() > 1 || rule == ProcessRule::PREFIX;
+        let has_file_per_process = is_by_file && self.files.len() > 1;
+        let is_joined = has_file_per_process || rule == ProcessRule::PREFIX;
         let parts = if is_joined {
             self.whole()
         } else {
             split_executions(self.text, &mut finder)
         };
+
         let mut hosts = Vec::new();
         let mut ids = BTreeMap::new();
         let mut lines = Vec::new();
         for (number, text) in numbered_lines(self.text, self.first_line) {
-            let timestamp = finder.timestamps.find(text);
+            // If the file decides the host, a name in the line counts only if it is that host's.
             let file_host = if is_by_file {
                 self.file_hosts
                     .get(file_of(self.files, number))
@@ -259,6 +282,7 @@ impl<'a> LogText<'a> {
                 .find(text)
                 .filter(|(_, name)| !is_by_file || Some(*name) == file_host)
                 .unzip();
+
             let mut intern = |host: &str| {
                 *ids.entry(host.to_string()).or_insert_with(|| {
                     hosts.push(host.to_string());
@@ -267,34 +291,26 @@ impl<'a> LogText<'a> {
             };
             let host = file_host.or(host).map(&mut intern);
             let clock_owners = owners.iter().map(|owner| intern(owner)).collect();
-            let container = container_name(text)
-                .filter(|_| finder.has_containers)
-                .map(|container| range_in(text, container));
-            let from = timestamp
-                .as_ref()
-                .or(container.as_ref())
-                .map_or(0, |range| range.end);
+
+            // The prefix starts after the timestamp, or else after the container's name.
+            let timestamp = finder.timestamps.find(text);
+            let from = if let Some(timestamp) = &timestamp {
+                timestamp.end
+            } else if finder.has_containers
+                && let Some(container) = container_name(text)
+            {
+                range_in(text, container).end
+            } else {
+                0
+            };
             let message = message_range(text, from, name.clone().unwrap_or_default());
             let prefix = text
                 .get(from..message.start)
                 .unwrap_or_default()
                 .trim_start_matches([']', ' ', '|'])
                 .trim();
-            let time = match self.corrections.value_rule(LinePart::Time) {
-                // A number that is part of a timestamp stands for all of it.
-                Some(rule) => rule.find_number(text).map(|number| {
-                    timestamp
-                        .filter(|time| time.contains(&number.start))
-                        .unwrap_or(number)
-                }),
-                None if text.starts_with('{') => timestamp.or_else(|| {
-                    numbers(text).find(|number| {
-                        text[..number.start].trim_end().ends_with("\":")
-                            && TIME_KEYS.contains(word_before(text, number.start))
-                    })
-                }),
-                None => timestamp.filter(|time| Some(time) != name.as_ref()),
-            };
+
+            let time = self.find_time(text, timestamp, name.as_ref());
             lines.push(Line {
                 number,
                 text,
@@ -307,8 +323,9 @@ impl<'a> LogText<'a> {
                 ..Line::default()
             });
         }
-        // A name that the user chose, and that appears only once, is a heading such as "Terminal
-        // 2".
+
+        // If the user chose the names and each appears only once, they are headings such as
+        // "Terminal 2". The lines below a heading belong to its host.
         if self.corrections.process_rule().is_some()
             && lines.iter().filter(|line| line.host.is_some()).count() == hosts.len()
         {
@@ -323,6 +340,26 @@ impl<'a> LogText<'a> {
             parts,
         }
     }
+
+    /// Where a line has its time. The user's rule overrides the detected `timestamp`.
+    fn find_time(
+        &self,
+        line: &str,
+        timestamp: Option<Range<usize>>,
+        name: Option<&Range<usize>>,
+    ) -> Option<Range<usize>> {
+        if let Some(rule) = self.corrections.value_rule(LinePart::Time) {
+            // A number that is part of a timestamp stands for all of it.
+            let number = rule.find_number(line)?;
+            let whole = timestamp.filter(|time| time.contains(&number.start));
+            return Some(whole.unwrap_or(number));
+        }
+        if line.starts_with('{') {
+            return timestamp.or_else(|| json_time(line));
+        }
+        // A leading number cannot be both the process and the time.
+        timestamp.filter(|time| Some(time) != name)
+    }
 }
 
 impl<'a> Line<'a> {
@@ -331,30 +368,29 @@ impl<'a> Line<'a> {
     }
 
     pub(super) fn fields(&self, host: &str) -> Vec<(String, String)> {
-        let time = self
-            .time
-            .clone()
-            .map(|time| (TIME_FIELD.to_string(), self.text[time].to_string()));
+        let mut fields = Vec::new();
+        if let Some(time) = self.time.clone() {
+            fields.push((TIME_FIELD.to_string(), self.text[time].to_string()));
+        }
+
         if self.text.starts_with('{')
             && let Ok(object) = serde_json::from_str::<JsonFields<'_>>(self.text)
         {
-            let others = object
-                .into_iter()
-                .map(|(key, value)| (key, value_text(value)));
-            return time
-                .into_iter()
-                .chain(
-                    others
-                        .filter(|(key, value)| !TIME_KEYS.contains(key) && value != self.message()),
-                )
-                .collect();
+            for (key, value) in object {
+                let value = value_text(value);
+                if !TIME_KEYS.contains(&key) && value != self.message() {
+                    fields.push((key, value));
+                }
+            }
+            return fields;
         }
-        let has_more =
-            !["", host].contains(&self.prefix.trim_matches(|c: char| !c.is_alphanumeric()));
 
-        time.into_iter()
-            .chain(has_more.then(|| (PREFIX_FIELD.into(), self.prefix.into())))
-            .collect()
+        // `[S1]` only repeats the host, but `[S1 term 2]` says more.
+        let bare_prefix = self.prefix.trim_matches(|c: char| !c.is_alphanumeric());
+        if !["", host].contains(&bare_prefix) {
+            fields.push((PREFIX_FIELD.into(), self.prefix.into()));
+        }
+        fields
     }
 }
 

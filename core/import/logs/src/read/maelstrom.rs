@@ -64,10 +64,12 @@ struct Lane<'a> {
 
 impl<'a> Lane<'a> {
     fn of(name: &'a str) -> Lane<'a> {
-        let kind = match name {
-            _ if is_node(name) => ProcessKind::Node,
-            _ if is_client(name) => ProcessKind::Client,
-            _ => ProcessKind::Service,
+        let kind = if is_node(name) {
+            ProcessKind::Node
+        } else if is_client(name) {
+            ProcessKind::Client
+        } else {
+            ProcessKind::Service
         };
         Lane {
             kind,

@@ -252,7 +252,8 @@ fn collect_samples(
 
         // The updated clock may follow on a line that says nothing else.
         let precedes_update = clock.label <= Label::Message;
-        let may_continue = precedes_update || clock.label == Label::Unknown && action.is_some();
+        let is_unlabelled_action = clock.label == Label::Unknown && action.is_some();
+        let may_continue = precedes_update || is_unlabelled_action;
         if may_continue && !text.is_empty() {
             headings[host] = Some(Heading {
                 line: heading.unwrap_or(index),
@@ -488,7 +489,8 @@ fn select_events(samples: &[Sample], counts_only_writes: bool) -> Vec<(&Sample, 
             Change::Same if counts_only_writes => is_new,
             Change::Same => {
                 let claims_update = sample.clock.has_before && sample.clock.label == Label::After;
-                claims_update || is_new && !is_multicast && balances[&statement(sample)] > 0
+                let should_tick = is_new && !is_multicast && balances[&statement(sample)] > 0;
+                claims_update || should_tick
             }
         };
 

@@ -13,10 +13,9 @@ pub(crate) fn read(text: &str, first_line: usize, corrections: &Corrections) -> 
     let (header, columns) = TableColumns::find_header(text, corrections.get(LinePart::Process))?;
     let (above, text) = text.split_at(range_in(text, header).start);
     let first_line = first_line + above.lines().count();
-    let mut log = ParsedLog::default();
-    let mut builder = ExecutionBuilder::default();
     let rows = read_csv(text, columns.delimiter);
     let (header, rows) = rows.split_first()?;
+
     let chosen = |part| {
         header.cells.iter().position(|name| {
             corrections
@@ -26,11 +25,21 @@ pub(crate) fn read(text: &str, first_line: usize, corrections: &Corrections) -> 
     };
     let time = chosen(LinePart::Time);
     let clock = chosen(LinePart::Clock);
-    let field_name = |column: usize, name: &String| match corrections.get(LinePart::Time) {
-        _ if Some(column) == time => TIME_FIELD.into(),
-        Some(_) if TIME_KEYS.contains(name) => format!("column {name}"),
-        _ => name.clone(),
+
+    // If the user has a rule for the time, no other column may keep a name such as "time".
+    let has_time_rule = corrections.get(LinePart::Time).is_some();
+    let field_name = |column: usize, name: &String| {
+        if Some(column) == time {
+            TIME_FIELD.into()
+        } else if has_time_rule && TIME_KEYS.contains(name) {
+            format!("column {name}")
+        } else {
+            name.clone()
+        }
     };
+
+    let mut log = ParsedLog::default();
+    let mut builder = ExecutionBuilder::default();
     // Joined files repeat the header.
     for row in rows.iter().filter(|row| row.cells != header.cells) {
         let line = first_line + row.line - 1;
@@ -40,6 +49,7 @@ pub(crate) fn read(text: &str, first_line: usize, corrections: &Corrections) -> 
             log.left_over.get_or_insert((line, 0)).1 += 1;
             continue;
         }
+
         let others = header.cells.iter().zip(&row.cells).enumerate();
         let others = others.filter(|(column, (_, value))| {
             ![host, columns.text].contains(column) && !value.is_empty()

@@ -38,15 +38,16 @@ pub(super) fn split_words(line: &str) -> Vec<&str> {
     if names_separator || line.starts_with("==") || line.starts_with("--") {
         return Vec::new();
     }
+
     let is_spreadsheet_error = ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!"]
         .iter()
         .any(|e| line.starts_with(e));
-    let line = line
-        .split('#')
-        .next()
-        .filter(|_| !is_spreadsheet_error)
-        .unwrap_or(line);
+    let line = match line.split_once('#') {
+        Some((before_comment, _)) if !is_spreadsheet_error => before_comment,
+        _ => line,
+    };
     let line = line.split("//").next().unwrap_or(line);
+
     let split = |text| {
         str::split(text, [' ', '\t', '\r', '\u{a0}', ',', ';', '"'])
             .filter(|word| !word.is_empty())

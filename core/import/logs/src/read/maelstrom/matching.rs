@@ -40,6 +40,7 @@ fn pair_by_key<'a, K: Ord>(
         .filter_map(|(n, message)| Some((key(message)?, n)))
         .collect();
     keyed.sort_unstable();
+
     for equal in keyed
         .chunk_by(|a, b| a.0 == b.0)
         .filter(|equal| equal.len() > 1)
@@ -50,6 +51,7 @@ fn pair_by_key<'a, K: Ord>(
             .partition(|n| messages[*n].is_sent);
         let mut sends = &sends[..];
         for (done, &receive) in receives.iter().enumerate() {
+            // If there are more sends than receives, skip those that a retry has replaced.
             while sends.len() > receives.len() - done
                 && is_superseded([sends[0], sends[1], receive].map(|n| &messages[n]))
             {
@@ -76,15 +78,17 @@ fn is_superseded(messages: [&LoggedMessage; 3]) -> bool {
 /// Times decide the rest.
 pub(super) fn merge_logs(messages: &[LoggedMessage], partners: &[Option<usize>]) -> Vec<usize> {
     let mut logs: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    messages
-        .iter()
-        .enumerate()
-        .for_each(|(n, message)| logs.entry(&message.node).or_default().push(n));
+    for (n, message) in messages.iter().enumerate() {
+        logs.entry(&message.node).or_default().push(n);
+    }
+
+    // Find each message's successor in its log, and a time to sort it by.
     let mut next = vec![None; messages.len()];
     let mut times = vec![(None, 0); messages.len()];
     for log in logs.values() {
-        log.windows(2)
-            .for_each(|pair| next[pair[0]] = Some(pair[1]));
+        for pair in log.windows(2) {
+            next[pair[0]] = Some(pair[1]);
+        }
         // Lines with the same time, or without any, are spread evenly.
         for same_time in log.chunk_by(|a, b| messages[*a].at_us == messages[*b].at_us) {
             for (index, &n) in (0..).zip(same_time) {
@@ -95,6 +99,8 @@ pub(super) fn merge_logs(messages: &[LoggedMessage], partners: &[Option<usize>])
             }
         }
     }
+
+    // The next line of each log is either ready, or a receipt that waits for its send.
     let mut ready: BTreeSet<_> = logs.values().map(|log| (times[log[0]], log[0])).collect();
     let mut waiting = BTreeSet::new();
     let mut order = Vec::with_capacity(messages.len());
@@ -103,11 +109,16 @@ pub(super) fn merge_logs(messages: &[LoggedMessage], partners: &[Option<usize>])
     while let Some((_, n)) = ready.pop_first().or_else(|| waiting.pop_first()) {
         order.push(n);
         is_placed[n] = true;
-        ready.extend(partners[n].and_then(|receive| waiting.take(&(times[receive], receive))));
+        if let Some(receive) = partners[n] {
+            let released = waiting.take(&(times[receive], receive));
+            ready.extend(released);
+        }
+
         if let Some(next) = next[n] {
             let waits =
                 !messages[next].is_sent && partners[next].is_some_and(|send| !is_placed[send]);
-            if waits { &mut waiting } else { &mut ready }.insert((times[next], next));
+            let queue = if waits { &mut waiting } else { &mut ready };
+            queue.insert((times[next], next));
         }
     }
     order

@@ -21,7 +21,7 @@ const ARROWS: [&str; 6] = ["->", "-->", "=>", "==>", "→", "to"];
 /// Longer lists, and maps with more keys in the whole log, are data.
 const ENTRIES_MAX: usize = 200;
 
-/// What a line says about one of its clocks. The later ones are preferred.
+/// What a line says about one of its clocks. Later variants are preferred.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Label {
     Before,
@@ -50,20 +50,53 @@ pub(crate) struct Notation {
     pub(crate) is_named: bool,
 }
 
+/// A clock of a line that is written in the log's notation.
+struct Candidate {
+    /// Its position among all clocks of the line.
+    index: usize,
+    label: Label,
+    counters: Vec<u64>,
+}
+
+impl Candidate {
+    /// A clock labelled "after" ranks highest, and one labelled "before" lowest. Otherwise the
+    /// larger clock wins, since the clock after an event is at least as large as any that led to
+    /// it.
+    fn rank(&self) -> (bool, bool, u128, Label) {
+        let sum = self.counters.iter().copied().map(u128::from).sum();
+        (
+            self.label == Label::After,
+            self.label != Label::Before,
+            sum,
+            self.label,
+        )
+    }
+}
+
+/// How often a log uses one notation.
+#[derive(Default)]
+struct Uses {
+    /// The values that the log calls clocks.
+    named: usize,
+    all: usize,
+}
+
 fn width_of(clock: &ParsedClock<'_>) -> Option<usize> {
     clock.is_list().then_some(clock.counters.len())
 }
 
 /// The text between each clock and the one before it.
 fn gaps<'a>(line: &'a str, ranges: &[Range<usize>]) -> Vec<&'a str> {
-    ranges
-        .iter()
-        .scan(0, |end, range| {
-            Some(&line[std::mem::replace(end, range.end)..range.start])
-        })
-        .collect()
+    let mut gaps = Vec::new();
+    let mut end = 0;
+    for range in ranges {
+        gaps.push(&line[end..range.start]);
+        end = range.end;
+    }
+    gaps
 }
 
+/// Whether the text before a list or map calls it a clock, as `myVectorClock =` does.
 fn is_named(gap: &str) -> bool {
     letter_runs(gap).any(|word| {
         VECTOR_WORDS
@@ -82,19 +115,34 @@ fn is_arrow(gap: &str) -> bool {
     ARROWS.contains(&gap.trim())
 }
 
+/// What the text before a clock says about it.
 fn read_label(gap: &str) -> Label {
+    // As in "clock before:" and "updated to". The last such word counts.
+    let time_word =
+        letter_runs(gap).rfind(|word| BEFORE_WORDS.contains(word) || AFTER_WORDS.contains(word));
+    if let Some(word) = time_word {
+        return if BEFORE_WORDS.contains(word) {
+            Label::Before
+        } else {
+            Label::After
+        };
+    }
+
+    // As in "my vector clock" and `[1, 0] -> [2, 0]`.
     let phrase = gap.rsplit([',', '|']).next().unwrap_or_default();
     let is_own = letter_runs(phrase)
         .rfind(|word| !CLOCK_WORDS.contains(word))
         .is_some_and(|word| OWN_WORDS.contains(word));
-    let nearest = || letter_runs(gap).rev().take(2);
-    match letter_runs(gap).rfind(|word| BEFORE_WORDS.contains(word) || AFTER_WORDS.contains(word)) {
-        Some(word) if BEFORE_WORDS.contains(word) => Label::Before,
-        Some(_) => Label::After,
-        None if is_arrow(gap) || is_own => Label::After,
-        None if nearest().any(|word| MESSAGE_WORDS.contains(word)) => Label::Message,
-        None => Label::Unknown,
+    if is_own || is_arrow(gap) {
+        return Label::After;
     }
+
+    // As in "with timestamp" and "sender clock".
+    let mut nearest_words = letter_runs(gap).rev().take(2);
+    if nearest_words.any(|word| MESSAGE_WORDS.contains(word)) {
+        return Label::Message;
+    }
+    Label::Unknown
 }
 
 /// The rule that chooses the clock at an index among those of a line: a word that introduces only
@@ -124,17 +172,17 @@ pub(crate) fn rule_for_clock(line: &str, ranges: &[Range<usize>], index: usize) 
 impl Notation {
     /// The most common notation, preferring one that the log calls a clock.
     pub(crate) fn detect(text: &str) -> Option<Notation> {
-        // For each notation, how many values are called clocks, and how many there are.
-        let mut counts: BTreeMap<Option<usize>, (usize, usize)> = BTreeMap::new();
+        let mut uses_by_width: BTreeMap<Option<usize>, Uses> = BTreeMap::new();
         let mut keys = Vec::new();
         let mut named_keys = Vec::new();
         for line in text.lines() {
             let (ranges, clocks): (Vec<_>, Vec<_>) = find_clocks(line).into_iter().unzip();
             for (gap, clock) in gaps(line, &ranges).into_iter().zip(clocks) {
-                let (named, all) = counts.entry(width_of(&clock)).or_default();
                 let is_named = is_named(gap);
-                *named += usize::from(is_named);
-                *all += 1;
+                let uses = uses_by_width.entry(width_of(&clock)).or_default();
+                uses.named += usize::from(is_named);
+                uses.all += 1;
+
                 let keys: &mut Vec<String> = if is_named { &mut named_keys } else { &mut keys };
                 for name in clock.names {
                     if keys.len() <= ENTRIES_MAX && !keys.iter().any(|key| *key == name) {
@@ -143,17 +191,19 @@ impl Notation {
                 }
             }
         }
-        // A list grows when a process joins.
-        let longest = counts
+
+        // A list grows when a process joins, so take the longest that is always called a clock.
+        let longest = uses_by_width
             .iter()
-            .filter(|(_, (named, all))| named == all)
+            .filter(|(_, uses)| uses.named == uses.all)
             .filter_map(|(width, _)| *width)
             .max();
-        let (width, (named, all)) = counts
+        let (width, uses) = uses_by_width
             .into_iter()
-            .max_by_key(|(_, (named, all))| 3 * named + all)?;
+            .max_by_key(|(_, uses)| 3 * uses.named + uses.all)?;
         let width = width.map(|width| width.max(longest.unwrap_or(0)));
-        let is_named = 10 * named >= all;
+
+        let is_named = 10 * uses.named >= uses.all;
         let keys = match width {
             Some(width) => (1..=width)
                 .map(|position| format!("position {position}"))
@@ -172,31 +222,31 @@ impl Notation {
         self.width.is_none()
     }
 
+    /// One counter for each key, if a clock is written in this notation. `gap` precedes the clock.
     fn counters(&self, mut clock: ParsedClock<'_>, gap: &str) -> Option<Vec<u64>> {
         match (self.width, width_of(&clock)) {
-            (Some(width), Some(length)) if length == width || length < width && is_named(gap) => {
+            (Some(width), Some(length)) => {
+                // A clock is shorter until all processes have joined.
+                let is_short_clock = length < width && is_named(gap);
+                if length != width && !is_short_clock {
+                    return None;
+                }
                 clock.counters.resize(width, 0);
                 Some(clock.counters)
             }
-            (None, None)
-                if clock
-                    .names
-                    .iter()
-                    .all(|name| self.keys.iter().any(|key| key == name)) =>
-            {
-                Some(
-                    self.keys
-                        .iter()
-                        .map(|key| clock.counter(key).unwrap_or(0))
-                        .collect(),
-                )
+            (None, None) => {
+                let is_known = |name: &str| self.keys.iter().any(|key| key == name);
+                if !clock.names.iter().all(|name| is_known(name)) {
+                    return None;
+                }
+                let counters = self.keys.iter().map(|key| clock.counter(key).unwrap_or(0));
+                Some(counters.collect())
             }
-            _ => None,
+            (Some(_), None) | (None, Some(_)) => None,
         }
     }
 
     /// Chooses among the clocks of a line, unless `only` has the index of one.
-    /// The clock after an event is at least as large as any that led to it.
     pub(super) fn read(
         &self,
         line: &str,
@@ -213,27 +263,31 @@ impl Notation {
             None if only.is_some() => read_label(gaps[0]),
             None => read_label(gaps[index]),
         };
-        let fitting =
-            Vec::from_iter(clocks.into_iter().enumerate().filter_map(|(index, clock)| {
-                Some((label(index), self.counters(clock, gaps[index])?, index))
-            }));
-        let has_before = fitting.iter().any(|(label, ..)| *label == Label::Before);
-        let own_ranges = fitting
+
+        let mut candidates = Vec::new();
+        for (index, clock) in clocks.into_iter().enumerate() {
+            if let Some(counters) = self.counters(clock, gaps[index]) {
+                candidates.push(Candidate {
+                    index,
+                    label: label(index),
+                    counters,
+                });
+            }
+        }
+        let has_before = candidates.iter().any(|clock| clock.label == Label::Before);
+        let own_ranges = candidates
             .iter()
-            .map(|(.., index)| ranges[*index].clone())
+            .map(|clock| ranges[clock.index].clone())
             .collect();
-        let rank = |(label, counters, _): &(Label, Vec<u64>, usize)| {
-            (
-                *label == Label::After,
-                *label != Label::Before,
-                counters.iter().copied().map(u128::from).sum::<u128>(),
-                *label,
-            )
-        };
-        let (label, counters, index) = fitting
+
+        let Candidate {
+            index,
+            label,
+            counters,
+        } = candidates
             .into_iter()
-            .filter(|(.., index)| only.is_none_or(|only| only == *index))
-            .max_by_key(rank)?;
+            .filter(|clock| only.is_none_or(|only| only == clock.index))
+            .max_by_key(Candidate::rank)?;
         Some(PrintedClock {
             counters,
             label,

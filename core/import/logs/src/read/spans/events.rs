@@ -95,8 +95,16 @@ impl Layout<'_> {
             Kind::Internal if node.parent.is_none() => (Action::Start, Some(Action::End)),
             Kind::Internal => (Action::Work, None),
         };
-        let failure = (span.error.is_some() && !span.is_inferred).then_some(Action::End);
-        let last = last.filter(|_| span.duration.is_some()).or(failure);
+
+        // An unfinished span has no last event. But a recorded failure always gets one.
+        let last = if last.is_some() && span.duration.is_some() {
+            last
+        } else if span.error.is_some() && !span.is_inferred {
+            Some(Action::End)
+        } else {
+            None
+        };
+
         let start = self.events.len();
         let end = self.events.len() + 1;
         self.ends[n] = (start, end);
@@ -104,27 +112,22 @@ impl Layout<'_> {
             (node.start, Some(first), vec![]),
             (node.end, last, vec![start]),
         ] {
-            let lane = node.lane;
-            let time = time + offset;
-            let span_start = node.start + offset;
-            let is_inferred = span.is_inferred;
-            let sender = None;
-            let is_start = causes.is_empty();
             self.events.push(Event {
                 span: n,
-                lane,
-                time,
-                span_start,
+                lane: node.lane,
+                time: time + offset,
+                span_start: node.start + offset,
                 action,
-                sender,
+                sender: None,
+                is_start: causes.is_empty(),
                 causes,
-                is_start,
-                is_inferred,
+                is_inferred: span.is_inferred,
             });
         }
-        if let Some(parent) = node
-            .parent
-            .filter(|parent| self.tree.nodes[*parent].lane == node.lane)
+
+        // No message orders a span and its parent in the same lane, so add the causes directly.
+        if let Some(parent) = node.parent
+            && self.tree.nodes[parent].lane == node.lane
         {
             let (parent_start, parent_end) = self.ends[parent];
             self.events[start].causes.push(parent_start);

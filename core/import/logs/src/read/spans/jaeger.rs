@@ -2,7 +2,7 @@
 
 use super::file::SpanFile;
 use super::object::Object;
-use super::span::{Kind, MICROSECOND, Span, Tags, instance_of};
+use super::span::{Kind, MICROSECOND, Nanos, Span, Tags, instance_of};
 use std::collections::BTreeMap;
 
 /// Where a span was recorded.
@@ -49,26 +49,6 @@ fn read_span(object: &Object<'_>, process: Option<&Process>) -> Result<Span, Str
         .or_else(|| object.object(&["process"]).map(|own| Process::read(&own)));
     let Process { service, instance } = process.unwrap_or_default();
     let start = object.time(&["startTime"], MICROSECOND)?;
-    let read_log = |log: Object<'_>| {
-        let fields = key_values(&log, "fields").into_iter();
-        let parts: Vec<String> = fields
-            .map(|(key, value)| {
-                if key == "event" {
-                    value
-                } else {
-                    format!("{key}={value}")
-                }
-            })
-            .collect();
-        (
-            log.time(&["timestamp"], MICROSECOND)
-                .ok()
-                .flatten()
-                .or(start)
-                .unwrap_or(0),
-            parts.join(", "),
-        )
-    };
     let mut span = Span {
         trace_id: object.required_id(&["traceID"])?,
         id: object.required_id(&["spanID"])?,
@@ -78,9 +58,14 @@ fn read_span(object: &Object<'_>, process: Option<&Process>) -> Result<Span, Str
         start,
         duration: Some(object.time(&["duration"], MICROSECOND)?.unwrap_or(0)),
         tags: key_values(object, "tags"),
-        notes: object.objects(&["logs"]).map(read_log).collect(),
+        notes: object
+            .objects(&["logs"])
+            .map(|log| read_log(&log, start))
+            .collect(),
         ..Span::default()
     };
+
+    // The first reference within the trace is the parent, unless the span only follows it.
     for reference in object.objects(&["references"]) {
         let Some(id) = reference.id(&["spanID"]) else {
             continue;
@@ -97,13 +82,31 @@ fn read_span(object: &Object<'_>, process: Option<&Process>) -> Result<Span, Str
             span.links.push((trace_id, id));
         }
     }
+
     // Older versions name the parent directly, and write 0 for none.
     if span.parent_id.is_none() && span.links.is_empty() && object.text(&["parentSpanID"]) != "0" {
         span.parent_id = object.id(&["parentSpanID"]);
     }
+
     span.kind = Kind::from_name(span.tag(&["span.kind"]).unwrap_or_default());
     span.read_error_tags();
     Ok(span)
+}
+
+/// The time and text of a span's log entry. An entry without a time gets the span's start.
+fn read_log(log: &Object<'_>, span_start: Option<Nanos>) -> (Nanos, String) {
+    let time = log.time(&["timestamp"], MICROSECOND).ok().flatten();
+    let parts: Vec<String> = key_values(log, "fields")
+        .into_iter()
+        .map(|(key, value)| {
+            if key == "event" {
+                value
+            } else {
+                format!("{key}={value}")
+            }
+        })
+        .collect();
+    (time.or(span_start).unwrap_or(0), parts.join(", "))
 }
 
 fn key_values(owner: &Object<'_>, key: &str) -> Tags {

@@ -67,11 +67,17 @@ impl Search<'_> {
             let top = self.stack.len() - 1;
             self.lane_waits
                 .truncate(self.lane_waits.partition_point(|position| *position < top));
-            let awaited = first_unplaced(&mut self.causes[n], &self.states).or_else(|| {
+
+            // An event waits for its causes first, and then for the earlier events of its lane.
+            let mut awaited = first_unplaced(&mut self.causes[n], &self.states);
+            if awaited.is_none() {
                 let head = first_unplaced(&mut self.lanes[self.events[n].lane], &self.states);
-                head.filter(|head| *head != n && !self.ignores_lane[n])
-                    .inspect(|_| self.lane_waits.push(top))
-            });
+                if head.is_some_and(|head| head != n) && !self.ignores_lane[n] {
+                    self.lane_waits.push(top);
+                    awaited = head;
+                }
+            }
+
             match awaited.map(|other| (other, self.states[other])) {
                 Some((_, State::Waiting(position))) => self.break_cycle(position),
                 Some((other, _)) => self.push(other),

@@ -3,7 +3,7 @@
 
 use super::file::SpanFile;
 use super::object::Object;
-use super::span::{Kind, Span, Tags, find_tag, instance_of};
+use super::span::{Kind, Nanos, Span, Tags, find_tag, instance_of};
 use crate::format::spans::OTLP_SCOPE_KEYS;
 use crate::read::json::value_text;
 
@@ -51,18 +51,7 @@ fn read_span(object: &Object<'_>) -> Result<Span, String> {
             "2" | "STATUS_CODE_ERROR" | "ERROR"
         )
     });
-    let read_event = |event: Object<'_>| {
-        let time = event
-            .time(&["timeUnixNano", "time_unix_nano"], 1)
-            .ok()
-            .flatten()
-            .or(start)
-            .unwrap_or(0);
-        let details = attributes(&event)
-            .into_iter()
-            .map(|(key, value)| format!(", {key}={value}"));
-        (time, event.text(&["name"]) + &details.collect::<String>())
-    };
+
     Ok(Span {
         trace_id: object.required_id(&TRACE_ID)?,
         id: object.required_id(&SPAN_ID)?,
@@ -84,9 +73,28 @@ fn read_span(object: &Object<'_>) -> Result<Span, String> {
         duration: Some(end.map_or(0, |end| end - start.unwrap_or(0))),
         error: failure.map(|status| status.text(&["message"])),
         tags: attributes(object),
-        notes: object.objects(&["events"]).map(read_event).collect(),
+        notes: object
+            .objects(&["events"])
+            .map(|event| read_event(&event, start))
+            .collect(),
         ..Span::default()
     })
+}
+
+/// The time and text of a span's event. An event without a time gets the span's start.
+fn read_event(event: &Object<'_>, span_start: Option<Nanos>) -> (Nanos, String) {
+    let time = event
+        .time(&["timeUnixNano", "time_unix_nano"], 1)
+        .ok()
+        .flatten();
+    let details: String = attributes(event)
+        .into_iter()
+        .map(|(key, value)| format!(", {key}={value}"))
+        .collect();
+    (
+        time.or(span_start).unwrap_or(0),
+        event.text(&["name"]) + &details,
+    )
 }
 
 fn attributes(owner: &Object<'_>) -> Tags {

@@ -94,26 +94,35 @@ fn operation(span: &Span) -> String {
         "url.full",
         "http.url",
     ]);
-    let name = match path.filter(|_| HTTP_METHODS.contains(&method.as_str())) {
-        Some(url) => {
-            let path = url.split_once("://").map_or(url, |(_, rest)| {
-                rest.find('/').map_or("/", |at| &rest[at..])
-            });
-            &format!("{method} {}", path.split('?').next().unwrap_or_default())
+    let name = match path {
+        Some(url) if HTTP_METHODS.contains(&method.as_str()) => {
+            &format!("{method} {}", url_path(url))
         }
-        None if span.name.is_empty() => "unnamed span",
-        None => &span.name,
+        _ if span.name.is_empty() => "unnamed span",
+        _ => &span.name,
     };
     shorten(name, NAME_CHARS_MAX)
+}
+
+/// The `/cart` of `http://shop/cart?id=1` and of `/cart?id=1`.
+fn url_path(url: &str) -> &str {
+    let path = match url.split_once("://") {
+        Some((_, rest)) => rest.find('/').map_or("/", |at| &rest[at..]),
+        None => url,
+    };
+    path.split('?').next().unwrap_or_default()
 }
 
 /// The details of an event. Tags and notes are listed once for a span, at its start.
 pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String, String)> {
     let is_inferred = event.is_inferred;
     let is_end = matches!(action, Action::End | Action::Return | Action::Result);
-    let time = span
-        .start
-        .map(|start| start + span.duration.filter(|_| is_end).unwrap_or(0));
+    let time = match (span.start, span.duration) {
+        _ if is_inferred => None,
+        (Some(start), Some(duration)) if is_end => Some(start + duration),
+        (start, _) => start,
+    };
+
     // The diagram labels and colours arrows by this.
     let message_kind = match action {
         Action::Call | Action::Send => Some(operation(span)),
@@ -121,6 +130,7 @@ pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String,
         Action::Return => Some(format!("{} reply", operation(span))),
         _ => None,
     };
+
     let standard = [
         (
             "inferred",
@@ -131,7 +141,7 @@ pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String,
             "span",
             Some(span.name.clone()).filter(|name| !name.is_empty()),
         ),
-        ("time", time.filter(|_| !is_inferred).map(timestamp)),
+        ("time", time.map(timestamp)),
         ("duration", span.duration.map(duration)),
         (
             "failure",
@@ -148,6 +158,7 @@ pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String,
         .into_iter()
         .filter_map(|(name, value)| Some((name.into(), value?)))
         .collect();
+
     if event.is_start && !is_inferred {
         fields.extend(span.tags.iter().cloned());
         let since_start =
