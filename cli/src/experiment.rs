@@ -47,24 +47,29 @@ pub(crate) fn format_summary(results: &Results) -> String {
         .collect()
 }
 
+/// The labels of a group, and the distribution of each measure in it.
+fn group_json(results: &Results, group: usize) -> Value {
+    let mut measures = Map::new();
+    for (index, measure) in results.measures.iter().enumerate() {
+        let values = results.distribution(index, group);
+        let [median, p95, max] =
+            [50, 95, 100].map(|percent| Some(values.percentile(percent)?.0 as f64 / 1000.0));
+        let summary = json!({
+            "unit": measure.unit,
+            "runs": values.samples.len(),
+            "bounds": values.bound_count,
+            "median": median,
+            "p95": p95,
+            "max": max,
+        });
+        measures.insert(measure.key.clone(), summary);
+    }
+    json!({"values": results.labels(group), "measures": measures})
+}
+
 /// The summary's numbers, each in the unit that is given with it.
 pub(crate) fn summary_json(results: &Results) -> String {
-    let group = |group: usize| {
-        let mut measures = Map::new();
-        for (index, measure) in results.measures.iter().enumerate() {
-            let values = results.distribution(index, group);
-            let [median, p95, max] =
-                [50, 95, 100].map(|percent| Some(values.percentile(percent)?.0 as f64 / 1000.0));
-            let runs = values.samples.len();
-            let bounds = values.bound_count;
-            let unit = &measure.unit;
-            measures.insert(
-                measure.key.clone(),
-                json!({"unit": unit, "runs": runs, "bounds": bounds, "median": median, "p95": p95, "max": max}),
-            );
-        }
-        json!({"values": results.labels(group), "measures": measures})
-    };
+    let groups = (0..results.group_count()).map(|group| group_json(results, group));
     let outcomes = || results.outcomes.iter();
     let summary = json!({
         "title": results.title,
@@ -76,7 +81,7 @@ pub(crate) fn summary_json(results: &Results) -> String {
         "failed_runs": outcomes().filter(|outcome| outcome.values.is_empty()).count(),
         "violating_runs": outcomes().filter(|outcome| outcome.is_safe == Some(false)).count(),
         "problems": Value::from_iter(results.problems().into_iter().map(|(sentence, _)| sentence)),
-        "groups": Value::from_iter((0..results.group_count()).map(group)),
+        "groups": Value::from_iter(groups),
     });
     format!("{summary}\n")
 }

@@ -170,12 +170,14 @@ pub(crate) fn render_svg(
     scale: f32,
 ) -> Result<tiny_skia::Pixmap, Failure> {
     let tree = parse_svg(svg, fonts)?;
-    let (w, h) = (tree.size().width() * scale, tree.size().height() * scale);
-    if w > SIDE_PX_MAX || h > SIDE_PX_MAX {
-        bail!("the PNG would be {w} × {h} px, but the limit is {SIDE_PX_MAX} px per side");
+    let width = tree.size().width() * scale;
+    let height = tree.size().height() * scale;
+    if width > SIDE_PX_MAX || height > SIDE_PX_MAX {
+        bail!("the PNG would be {width} × {height} px, but the limit is {SIDE_PX_MAX} px per side");
     }
     warn_about_missing_glyphs(&tree);
-    let mut pixmap = tiny_skia::Pixmap::new(w.ceil() as u32, h.ceil() as u32)
+
+    let mut pixmap = tiny_skia::Pixmap::new(width.ceil() as u32, height.ceil() as u32)
         .ok_or_else(|| input_error("the figure has zero width or height"))?;
     // Stretch to whole pixels, or the last row and column would be partly transparent.
     let scale_x = pixmap.width() as f32 / tree.size().width();

@@ -176,23 +176,24 @@ impl Grader {
             "File".into(),
             "Remarks".into(),
         ]);
+
         let mut table = vec![header];
         let mut names = BTreeSet::new();
         let mut previous = None;
         for (i, file) in files.iter().enumerate() {
             show_progress_bar(i, files.len(), &format!("{i} of {} graded", files.len()));
-            for AnswerEntry {
-                location: place,
-                answer,
-            } in find_entries(file)
-            {
+            for AnswerEntry { location, answer } in find_entries(file) {
                 let answer = answer.and_then(|candidate| candidate.read());
-                // Moodle lets a student hand in both the file and the link.
-                if let (Some(student), Ok(answer)) = (layout::moodle_student(&file.name), &answer)
-                    && previous.replace((student, answer.clone())) == previous
-                {
-                    continue;
+
+                // Skip a repeated answer. Moodle lets a student hand in both the file and the link.
+                if let (Some(student), Ok(answer)) = (layout::moodle_student(&file.name), &answer) {
+                    let current = Some((student, answer.clone()));
+                    if current == previous {
+                        continue;
+                    }
+                    previous = current;
                 }
+
                 let (mut row, mut remarks) = match answer {
                     Ok(answer) => self.grade(&answer, &file.name)?,
                     Err(reason) => (vec![String::new(); tasks + 2], vec![reason]),
@@ -200,12 +201,15 @@ impl Grader {
                 if !row[0].is_empty() && !names.insert(row[0].clone()) {
                     remarks.push("An earlier row has the same name.".into());
                 }
-                let remarks = place
-                    .filter(|_| !remarks.is_empty())
-                    .into_iter()
-                    .chain(remarks);
+                if !remarks.is_empty()
+                    && let Some(location) = location
+                {
+                    remarks.insert(0, location);
+                }
+
                 let remarks: Vec<String> = remarks
-                    .map(|remark| shorten(&remark, REMARK_CHARS_MAX))
+                    .iter()
+                    .map(|remark| shorten(remark, REMARK_CHARS_MAX))
                     .collect();
                 row.extend([file.name.clone(), remarks.join(" ")]);
                 table.push(row);

@@ -81,24 +81,18 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if let Some(files) = store::test_files(&paths)? {
         return store::command(options, files);
     }
+
     let stream = check_outputs(&paths, &[options.output.as_ref()])?;
     let files = JoinedFiles::read(name, &paths)?;
     let unless_script = |failure| misplaced_script(name, &files.text).unwrap_or(failure);
     let (mut log, reading) = load_log(&files, options).map_err(unless_script)?;
     if !log.has_events() {
-        let first = log
-            .executions
-            .iter()
-            .find_map(|execution| execution.impossible.first());
-        let reason = match (first, &options.process) {
-            (Some(warning), _) => format!("line {}: {}", warning.line, warning.what),
-            (None, Some(word)) => format!("--process {} matches no line", shell_quote(word)),
-            (None, None) => "the expression matches nothing".into(),
-        };
+        let reason = why_no_events(&log, options);
         return Err(unless_script(input_error(format!(
             "{name}: this log has no events: {reason}"
         ))));
     }
+
     if is_script_file(BUILT_IN, name, &files.text) {
         warn_about(
             name,
@@ -116,22 +110,9 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     );
     print_log_warnings(&files, &log);
     warn_about(name, notes::about_reading(&log, reading.as_ref()));
+
     if let Some(out) = &options.output {
-        let count = log.executions.len();
-        let selected = log
-            .executions
-            .get(options.execution as usize - 1)
-            .ok_or_else(|| {
-                let noun = if count == 1 {
-                    "execution"
-                } else {
-                    "executions"
-                };
-                input_error(format!(
-                    "--execution: {name} has only {count} {noun}, not {}",
-                    options.execution
-                ))
-            })?;
+        let selected = selected_execution(&log, options)?;
         let doubts = reading
             .as_ref()
             .map(Reading::figure_notes)
@@ -140,11 +121,42 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             .figure
             .write(selected, name, &files.starts, doubts, out)?;
     }
+
     let lines = log
         .executions
         .iter()
         .map(|execution| summary_json(execution).end() + "\n");
     stream.print(&String::from_iter(lines))
+}
+
+fn why_no_events(log: &ParsedLog, options: &Options) -> String {
+    let first = log
+        .executions
+        .iter()
+        .find_map(|execution| execution.impossible.first());
+    match (first, &options.process) {
+        (Some(warning), _) => format!("line {}: {}", warning.line, warning.what),
+        (None, Some(word)) => format!("--process {} matches no line", shell_quote(word)),
+        (None, None) => "the expression matches nothing".into(),
+    }
+}
+
+/// The execution that `--execution` chooses, counted from 1.
+fn selected_execution<'a>(log: &'a ParsedLog, options: &Options) -> Result<&'a Execution, Failure> {
+    let number = options.execution;
+    if let Some(execution) = log.executions.get(number as usize - 1) {
+        return Ok(execution);
+    }
+    let name = &options.log;
+    let count = log.executions.len();
+    let noun = if count == 1 {
+        "execution"
+    } else {
+        "executions"
+    };
+    Err(input_error(format!(
+        "--execution: {name} has only {count} {noun}, not {number}"
+    )))
 }
 
 fn set_bands(log: &mut ParsedLog, word: &str) -> Result<(), Failure> {
@@ -256,15 +268,16 @@ fn parse_log(
         .as_deref()
         .map(|source| regex("--delimiter", source))
         .transpose()?;
+
     if let Some(source) = &options.parser {
         let parser = LogParser::new(source).context("--parser")?;
-        return Ok((
-            with_timeout(|| read_log(text, 1, &parser, delimiter.as_ref())),
-            None,
-        ));
+        let log = with_timeout(|| read_log(text, 1, &parser, delimiter.as_ref()));
+        return Ok((log, None));
     }
-    if let Some(shiviz_file) =
-        ShivizFile::parse(text).filter(|_| corrections == Corrections::default())
+
+    // The file's own expression applies unless the user says where the parts of a line are.
+    if corrections == Corrections::default()
+        && let Some(shiviz_file) = ShivizFile::parse(text)
     {
         let parser = LogParser::new(shiviz_file.parser).context(format!("{name}: line 1"))?;
         if let Some(source) = shiviz_file.delimiter
@@ -272,23 +285,23 @@ fn parse_log(
         {
             delimiter = Some(regex(&format!("{name}: line 2"), &source)?);
         }
-        return Ok((
-            with_timeout(|| {
-                read_log(
-                    shiviz_file.log,
-                    ShivizFile::LINE,
-                    &parser,
-                    delimiter.as_ref(),
-                )
-            }),
-            None,
-        ));
+        let log = with_timeout(|| {
+            read_log(
+                shiviz_file.log,
+                ShivizFile::LINE,
+                &parser,
+                delimiter.as_ref(),
+            )
+        });
+        return Ok((log, None));
     }
+
     if delimiter.is_none()
         && let Some(imported) = import_log(text, &files.starts, &corrections)
     {
         return Ok((imported.log, Some(imported.reading)));
     }
+
     let parser = match LogFormat::detect_in_files(text, files.starts.len()) {
         Some(format) => LogParser::Known(format),
         None => LogParser::detect(text).context(name)?,
@@ -318,22 +331,7 @@ fn print_warnings(files: &JoinedFiles, number: usize, total: usize, execution: &
         (_, "") => format!("execution {number}: "),
         (_, label) => format!("execution {number} ({label}): "),
     };
-    let print_all = |warnings: &[Warning]| {
-        for warning in warnings.iter().take(WARNINGS_MAX) {
-            warn(format!(
-                "{}: {}",
-                files.locate(warning.line, &prefix),
-                warning.what
-            ));
-        }
-        if let Some(more) = warnings
-            .len()
-            .checked_sub(WARNINGS_MAX)
-            .filter(|more| *more > 0)
-        {
-            warn(format!("{name}: {prefix}and {more} more like these"));
-        }
-    };
+
     match execution.clocks {
         ClockKind::Vector | ClockKind::Messages | ClockKind::Inferred => {}
         ClockKind::Lamport => warn(format!(
@@ -342,6 +340,21 @@ fn print_warnings(files: &JoinedFiles, number: usize, total: usize, execution: &
             execution.pairs().open
         )),
     }
-    print_all(&execution.gaps);
-    print_all(&execution.impossible);
+    print_first_warnings(files, &prefix, &execution.gaps);
+    print_first_warnings(files, &prefix, &execution.impossible);
+}
+
+/// Prints up to [`WARNINGS_MAX`] warnings, and the number of the others.
+fn print_first_warnings(files: &JoinedFiles, prefix: &str, warnings: &[Warning]) {
+    for warning in warnings.iter().take(WARNINGS_MAX) {
+        let place = files.locate(warning.line, prefix);
+        warn(format!("{place}: {}", warning.what));
+    }
+    if warnings.len() > WARNINGS_MAX {
+        let more = warnings.len() - WARNINGS_MAX;
+        warn(format!(
+            "{}: {prefix}and {more} more like these",
+            files.name
+        ));
+    }
 }

@@ -36,24 +36,19 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if options.json {
         return print(&format!("{}\n", list(labs.into_iter().map(lab_json))));
     }
+
     let mut text = String::new();
     for lab in labs {
         let spec = lab.spec();
         let is_user_program = spec.program.is_some() && options.lab.is_some();
-        describe_lab(
-            lab,
-            &if is_user_program {
-                String::new()
-            } else {
-                format!("{}/", spec.id)
-            },
-            &mut text,
-        );
-        for example in lab
-            .language()
-            .filter(|_| !is_user_program)
-            .map_or(&[][..], |language| language.examples)
-        {
+        if is_user_program {
+            describe_lab(lab, "", &mut text);
+            continue;
+        }
+
+        describe_lab(lab, &format!("{}/", spec.id), &mut text);
+        let examples = lab.language().map_or(&[][..], |language| language.examples);
+        for example in examples {
             let _ = writeln!(
                 text,
                 "  example {:<32} {}",
@@ -103,63 +98,54 @@ fn lab_json(lab: &'static dyn Lab) -> String {
 fn describe_lab(lab: &'static dyn Lab, prefix: &str, text: &mut String) {
     let spec = lab.spec();
     let _ = writeln!(text, "{} – {}\n  {}\n", spec.id, spec.title, spec.says);
-    for p in spec.setup {
-        let _ = writeln!(text, "  setup {:<22} {}", format_param(p), p.says);
+
+    for param in spec.setup {
+        let _ = writeln!(text, "  setup {:<22} {}", format_param(param), param.says);
     }
-    for o in spec.operations {
-        let args: Vec<String> = o.args.iter().map(format_param).collect();
-        let _ = writeln!(
-            text,
-            "  op    {:<22} {}",
-            format!("{} {}", o.name, args.join(" ")),
-            o.says
-        );
+    for operation in spec.operations {
+        let args: Vec<String> = operation.args.iter().map(format_param).collect();
+        let call = format!("{} {}", operation.name, args.join(" "));
+        let _ = writeln!(text, "  op    {call:<22} {}", operation.says);
     }
     for route in spec.http {
         let _ = writeln!(text, "  http  {:<22} {}", route.operation, route.usage());
     }
+
     let messages = lab.script_profile().message_names;
     if !messages.is_empty() {
         let _ = writeln!(text, "  messages {}", messages.join(", "));
     }
-    let _ = writeln!(
-        text,
-        "  views {}",
-        Vec::from_iter(view_names(lab).into_iter().map(|view| view.id)).join(", ")
-    );
-    for m in measures(&Scenario::empty(lab)) {
-        let _ = match m.unit {
-            "" => writeln!(text, "  measure {:<20} {}", m.key, m.name),
-            unit => writeln!(text, "  measure {:<20} {} ({unit})", m.key, m.name),
+    let views = Vec::from_iter(view_names(lab).into_iter().map(|view| view.id));
+    let _ = writeln!(text, "  views {}", views.join(", "));
+    for measure in measures(&Scenario::empty(lab)) {
+        let _ = match measure.unit {
+            "" => writeln!(text, "  measure {:<20} {}", measure.key, measure.name),
+            unit => writeln!(
+                text,
+                "  measure {:<20} {} ({unit})",
+                measure.key, measure.name
+            ),
         };
     }
-    for r in spec.rules {
-        let _ = writeln!(
-            text,
-            "  rule  {:<22} {} ({}, {})",
-            r.name,
-            r.says,
-            r.sort.name(),
-            r.source
-        );
+
+    for rule in spec.rules {
+        let origin = format!("{}, {}", rule.sort.name(), rule.source);
+        let _ = writeln!(text, "  rule  {:<22} {} ({origin})", rule.name, rule.says);
     }
-    for s in spec.switches {
-        let example = format!(" (violates {}; see {prefix}{})", s.rule, s.scenario);
-        let _ = writeln!(
-            text,
-            "  break {:<22} {}{}",
-            s.name,
-            s.says,
-            if s.rule.is_empty() { "" } else { &example }
-        );
+    for switch in spec.switches {
+        let _ = write!(text, "  break {:<22} {}", switch.name, switch.says);
+        if !switch.rule.is_empty() {
+            let _ = write!(
+                text,
+                " (violates {}; see {prefix}{})",
+                switch.rule, switch.scenario
+            );
+        }
+        text.push('\n');
     }
-    for b in spec.scenarios {
-        let _ = writeln!(
-            text,
-            "  scenario {:<19} {}",
-            format!("{prefix}{}", b.id),
-            b.watch
-        );
+    for scenario in spec.scenarios {
+        let id = format!("{prefix}{}", scenario.id);
+        let _ = writeln!(text, "  scenario {id:<19} {}", scenario.watch);
     }
     text.push('\n');
 }

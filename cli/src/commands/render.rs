@@ -23,6 +23,7 @@ use lightcone_export::picture::source::{attach, public_source};
 use lightcone_export::picture::{Page, pdf};
 use lightcone_export::{ExportFormat, ExportSource, selected_records};
 use lightcone_figures::figure::Moment;
+use lightcone_scenario::Scenario;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::ops::Range;
@@ -202,6 +203,8 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     {
         bail!("--orientation down: time runs to the right on a slide");
     }
+
+    // Charts, slides and views are written elsewhere. The rest of this function is for diagrams.
     let scenario = match options.scenario_options.read_to_play(name, None)? {
         Playable::Scenario(scenario) => scenario,
         Playable::Experiment(experiment) => return views::write_chart(&experiment, options),
@@ -209,6 +212,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if options.slides || options.view.is_some() {
         return views::command(scenario, options);
     }
+
     let format = picture::output_format(out, options.format, &ExportFormat::ALL)?;
     if options.animation_seconds.is_some()
         && !matches!(format, ExportFormat::Svg | ExportFormat::Png)
@@ -218,6 +222,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             format.extension()
         );
     }
+
     let run = run(scenario);
     let index = match &options.story_of {
         Some(selector) => DiagramIndex::filtered(
@@ -229,10 +234,13 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if format.source() == ExportSource::Records {
         return write_file(out, records_text(&run, &index, format, options)?.as_bytes());
     }
+
     let figure = build_figure(&run, &index, options)?;
     let theme = options.theme;
     let title = &Story::of(&run).title;
     let source = public_source(run.scenario());
+
+    // Only a PDF file has several pages. The other formats may overflow.
     if format == ExportFormat::Pdf {
         let pages = Vec::from_iter(figure.pages().into_iter().map(Page::from));
         let file = pdf::write_pages(&pages, theme, title, picture::PDF_FONTS);
@@ -241,20 +249,11 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if let Some(overflow) = figure.overflow() {
         warn(overflow);
     }
+    if format == ExportFormat::Svg {
+        warn_about_embedded_scenario(run.scenario(), source.is_some());
+    }
+
     let scene = figure.scene;
-    let has_notes = run
-        .scenario()
-        .steps
-        .iter()
-        .any(|step| !step.notes.is_empty());
-    if has_notes && format == ExportFormat::Svg {
-        warn(
-            "the SVG file contains the scenario with its speaker notes; a PDF or PNG file omits them",
-        );
-    }
-    if format == ExportFormat::Svg && source.is_none() {
-        warn("the SVG file contains the program and its tests file; a PDF or PNG file omits them");
-    }
     let svg = || match options.animation_seconds {
         Some(seconds) => svg::write_animated(&scene, &run, &index, theme, title, seconds as f32),
         None => svg::write(
@@ -278,6 +277,18 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         _ => return picture::save(out, format, &scene, theme, title, source.as_deref(), svg),
     };
     write_file(out, &attach(bytes, source.as_deref()))
+}
+
+/// An SVG file contains the whole scenario, even the parts that are not meant for students.
+fn warn_about_embedded_scenario(scenario: &Scenario, has_public_source: bool) {
+    if scenario.steps.iter().any(|step| !step.notes.is_empty()) {
+        warn(
+            "the SVG file contains the scenario with its speaker notes; a PDF or PNG file omits them",
+        );
+    }
+    if !has_public_source {
+        warn("the SVG file contains the program and its tests file; a PDF or PNG file omits them");
+    }
 }
 
 fn records_text(
@@ -415,28 +426,21 @@ fn detail_request(run: &Run, options: &Options) -> Result<DetailRequest, Failure
         (None, true) if !has_range => DetailLevel::Automatic,
         _ => DetailLevel::Summary,
     };
+
+    // `--open` counts the steps of the figure from 1.
     let mut steps = ResolvedSteps::with_story(run, &Story::of(run)).events;
     steps.retain(|event| event.step.figure);
-    let record = |&number: &u64| {
-        let missing = || {
-            input_error(format!(
+    let mut open = Vec::new();
+    for &number in &options.open_steps {
+        let Some(step) = steps.get(number as usize - 1) else {
+            return Err(input_error(format!(
                 "--open: there is no step {number}; the figure has {}",
                 pluralize(steps.len() as u64, "step", "steps")
-            ))
+            )));
         };
-        steps
-            .get(number as usize - 1)
-            .map(|event| event.id)
-            .ok_or_else(missing)
-    };
-    Ok(DetailRequest::new(
-        level,
-        options
-            .open_steps
-            .iter()
-            .map(record)
-            .collect::<Result<_, _>>()?,
-    ))
+        open.push(step.id);
+    }
+    Ok(DetailRequest::new(level, open))
 }
 
 /// Parses `--story-of`: an event id (`333`), `request 12` or `key x`.

@@ -19,8 +19,8 @@ use lightcone_engine::{RECORDS_MAX, Run};
 use lightcone_exercises::report::complete_table;
 use lightcone_export::history;
 use lightcone_script::experiment::Experiment;
-use lightcone_trace::RecordKind;
 use lightcone_trace::frame::Highlight;
+use lightcone_trace::{RecordId, RecordKind};
 use std::io::IsTerminal;
 use std::path::PathBuf;
 
@@ -189,37 +189,54 @@ fn advice_without_scenarios(run: &Run) -> Option<&'static str> {
         .program
         .filter(|program| program.requested_operations.is_none() && program.tests.is_none())?;
     let is_waiting = scenario.acts.is_empty() && program.takes_any_request();
-    spec.scenarios
-        .first()
-        .filter(|_| is_waiting)
-        .map(|stand_in| stand_in.watch)
+    if !is_waiting {
+        return None;
+    }
+    spec.scenarios.first().map(|stand_in| stand_in.watch)
 }
 
-/// Plays the run to its end and writes the trace along the way.
-fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure> {
-    let keep = options.records_to_keep()?;
-    let mut trace = options.trace.as_deref().map(Sink::create).transpose()?;
-    let mut stats = RecordStats::default();
-    let mut next_id = 0;
-    let mut warns_of_refusal = run.scenario().lab.spec().program.is_some();
-    let mut collect = |run: &Run| -> Result<(), Failure> {
-        for id in std::mem::replace(&mut next_id, run.position())..run.position() {
-            stats.add(run, id);
-            // In a program's scenario, a refused action is nearly always a mistake.
-            if run.trace().record(id).kind == RecordKind::Refused
-                && std::mem::take(&mut warns_of_refusal)
-            {
+/// Counts the records of a run and writes them to the trace, a batch at a time.
+struct RecordCollector {
+    stats: RecordStats,
+    trace: Option<Sink>,
+    next_id: RecordId,
+    /// Whether to warn of the next refused action. In a program's scenario, that is nearly always
+    /// a mistake.
+    warns_of_refusal: bool,
+}
+
+impl RecordCollector {
+    /// Collects the records since the last call.
+    fn collect(&mut self, run: &Run) -> Result<(), Failure> {
+        let new_ids = self.next_id..run.position();
+        self.next_id = new_ids.end;
+        for id in new_ids {
+            self.stats.add(run, id);
+            if run.trace().record(id).kind == RecordKind::Refused && self.warns_of_refusal {
+                self.warns_of_refusal = false;
                 warn(format!(
                     "event {id}: an action was {}",
                     run.display_label(id)
                 ));
             }
-            if let Some(trace) = &mut trace {
+            if let Some(trace) = &mut self.trace {
                 trace.write((run.json_line(id) + "\n").as_bytes())?;
             }
         }
         Ok(())
+    }
+}
+
+/// Plays the run to its end and writes the trace along the way.
+fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure> {
+    let keep = options.records_to_keep()?;
+    let mut collector = RecordCollector {
+        stats: RecordStats::default(),
+        trace: options.trace.as_deref().map(Sink::create).transpose()?,
+        next_id: 0,
+        warns_of_refusal: run.scenario().lab.spec().program.is_some(),
     };
+
     // The progress line would be drawn over a trace that goes to the same terminal.
     let shows_progress = !options.trace.as_deref().is_some_and(is_stdout);
     let until_ms = run.scenario().until_us / 1_000;
@@ -231,12 +248,13 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
                 run.now_us() / 1_000
             ));
         }
-        collect(run)
+        collector.collect(run)
     });
     if shows_progress {
         show_progress("");
     }
     played?;
+
     if run.position() >= RECORDS_MAX {
         warn(format!(
             "the run reached the limit of {RECORDS_MAX} records and stopped at {} ms",
@@ -249,9 +267,13 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
             run.now_us() / 1_000
         ));
     }
-    collect(run)?;
-    trace.map(Sink::finish).transpose()?;
-    Ok(stats)
+
+    // Settling may have added records.
+    collector.collect(run)?;
+    if let Some(trace) = collector.trace {
+        trace.finish()?;
+    }
+    Ok(collector.stats)
 }
 
 /// If the run has discarded its start, that is simulated again.

@@ -66,6 +66,8 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         output,
         answers,
     } = options;
+
+    // Check the outputs before any work is done.
     let paths: Vec<Option<&PathBuf>> = output.iter().chain(answers).map(Some).collect();
     if paths.is_empty() {
         bail!("sheet needs -o FILE for the sheets, or --answers FILE for the key");
@@ -80,6 +82,8 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
                 .map(|path| exporter_for(path, ANSWER_KEY_FORMATS)),
         );
     let exporters = exporters.collect::<Result<Vec<_>, _>>()?;
+
+    // Read the sheet's file. The options override what it says about the class list.
     let repaired = repair(&read_text(file)?).in_file(file)?;
     let mut spec = SheetSpec::parse(&repaired.text).in_file(file)?;
     warn_about(&file.to_string_lossy(), repaired.notes);
@@ -91,6 +95,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         spec.columns.name.clone_from(name_column);
     }
     spec.columns.seed = seed_column.clone().or(spec.columns.seed);
+
     let list_name = names.as_ref().map_or_else(
         || format!("{}, names", file.display()),
         |path| path.display().to_string(),
@@ -109,17 +114,19 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         bail!("{list_name}: this file contains no names");
     }
     warn_about(&list_name, roster.summary.iter().chain(&roster.warnings));
+
     let is_guessable = spec.seed == SheetSpec::default().seed;
     let mut sheets =
         ClassSheets::new(spec, &lightcone_labs::all().collect::<Vec<_>>()).in_file(file)?;
     while sheets.generate_next().in_file(file)? {}
-    paths
-        .iter()
-        .flatten()
-        .zip(exporters)
-        .try_for_each(|(path, write)| write_file(path, &write(&sheets)))?;
-    let warning = "without a secret “seed”, students can generate the key themselves";
-    warn_about(&file.to_string_lossy(), is_guessable.then_some(warning));
+    for (path, write) in paths.iter().flatten().zip(exporters) {
+        write_file(path, &write(&sheets))?;
+    }
+
+    if is_guessable {
+        let warning = "without a secret “seed”, students can generate the key themselves";
+        warn_about(&file.to_string_lossy(), [warning]);
+    }
     Ok(())
 }
 

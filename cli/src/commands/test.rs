@@ -192,16 +192,19 @@ fn format_results(report: &TestReport, options: &Options) -> String {
         lines.push(format!(
             "{style}{mark} {name}{style:#} {FAINT}({score}){FAINT:#}"
         ));
-        let description = [test.description.clone()]
-            .into_iter()
-            .filter(|_| !test.passed());
-        for paragraph in description.chain(paragraphs(test)) {
+
+        let mut details = paragraphs(test);
+        if !test.passed() {
+            details.insert(0, test.description.clone());
+        }
+        for paragraph in details {
             lines.extend(
                 paragraph
                     .lines()
                     .map(|line| textwrap::fill(&escape_controls(line), &wrapping)),
             );
         }
+
         // Commands and links are not wrapped, so that they can be copied.
         let Some(run) = failing_run(test) else {
             continue;
@@ -219,6 +222,7 @@ fn format_results(report: &TestReport, options: &Options) -> String {
             );
         }
     }
+
     lines.push(format!("\n{BOLD}{}{BOLD:#}", format_total(report)));
     let has_failing_run = report.tests.iter().any(|test| failing_run(test).is_some());
     if has_failing_run && options.output.is_none() && options.page_url.is_none() {

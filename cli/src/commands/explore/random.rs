@@ -162,31 +162,35 @@ impl<'a> Explorer<'a> {
     }
 }
 
+/// One thread's share of a batch: takes run numbers from `next` until they reach `end`. A failing
+/// run lowers `end`, so that no thread starts a later one.
+fn attempt_runs(search: &Search, next: &AtomicU64, end: &AtomicU64) -> Vec<RunResult> {
+    let mut results = Vec::new();
+    loop {
+        let number = next.fetch_add(1, Ordering::Relaxed);
+        if number >= end.load(Ordering::Relaxed) {
+            return results;
+        }
+        let result = search.attempt(number);
+        if result.found.is_some() {
+            end.fetch_min(number, Ordering::Relaxed);
+        }
+        results.push(result);
+    }
+}
+
 /// Tries the next runs of a search in parallel, up to the first one that fails.
 fn run_batch(search: &Search, runs: u64, threads: &ThreadPool) -> Vec<RunResult> {
     let from = search.next_run_number();
     let next = AtomicU64::new(from);
     let end = AtomicU64::new(from + runs);
-    let work = || {
-        let mut results = Vec::new();
-        loop {
-            let i = next.fetch_add(1, Ordering::Relaxed);
-            if i >= end.load(Ordering::Relaxed) {
-                return results;
-            }
-            let result = search.attempt(i);
-            if result.found.is_some() {
-                end.fetch_min(i, Ordering::Relaxed);
-            }
-            results.push(result);
-        }
-    };
     let mut all: Vec<RunResult> = threads
-        .broadcast(|_| work())
+        .broadcast(|_| attempt_runs(search, &next, &end))
         .into_iter()
         .flatten()
         .collect();
-    // Which runs were tried after the first failing one depends on thread timing.
+
+    // Drop the runs after the first failing one, since thread timing decides which were tried.
     let first = all
         .iter()
         .filter(|t| t.found.is_some())

@@ -276,6 +276,7 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
     let mut report_texts: BTreeSet<String> = BTreeSet::new();
     let identity =
         |(scenario, limits): &(Scenario, String)| (without_texts(scenario), limits.clone());
+
     for path in paths {
         let text = input::read_text(path)?;
         if !report_texts.insert(text.clone()) {
@@ -284,12 +285,13 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
                 "this report was given more than once, so its runs would count twice",
             ));
         }
+
         let report = read_report(&text).in_file(path)?;
         runs = runs.saturating_add(report.runs);
         coverage.add(&report.coverage);
-        if inputs
-            .as_ref()
-            .is_some_and(|inputs| identity(inputs) != identity(&report.inputs))
+
+        if let Some(earlier) = &inputs
+            && identity(earlier) != identity(&report.inputs)
         {
             return Err(file_error(
                 path,
@@ -297,6 +299,7 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
             ));
         }
         inputs = Some(report.inputs);
+
         if let Some(failing) = report.failing_run
             && first
                 .as_ref()
@@ -305,32 +308,31 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
             first = Some(failing);
         }
     }
-    let mut o = JsonObject::new();
-    o.int("runs", runs).int("coverage", coverage.len() as u64);
-    let has_failure = first.is_some();
-    o.raw(
-        "violation",
-        first.as_ref().map_or("null", |f| &f.violation_json),
-    );
-    if let Some(minimised) = first
-        .as_ref()
-        .map(|f| &f.minimised_json)
-        .filter(|json| *json != "null")
-    {
-        o.raw("shrunk", minimised);
-    }
+
+    let violation = first.as_ref().map_or("null", |f| &f.violation_json);
     let failing = first.as_ref().map_or("null", |f| &f.scenario_json);
-    let (scenario, limits) = inputs.map_or(("null".into(), "null".into()), |(scenario, limits)| {
-        (scenario.to_json_line(), limits)
-    });
-    o.text("format", REPORT_FORMAT)
+    let (scenario, limits) = match inputs {
+        Some((scenario, limits)) => (scenario.to_json_line(), limits),
+        None => ("null".into(), "null".into()),
+    };
+
+    let mut object = JsonObject::new();
+    object
+        .int("runs", runs)
+        .int("coverage", coverage.len() as u64)
+        .raw("violation", violation);
+    if let Some(first) = &first
+        && first.minimised_json != "null"
+    {
+        object.raw("shrunk", &first.minimised_json);
+    }
+    object
+        .text("format", REPORT_FORMAT)
         .raw("scenario", &scenario)
         .raw("limits", &limits)
-        .raw("bad", failing);
-    Ok((
-        format!("{}\n", o.list("features", features_json(&coverage)).end()),
-        has_failure,
-    ))
+        .raw("bad", failing)
+        .list("features", features_json(&coverage));
+    Ok((object.end() + "\n", first.is_some()))
 }
 
 struct ShardReport {

@@ -42,20 +42,17 @@ pub(super) fn explore(
     if options.shard.is_some() || options.resume.is_some() {
         bail!("--systematic cannot be used with --shard or --resume");
     }
+
     let mut deadline = Deadline::start(options)?;
     let save_report =
         |path: Option<&Path>, totals: &SearchTotals, rate: f64, outcome: &SearchOutcome| {
             let Some(path) = path else { return Ok(()) };
-            replace_file(
-                path,
-                report::systematic_report_json(
-                    result_json(totals, rate, outcome),
-                    base,
-                    outcome.failing_scenario(),
-                )
-                .as_bytes(),
-            )
+            let result = result_json(totals, rate, outcome);
+            let json = report::systematic_report_json(result, base, outcome.failing_scenario());
+            replace_file(path, json.as_bytes())
         };
+
+    // A scenario with its own actions is searched once. Otherwise each seed gives new requests.
     let default_runs = if options.time_limit.is_some() {
         u64::MAX
     } else {
@@ -66,18 +63,16 @@ pub(super) fn explore(
     } else {
         1
     };
+
     let mut totals = SearchTotals::default();
     while totals.runs < runs && totals.failing_run.is_none() && !deadline.must_stop() {
-        let seed = base.seed.wrapping_add(totals.runs);
-        let mut search = SystematicSearch::new(
-            &Scenario {
-                seed,
-                ..base.clone()
-            },
-            limits.clone(),
-            depth,
-        )
-        .map_err(input_error)?;
+        let scenario = Scenario {
+            seed: base.seed.wrapping_add(totals.runs),
+            ..base.clone()
+        };
+        let mut search =
+            SystematicSearch::new(&scenario, limits.clone(), depth).map_err(input_error)?;
+
         let before = totals.stats;
         totals.runs += 1;
         loop {
@@ -98,14 +93,15 @@ pub(super) fn explore(
         }
     }
     show_progress("");
-    print_message(
-        totals
-            .stats
-            .summary(totals.exhaustive_runs == totals.runs, depth),
-    );
+
+    let is_exhaustive = totals.exhaustive_runs == totals.runs;
+    print_message(totals.stats.summary(is_exhaustive, depth));
+
+    // The rate is taken first, so that it excludes the time for minimising.
     let rate = deadline.rate_per_second(totals.stats.states);
     let mut outcome = SearchOutcome::new(totals.failing_run.take());
     outcome.minimise(options, limits, &deadline);
+
     stream.print(&report::format_result(
         result_json(&totals, rate, &outcome),
         outcome.failing_scenario(),

@@ -41,6 +41,24 @@ pub(super) struct FeedbackFolder {
     site: String,
 }
 
+/// The first of `anna.html`, `anna-2.html` and so on that is free or holds earlier feedback. Adds
+/// each name that it tries to `taken`.
+fn choose_path(folder: &Path, program: &str, taken: &mut BTreeSet<String>) -> PathBuf {
+    let stem = safe_file_stem(program.rsplit_once('.').map_or(program, |(stem, _)| stem));
+    let mut name = format!("{stem}.html");
+    let mut number = 1_u64;
+    loop {
+        // Some file systems ignore case.
+        let is_new = taken.insert(name.to_lowercase());
+        let path = folder.join(name);
+        if is_new && (path.symlink_metadata().is_err() || is_feedback_file(&path)) {
+            return path;
+        }
+        number += 1;
+        name = format!("{stem}-{number}.html");
+    }
+}
+
 impl FeedbackFolder {
     /// Creates the folder, and chooses a file for each of the programs with these names.
     pub(super) fn create<'a>(
@@ -50,25 +68,10 @@ impl FeedbackFolder {
     ) -> Result<FeedbackFolder, Failure> {
         fs::create_dir_all(folder).in_file(folder)?;
         let mut taken = BTreeSet::new();
-        let choose = |name: &str| {
-            let stem = safe_file_stem(name.rsplit_once('.').map_or(name, |(stem, _)| stem));
-            let candidates = (1_u64..).map(|n| {
-                if n == 1 {
-                    format!("{stem}.html")
-                } else {
-                    format!("{stem}-{n}.html")
-                }
-            });
-            // Some file systems ignore case.
-            let mut paths = candidates
-                .filter(|name| taken.insert(name.to_lowercase()))
-                .map(|name| folder.join(name));
-            paths
-                .find(|path| path.symlink_metadata().is_err() || is_feedback_file(path))
-                .expect("numbers do not run out")
-        };
         Ok(FeedbackFolder {
-            paths: names.map(choose).collect(),
+            paths: names
+                .map(|name| choose_path(folder, name, &mut taken))
+                .collect(),
             site: site.into(),
         })
     }
@@ -96,29 +99,28 @@ impl FeedbackFolder {
 
     fn section(&self, test: &TestResult, figure: Option<String>) -> String {
         let verdict = Verdict::of(test);
-        let (verdict, mark) = (verdict.label(), verdict.symbol());
-        let class = verdict.replace(' ', "-");
+        let label = verdict.label();
+        let mark = verdict.symbol();
+        let class = label.replace(' ', "-");
         let name = escape(&test.name);
         let score = format_score(test.points(), test.max_points);
         let mut html = format!(
-            "<section class=\"{class}\">\n<h2>{mark} {name} <small>{verdict}, {score}</small></h2>\n"
+            "<section class=\"{class}\">\n<h2>{mark} {name} <small>{label}, {score}</small></h2>\n"
         );
+
         if !test.description.is_empty() {
             html += &format!(
                 "<p class=\"description\">{}</p>\n",
                 escape(&test.description)
             );
         }
-        html.extend(
-            paragraphs(test)
-                .iter()
-                .map(|paragraph| format!("<p>{}</p>\n", escape(paragraph))),
-        );
-        html.extend(
-            figure.map(|svg| {
-                format!("<figure>\n{svg}<figcaption>{CAPTION}</figcaption>\n</figure>\n")
-            }),
-        );
+        for paragraph in paragraphs(test) {
+            html += &format!("<p>{}</p>\n", escape(&paragraph));
+        }
+        if let Some(svg) = figure {
+            html += &format!("<figure>\n{svg}<figcaption>{CAPTION}</figcaption>\n</figure>\n");
+        }
+
         if let Some(run) = failing_run(test) {
             let link = replay_link(&self.site, run);
             let replay =

@@ -203,17 +203,17 @@ impl Unpacker {
 /// The names of the files on disk with their paths, and of the empty folders without.
 fn name_paths<'a>(folder: &Path, paths: &'a [PathBuf]) -> Vec<(String, Option<&'a PathBuf>)> {
     let relative = |path: &'a PathBuf| {
-        path.strip_prefix(folder)
-            .ok()
-            .filter(|_| path != folder)
-            .unwrap_or(path)
-            .as_os_str()
-            .as_encoded_bytes()
+        let inside = match path.strip_prefix(folder) {
+            Ok(inside) if path != folder => inside,
+            _ => path.as_path(),
+        };
+        inside.as_os_str().as_encoded_bytes()
     };
     let encoding = NameEncoding::detect(paths.iter().map(relative));
-    encoding
-        .warning()
-        .inspect(|warning| warn(format!("{}: {warning}", folder.display())));
+    if let Some(warning) = encoding.warning() {
+        warn(format!("{}: {warning}", folder.display()));
+    }
+
     let name = |path| {
         encoding
             .decode(relative(path))
@@ -250,13 +250,15 @@ fn remove_unpacked_archives(files: &mut Vec<HandedIn>) {
         };
         let folder = split_path(archive).0;
         let stem = &archive[..archive.len() - ".zip".len()];
-        // Otherwise an equal file in the same folder may be another student's.
+        // A copy right beside the archive counts only if a path names the student. Otherwise it
+        // may be another student's.
         let names_student = moodle_student(folder).is_some()
             || moodle_student(member).is_some()
             || member.split('/').next() == Some(split_path(stem).1);
-        *is_unpacked.entry(archive.into()).or_insert(true) &=
-            has_copy_in(stem) || names_student && has_copy_in(folder);
+        let has_copy = has_copy_in(stem) || (names_student && has_copy_in(folder));
+        *is_unpacked.entry(archive.into()).or_insert(true) &= has_copy;
     }
+
     is_unpacked.retain(|_, is_unpacked| *is_unpacked);
     for archive in is_unpacked.keys() {
         warn(format!(
@@ -335,25 +337,31 @@ fn list_members(
             (entry.wayfinder(), entry.compression_method()),
         ));
     }
+
     let warn_here = |warning: String| warn(format!("{path}: {warning}"));
     let encoding = NameEncoding::detect(members.iter().map(|(name, _)| name.as_slice()));
-    encoding.warning().into_iter().for_each(warn_here);
-    let decode = |(name, location): (Vec<u8>, Location)| {
+    if let Some(warning) = encoding.warning() {
+        warn_here(warning);
+    }
+
+    let mut named = Vec::new();
+    for (name, location) in members {
         let name = encoding.decode(&name);
-        let mut parts = name
-            .split(['/', '\\'])
-            .filter(|part| !["", ".", ".."].contains(part));
-        let last = parts.next_back();
-        let parts: Vec<&str> = parts.take(PATH_PARTS_MAX).chain(last).collect();
-        (
-            parts.join("/"),
-            (!name.ends_with(['/', '\\'])).then_some(location),
-        )
-    };
-    Ok(remove_clutter(
-        members.into_iter().map(decode).collect(),
-        warn_here,
-    ))
+        let is_file = !name.ends_with(['/', '\\']);
+        named.push((normalize_member_path(&name), is_file.then_some(location)));
+    }
+    Ok(remove_clutter(named, warn_here))
+}
+
+/// Joins the parts of a path with `/`, without `.` and `..`. A very deep path keeps only its first
+/// folders and its last part.
+fn normalize_member_path(name: &str) -> String {
+    let mut parts = name
+        .split(['/', '\\'])
+        .filter(|part| !["", ".", ".."].contains(part));
+    let last = parts.next_back();
+    let parts: Vec<&str> = parts.take(PATH_PARTS_MAX).chain(last).collect();
+    parts.join("/")
 }
 
 /// Prefers the UTF-8 name that some programs add to one in a code page. It is valid while its

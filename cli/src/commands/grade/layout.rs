@@ -85,6 +85,7 @@ pub(super) fn remove_clutter<T>(
         .collect();
     // An archive may list a folder besides its files.
     entries.retain(|(path, file)| file.is_some() || !environments.contains(path));
+
     let mut kept = Vec::new();
     let mut hidden = BTreeSet::new();
     for (path, file) in entries {
@@ -93,7 +94,8 @@ pub(super) fn remove_clutter<T>(
             let is_environment_part =
                 is_among(ENVIRONMENT_PARTS, name) && environments.contains(folder);
             let is_file = prefix == path && file.is_some();
-            is_among(CLUTTER, name) || is_environment_part || is_file && is_companion(name)
+            let is_companion_file = is_file && is_companion(name);
+            is_among(CLUTTER, name) || is_environment_part || is_companion_file
         };
         let is_removed = |prefix: &&str| is_clutter(prefix) || is_hidden(split_path(prefix).1);
         let Some(removed) = prefixes(&path).find(is_removed) else {
@@ -103,6 +105,8 @@ pub(super) fn remove_clutter<T>(
         if has_extension(&path, &WORK_EXTENSIONS) && !prefixes(&path).any(is_clutter) {
             hidden.insert(removed.to_string());
         }
+
+        // Keep the folder around the removed part, in case it is now empty.
         let (folder, _) = split_path(removed);
         let (parent, name) = split_path(folder);
         // A student's own folder can be an environment too.
@@ -114,6 +118,8 @@ pub(super) fn remove_clutter<T>(
     for path in hidden {
         warn(format!("{path}: skipped, because it is hidden"));
     }
+
+    // List each folder once, and only if nothing is left in it.
     kept.sort_by(|(a, _), (b, _)| a.split('/').cmp(b.split('/')));
     kept.dedup_by(|(a, a_file), (b, b_file)| a == b && a_file.is_none() && b_file.is_none());
     let parents: BTreeSet<String> = kept

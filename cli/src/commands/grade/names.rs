@@ -119,20 +119,37 @@ fn gives_other_script(encoding: &'static Encoding, names: &[u8]) -> bool {
 /// capitals within a word, and vowels in unusual places.
 fn count_oddities(text: &str, letters: &str) -> usize {
     let letters = letters.to_uppercase() + letters;
-    let is_odd = |&&[previous, c, next]: &&[char; 3]| match c {
-        _ if c.is_ascii() => false,
-        _ if !letters.contains(c) || c.is_uppercase() && previous.is_lowercase() => true,
-        _ if c.is_uppercase() && previous.is_uppercase() && next.is_lowercase() => true,
-        // The Western code pages have these in the places of ł, ć, Ł, ń, ı, ğ and Ğ.
+    let padded: Vec<char> = format!(" {text} ").chars().collect();
+    padded
+        .array_windows()
+        .filter(|&&[previous, c, next]| is_odd(previous, c, next, &letters))
+        .count()
+}
+
+/// Whether `c` is unlikely between these neighbours, in a language with these accented `letters`.
+fn is_odd(previous: char, c: char, next: char, letters: &str) -> bool {
+    if c.is_ascii() {
+        return false;
+    }
+    if !letters.contains(c) {
+        return true;
+    }
+
+    // As in "mÜller" and "MÜller".
+    let is_second_capital = previous.is_uppercase() && next.is_lowercase();
+    if c.is_uppercase() && (previous.is_lowercase() || is_second_capital) {
+        return true;
+    }
+
+    // The Western code pages have these in the places of ł, ć, Ł, ń, ı, ğ and Ğ.
+    match c {
         'ê' | 'å' | 'õ' | 'ä' if "aeioy".contains(previous) => true,
         'ê' => "oóy".contains(next),
         'Ø' => "aou".contains(next),
         'õ' => next == 's',
         'ì' | 'º' | 'ª' => next.is_alphabetic(),
         _ => false,
-    };
-    let padded: Vec<char> = format!(" {text} ").chars().collect();
-    padded.array_windows().filter(is_odd).count()
+    }
 }
 
 #[cfg(test)]

@@ -51,6 +51,7 @@ pub(super) fn grade(options: &Options, tests_path: &PathBuf) -> Result<(), Failu
     );
     paths.retain(|path| !feedback::is_feedback_file(path));
     let stream = check_outputs(paths.iter().chain([tests_path]), &[options.output.as_ref()])?;
+
     let tests = TestsFile::read(tests_path)?;
     let programs = select_programs(UNPACKER.expand(folder, &paths)?, &tests);
     if programs.is_empty() {
@@ -65,6 +66,7 @@ pub(super) fn grade(options: &Options, tests_path: &PathBuf) -> Result<(), Failu
         .as_ref()
         .map(|path| FeedbackFolder::create(path, names, site))
         .transpose()?;
+
     let grades = grade_all(&programs, &tests, feedback.as_ref(), options)?;
 
     let columns = ["File", "Total"]
@@ -73,26 +75,24 @@ pub(super) fn grade(options: &Options, tests_path: &PathBuf) -> Result<(), Failu
     let mut table = vec![columns.map(String::from).collect()];
     for Grade { row, problem } in grades {
         // Such a mark is not a verdict, so it must not go unnoticed.
-        problem.inspect(|problem| warn(format!("{}: not fully tested: {problem}", row[0])));
+        if let Some(problem) = problem {
+            warn(format!("{}: not fully tested: {problem}", row[0]));
+        }
         table.push(row);
     }
     stream.print(&format_table(&table))?;
     if let Some(output) = &options.output {
         write_file(output, csv(table.iter()).as_bytes())?;
     }
+
     if let Some(path) = feedback_path {
-        let hint = format!(
-            " Its links lead to {site}; use --link URL for the page that your students use."
-        );
-        print_message(format!(
-            "Feedback is in {}.{}",
-            path.display(),
-            if options.page_url.is_none() {
-                &hint
-            } else {
-                ""
-            }
-        ));
+        let mut message = format!("Feedback is in {}.", path.display());
+        if options.page_url.is_none() {
+            message += &format!(
+                " Its links lead to {site}; use --link URL for the page that your students use."
+            );
+        }
+        print_message(message);
     }
     Ok(())
 }
@@ -165,6 +165,41 @@ fn is_tests_file(file: &HandedIn, tests: &TestsFile) -> bool {
             && !has_line("class ")
 }
 
+/// Tests the program with this index, and writes its feedback.
+fn grade_program(
+    index: usize,
+    HandedIn { name, content }: &HandedIn,
+    tester: &Tester<'_>,
+    tests: &TestsFile,
+    feedback: Option<&FeedbackFolder>,
+) -> Result<Grade, Failure> {
+    let outcome = match read(content) {
+        Ok(program) => tester.test(&program, |_| {})?,
+        Err(reason) => Outcome::unreadable(tests, &reason),
+    };
+    if let Some(feedback) = feedback {
+        feedback.write(index, name, &outcome)?;
+    }
+
+    let report = &outcome.report;
+    let mut row = vec![name.clone(), format_points(report.points())];
+    row.extend(
+        report
+            .tests
+            .iter()
+            .map(TestResult::points)
+            .map(format_points),
+    );
+
+    let unchecked = report.tests.iter().find(|test| test.is_unchecked());
+    let unchecked =
+        unchecked.map(|test| format!("the test {} was not checked against any rule", test.name));
+    Ok(Grade {
+        row,
+        problem: outcome.problem.or(unchecked),
+    })
+}
+
 /// Grades several programs at a time, and returns the grades in the order of `programs`.
 fn grade_all(
     programs: &[HandedIn],
@@ -181,30 +216,6 @@ fn grade_all(
         limits: options.limits,
         extras,
     };
-    let grade_one = |index: usize| {
-        let HandedIn { name, content } = &programs[index];
-        let outcome = match read(content) {
-            Ok(program) => tester.test(&program, |_| {})?,
-            Err(reason) => Outcome::unreadable(tests, &reason),
-        };
-        feedback
-            .map(|feedback| feedback.write(index, name, &outcome))
-            .transpose()?;
-        let points = [outcome.report.points()]
-            .into_iter()
-            .chain(outcome.report.tests.iter().map(TestResult::points));
-        let row = [name.clone()]
-            .into_iter()
-            .chain(points.map(format_points))
-            .collect();
-        let unchecked = outcome.report.tests.iter().find(|test| test.is_unchecked());
-        let unchecked = unchecked
-            .map(|test| format!("the test {} was not checked against any rule", test.name));
-        Ok(Grade {
-            row,
-            problem: outcome.problem.or(unchecked),
-        })
-    };
     let show = |done| {
         show_progress_bar(
             done,
@@ -212,21 +223,25 @@ fn grade_all(
             &format!("{done} of {} graded", programs.len()),
         )
     };
+
+    // Each thread takes the next program, until none is left or any thread has failed.
     let next = AtomicUsize::new(0);
     let done = AtomicUsize::new(0);
     let has_failed = AtomicBool::new(false);
     let work = || {
         let mut grades: Vec<(usize, Result<Grade, Failure>)> = Vec::new();
-        while let Some(index) = Some(next.fetch_add(1, Relaxed))
-            .filter(|i| *i < programs.len() && !has_failed.load(Relaxed))
-        {
-            let grade = grade_one(index);
+        loop {
+            let index = next.fetch_add(1, Relaxed);
+            if index >= programs.len() || has_failed.load(Relaxed) {
+                return grades;
+            }
+            let grade = grade_program(index, &programs[index], &tester, tests, feedback);
             has_failed.fetch_or(grade.is_err(), Relaxed);
             grades.push((index, grade));
             show(done.fetch_add(1, Relaxed) + 1);
         }
-        grades
     };
+
     show(0);
     // With 0, the pool has a thread for each core.
     let pool = ThreadPoolBuilder::new()
@@ -238,6 +253,7 @@ fn grade_all(
         .flatten()
         .collect();
     show_progress("");
+
     grades.sort_by_key(|(index, _)| *index);
     grades.into_iter().map(|(_, grade)| grade).collect()
 }

@@ -62,6 +62,7 @@ impl FigureOptions {
         } else {
             execution.label.clone()
         };
+
         let mut options = LogFigure::default();
         options.preset = self.size.preset;
         options.width = self.size.width;
@@ -74,20 +75,22 @@ impl FigureOptions {
         if self.caption {
             options.title.clone_from(&title);
         }
-        if self
-            .labels
-            .is_some_and(|labels| !LogGeometry::can_show(execution, labels))
+        if let Some(labels) = self.labels
+            && !LogGeometry::can_show(execution, labels)
         {
             warn(format!(
                 "--labels: {name} has no such clocks, so the option is ignored"
             ));
         }
+
         let figure = options.lay_out(execution);
         let scene = &figure.scene;
         let theme = self.theme;
         self.size.save(out, format, scene, theme, &title, || {
             svg::write_log(scene, execution, theme, &title)
         })?;
+
+        // Tell the user what did not fit into the figure.
         if let Some(step) = figure.next_step {
             let subject = pluralize(
                 figure.omitted as u64,

@@ -24,36 +24,29 @@ struct Judgement {
 /// with node logs.
 pub(super) fn test_files(arguments: &[&String]) -> Result<Option<Vec<(String, PathBuf)>>, Failure> {
     let first = Path::new(arguments[0]);
-    if let ([_], true) = (arguments, first.is_dir()) {
+    if arguments.len() == 1 && first.is_dir() {
         let root = first.canonicalize().in_file(first)?;
-        // The history is beside this folder.
+        // For `node-logs`, read the parent folder, which also has the history.
         let (folder, root) = if root.ends_with("node-logs") {
             (first.join(".."), root.parent())
         } else {
             (first.into(), Some(&*root))
         };
+        let root_name = root.and_then(Path::file_name).unwrap_or_default();
         let mut files = Vec::new();
-        list_files(
-            &folder,
-            &root
-                .and_then(Path::file_name)
-                .unwrap_or_default()
-                .to_string_lossy(),
-            &mut files,
-        )?;
+        list_files(&folder, &root_name.to_string_lossy(), &mut files)?;
         return Ok(Some(files));
     }
+
     let names: Vec<String> = arguments.iter().map(|path| file_name(path)).collect();
     let is_test = |test: MaelstromTest| {
         names.len() > 1 && test.history.is_some() && test.files().count() == names.len()
     };
-    Ok(MaelstromTest::find(&names).is_some_and(is_test).then(|| {
-        names
-            .iter()
-            .cloned()
-            .zip(arguments.iter().map(PathBuf::from))
-            .collect()
-    }))
+    if !MaelstromTest::find(&names).is_some_and(is_test) {
+        return Ok(None);
+    }
+    let paths = arguments.iter().map(PathBuf::from);
+    Ok(Some(names.into_iter().zip(paths).collect()))
 }
 
 pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Result<(), Failure> {
@@ -69,6 +62,7 @@ pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Resul
     if file_options.into_iter().any(Option::is_some) || options.execution != 1 {
         bail!("{name}: a Maelstrom test takes only the options for pictures");
     }
+
     let (names, paths): (Vec<String>, Vec<PathBuf>) = files.into_iter().unzip();
     let test = MaelstromTest::find(&names).ok_or_else(|| {
         input_error(format!(
@@ -81,19 +75,16 @@ pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Resul
         .collect();
     let stream = check_outputs(&inputs, &[options.output.as_ref()])?;
     warn_about(name, test.choice_note());
-    let execution = read_node_logs(
-        name,
-        &test
-            .node_logs
-            .iter()
-            .map(|n| &paths[*n])
-            .collect::<Vec<_>>(),
-    )?;
+
+    let node_logs: Vec<_> = test.node_logs.iter().map(|n| &paths[*n]).collect();
+    let execution = read_node_logs(name, &node_logs)?;
     let judgement = judge(test.history.map(|n| paths[n].as_path()))?;
     warn(format!(
         "{name}: {}. {}",
         judgement.words, judgement.evidence
     ));
+
+    // Without messages there is no figure, but a verdict alone is still a result.
     match (&execution, &options.output) {
         (Some(execution), Some(out)) => {
             options
@@ -106,16 +97,20 @@ pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Resul
         (None, _) => warn_about(name, [MaelstromTest::NO_MESSAGES]),
         (Some(_), None) => {}
     }
+
     let execution = execution.unwrap_or_default();
-    let mut o = summary_json(&execution);
-    o.int("lost_messages", execution.lost.len() as u64)
+    let mut summary = summary_json(&execution);
+    summary
+        .int("lost_messages", execution.lost.len() as u64)
         .text("test", &test.folder);
     if let Some(model) = judgement.model {
-        o.text("model", model.name());
+        summary.text("model", model.name());
     }
-    o.text("verdict", &judgement.words)
+    summary
+        .text("verdict", &judgement.words)
         .text("evidence", &judgement.evidence);
-    stream.print(&(o.end() + "\n"))?;
+    stream.print(&(summary.end() + "\n"))?;
+
     if judgement.verdict == Some(Verdict::No) {
         Err(Failure::Violated)
     } else {

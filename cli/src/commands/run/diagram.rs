@@ -24,6 +24,8 @@ pub(super) fn format_diagram(run: &Run, width: usize) -> String {
         .into_iter()
         .flat_map(|v| v.events.into_iter().chain([v.id]))
         .collect();
+
+    // A row has a margin with the id and the time, three columns for a flag, the lanes and a text.
     let id_width = trace.len().to_string().len().max(2);
     let time_width = format_millis(trace.last_us()).len();
     let margin = |id: &str, time: &str| format!("{id:>id_width$} {time:>time_width$}");
@@ -31,6 +33,7 @@ pub(super) fn format_diagram(run: &Run, width: usize) -> String {
     let text_width = width
         .saturating_sub(blank.len() + 3 + LANE_WIDTH * trace.width())
         .max(TEXT_WIDTH_MIN);
+
     let mut out = String::new();
     for (row, names) in header_rows(run.display_names()).iter().enumerate().rev() {
         let margin = if row == 0 {
@@ -40,6 +43,7 @@ pub(super) fn format_diagram(run: &Run, width: usize) -> String {
         };
         out += &format!("{BOLD}{margin}   {names}{BOLD:#}\n");
     }
+
     let mut lanes: Vec<char> = format!("{:LANE_WIDTH$}", '│')
         .repeat(trace.width())
         .chars()
@@ -55,11 +59,14 @@ pub(super) fn format_diagram(run: &Run, width: usize) -> String {
             hidden += u32::from(record.kind != RecordKind::Boot);
             continue;
         }
+
+        // A lane is dotted while its process is down or paused.
         match record.kind {
             RecordKind::Crash | RecordKind::Pause => lanes[lane_column(record.node)] = '┊',
             RecordKind::Restart | RecordKind::Resume => lanes[lane_column(record.node)] = '│',
             _ => {}
         }
+
         let (flag, style) = if is_blamed {
             ('!', ERROR_STYLE)
         } else {
@@ -71,16 +78,14 @@ pub(super) fn format_diagram(run: &Run, width: usize) -> String {
             draw_row(run, record, lanes.clone())
         );
         let continued = format!("{blank}   {}", String::from_iter(&lanes));
-        for (i, line) in textwrap::wrap(&escape_controls(&describe_record(run, id)), text_width)
-            .iter()
-            .enumerate()
-        {
-            out += &format!(
-                "{}{style}{line}{style:#}\n",
-                if i == 0 { &first } else { &continued }
-            );
+        let description = describe_record(run, id);
+        let description = escape_controls(&description);
+        for (i, line) in textwrap::wrap(&description, text_width).iter().enumerate() {
+            let start = if i == 0 { &first } else { &continued };
+            out += &format!("{start}{style}{line}{style:#}\n");
         }
     }
+
     out += &format!("\n{LEGEND}\n");
     if hidden > 0 {
         out += &format!(
@@ -100,10 +105,11 @@ fn lane_column(node: NodeId) -> usize {
 }
 
 fn is_housekeeping(record: &Record) -> bool {
-    matches!(
-        record.kind,
-        RecordKind::Boot | RecordKind::Link | RecordKind::Persist
-    ) || record.kind == RecordKind::Drop && record.code & LAYER_LINK != 0
+    match record.kind {
+        RecordKind::Boot | RecordKind::Link | RecordKind::Persist => true,
+        RecordKind::Drop => record.code & LAYER_LINK != 0,
+        _ => false,
+    }
 }
 
 /// The rows of process names, bottom row first. Each name starts above its lane, in the lowest row

@@ -79,32 +79,24 @@ fn rule_lines(run: &Run) -> Vec<String> {
     let holds = |name: &&str| {
         violations.iter().all(|v| v.rule != *name) && unchecked.iter().all(|u| u.rule != *name)
     };
-    let held: Vec<&str> = run
-        .scenario()
-        .lab
-        .spec()
-        .rules
-        .iter()
-        .map(|rule| rule.name)
-        .filter(holds)
-        .collect();
-    let mut lines: Vec<String> = violations
-        .iter()
-        .map(|v| {
-            format!(
-                "{ERROR_STYLE}✗ {} violated{ERROR_STYLE:#} at event {}: {}",
-                v.rule,
-                v.id,
-                escape_controls(&v.explain)
-            )
-        })
-        .collect();
+    let rules = run.scenario().lab.spec().rules;
+    let held: Vec<&str> = rules.iter().map(|rule| rule.name).filter(holds).collect();
+
+    let mut lines = Vec::new();
+    for violation in &violations {
+        lines.push(format!(
+            "{ERROR_STYLE}✗ {} violated{ERROR_STYLE:#} at event {}: {}",
+            violation.rule,
+            violation.id,
+            escape_controls(&violation.explain)
+        ));
+    }
     let broken = run.broken_assumptions();
-    lines.extend(
-        broken
-            .iter()
-            .map(|assumption| format!("! {}", escape_controls(&assumption.explain))),
-    );
+    for assumption in broken {
+        lines.push(format!("! {}", escape_controls(&assumption.explain)));
+    }
+
+    // If the run breaks an assumption, the other rules may have held only by luck.
     if !held.is_empty() && !broken.is_empty() {
         lines.push(format!(
             "{FAINT}– not violated, but not guaranteed:{FAINT:#} {}",
@@ -117,10 +109,11 @@ fn rule_lines(run: &Run) -> Vec<String> {
             held.join(", ")
         ));
     }
+
     let mut by_reason: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    unchecked
-        .iter()
-        .for_each(|rule| by_reason.entry(&rule.reason).or_default().push(rule.rule));
+    for rule in &unchecked {
+        by_reason.entry(&rule.reason).or_default().push(rule.rule);
+    }
     for (reason, rules) in by_reason {
         let reason = if reason == NOT_SETTLED {
             "add --settle to check liveness"

@@ -22,64 +22,65 @@ fn details(test: &TestResult, site: Option<&str>) -> String {
         .join("\n")
 }
 
+fn test_json(test: &TestResult, site: Option<&str>) -> String {
+    let mut object = JsonObject::new();
+    object
+        .text("name", &test.name)
+        .bool("passed", test.passed() && !test.is_unchecked());
+    if test.is_unchecked() {
+        object.text("status", Verdict::of(test).label());
+    }
+    object
+        .raw("points", &format_points(test.points()))
+        .raw("max_points", &format_points(test.max_points));
+
+    let notes = test.notes();
+    if !notes.is_empty() {
+        object.list("notes", notes.iter().map(|note| quote(note)));
+    }
+    if let TestStatus::Failed { explain, .. } = &test.status {
+        object.text("explain", explain);
+    }
+    if let Some(run) = failing_run(test) {
+        object
+            .text("rule", &run.rule)
+            .list("story", run.story.iter().map(|sentence| quote(sentence)));
+        object.raw("scenario", &run.public_scenario);
+    }
+    if let Some(link) = link(test, site) {
+        object.text("link", &link);
+    }
+    object.end()
+}
+
 pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
-    let test_json = |test: &TestResult| {
-        let mut object = JsonObject::new();
-        object
-            .text("name", &test.name)
-            .bool("passed", test.passed() && !test.is_unchecked());
-        if test.is_unchecked() {
-            object.text("status", Verdict::of(test).label());
-        }
-        object
-            .raw("points", &format_points(test.points()))
-            .raw("max_points", &format_points(test.max_points));
-        let notes = test.notes();
-        if !notes.is_empty() {
-            object.list("notes", notes.iter().map(|note| quote(note)));
-        }
-        if let TestStatus::Failed { explain, .. } = &test.status {
-            object.text("explain", explain);
-        }
-        if let Some(run) = failing_run(test) {
-            object
-                .text("rule", &run.rule)
-                .list("story", run.story.iter().map(|sentence| quote(sentence)));
-            object.raw("scenario", &run.public_scenario);
-        }
-        if let Some(link) = link(test, site) {
-            object.text("link", &link);
-        }
-        object.end()
-    };
     let mut object = JsonObject::new();
     object
         .raw("points", &format_points(report.points()))
         .raw("max_points", &format_points(report.max_points()));
+    let tests = report.tests.iter().map(|test| test_json(test, site));
+    object.list("tests", tests).end() + "\n"
+}
+
+fn gradescope_test(test: &TestResult, site: Option<&str>) -> String {
+    let mut object = JsonObject::new();
+    if test.is_unchecked() {
+        // Neither of the two values of `status` would be true.
+        object.text("name", &format!("{} (not checked)", test.name));
+    } else {
+        object
+            .text("name", &test.name)
+            .text("status", Verdict::of(test).label());
+    }
     object
-        .list("tests", report.tests.iter().map(test_json))
-        .end()
-        + "\n"
+        .raw("score", &format_points(test.points()))
+        .raw("max_score", &format_points(test.max_points));
+    object.text("output", &details(test, site)).end()
 }
 
 /// Gradescope's `results.json`. Its formats are `text`, so that a program's messages cannot add
 /// markup.
 pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
-    let test_json = |test: &TestResult| {
-        let mut object = JsonObject::new();
-        if test.is_unchecked() {
-            // Neither of the two values of `status` would be true.
-            object.text("name", &format!("{} (not checked)", test.name));
-        } else {
-            object
-                .text("name", &test.name)
-                .text("status", Verdict::of(test).label());
-        }
-        object
-            .raw("score", &format_points(test.points()))
-            .raw("max_score", &format_points(test.max_points));
-        object.text("output", &details(test, site)).end()
-    };
     let mut object = JsonObject::new();
     object
         .raw("score", &format_points(report.points()))
@@ -87,10 +88,8 @@ pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
     for key in ["output_format", "test_output_format", "test_name_format"] {
         object.text(key, "text");
     }
-    object
-        .list("tests", report.tests.iter().map(test_json))
-        .end()
-        + "\n"
+    let tests = report.tests.iter().map(|test| gradescope_test(test, site));
+    object.list("tests", tests).end() + "\n"
 }
 
 /// JUnit XML, with one suite that is named after the program.
