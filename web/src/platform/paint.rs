@@ -9,7 +9,12 @@ use web_sys::CanvasRenderingContext2d;
 const FONT_FAMILY: &str = "\"Lightcone Sans\", \"IBM Plex Sans\", system-ui, sans-serif";
 /// Distance between hatch lines.
 const HATCH_PX: f64 = 6.0;
+const HATCH_LINE_WIDTH_PX: f32 = 1.3;
+/// Width of the stroke in the paper's colour that separates a text from what lies behind it.
+const HALO_WIDTH_PX: f32 = 3.5;
 
+/// A canvas with the styles that were last set on it. A style that is not known has a value that no
+/// item asks for, such as no colour or a size of 0, so that the next item sets it.
 struct CanvasPainter<'a> {
     ctx: &'a CanvasRenderingContext2d,
     theme: Theme,
@@ -17,8 +22,10 @@ struct CanvasPainter<'a> {
     stroke: Option<ColourRole>,
     alpha: f32,
     line_width: f32,
+    /// The lengths of a dash and of a gap. `None` is a solid line.
     dash: Option<(f32, f32)>,
-    font: (f32, bool),
+    font_size: f32,
+    is_bold: bool,
     anchor: Option<TextAnchor>,
 }
 
@@ -35,25 +42,22 @@ pub(crate) fn paint_area(
     theme: Theme,
     scale: f64,
 ) {
-    // Whole device pixels, or the edges would blend with what was there.
+    // Round outwards to whole device pixels, or the edges would blend with the old picture.
     let [left, top] = [area.x, area.y].map(|px| (f64::from(px) * scale).floor());
     let [right, bottom] =
         [area.x + area.w, area.y + area.h].map(|px| (f64::from(px) * scale).ceil());
+
     ctx.save();
     let _ = ctx.reset_transform();
     ctx.begin_path();
     ctx.rect(left, top, right - left, bottom - top);
     ctx.clip();
-    paint_items(
-        ctx,
-        scene,
-        scene
-            .items
-            .iter()
-            .filter(|item| item.shape.painted_bounds().overlaps(&area)),
-        theme,
-        scale,
-    );
+
+    let items = scene
+        .items
+        .iter()
+        .filter(|item| item.shape.painted_bounds().overlaps(&area));
+    paint_items(ctx, scene, items, theme, scale);
     ctx.restore();
 }
 
@@ -72,55 +76,72 @@ fn paint_items<'a>(
         alpha: 1.0,
         line_width: 0.0,
         dash: None,
-        font: (0.0, false),
+        font_size: 0.0,
+        is_bold: false,
         anchor: None,
     };
     let _ = ctx.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0);
     ctx.set_global_alpha(1.0);
     ctx.set_line_join("round");
-    // Hinted text can be wider than the layout expects, and keeps its spacing when enlarged.
+    // Turn hinting off. Hinted text can be wider than the layout expects, and keeps its spacing
+    // when enlarged.
     let _ = js_sys::Reflect::set(ctx, &"textRendering".into(), &"geometricPrecision".into());
     let _ = ctx.set_line_dash(&js_sys::Array::new());
+
     painter.set_fill(ColourRole::Paper);
-    // One extra pixel, or a fractional size would leave a translucent edge.
+    // Fill one extra pixel, or a fractional size would leave a translucent edge.
     ctx.fill_rect(
         0.0,
         0.0,
         f64::from(scene.width) + 1.0,
         f64::from(scene.height) + 1.0,
     );
-    let mut clipped = false;
+
+    // Consecutive clipped items share one clipping region.
+    let mut is_clipping = false;
     for item in items {
-        if item.clipped != clipped {
-            painter.set_clip(scene, item.clipped);
-            clipped = item.clipped;
+        if item.clipped && !is_clipping {
+            painter.start_clipping(scene);
+        } else if !item.clipped && is_clipping {
+            painter.stop_clipping();
         }
+        is_clipping = item.clipped;
         painter.draw_item(item);
     }
-    if clipped {
-        painter.set_clip(scene, false);
+    if is_clipping {
+        painter.stop_clipping();
     }
 }
 
 impl CanvasPainter<'_> {
-    fn set_clip(&mut self, scene: &Scene, enabled: bool) {
-        if !enabled {
-            self.ctx.restore();
-            self.fill = None;
-            self.stroke = None;
-            self.alpha = -1.0;
-            self.line_width = 0.0;
-            self.dash = None;
-            self.font = (0.0, false);
-            self.anchor = None;
-            return;
-        }
+    fn start_clipping(&self, scene: &Scene) {
         self.ctx.save();
-        if let Some(p) = scene.clip {
+        if let Some(clip) = scene.clip {
             self.ctx.begin_path();
             self.ctx
-                .rect(p.x.into(), p.y.into(), p.w.into(), p.h.into());
+                .rect(clip.x.into(), clip.y.into(), clip.w.into(), clip.h.into());
             self.ctx.clip();
+        }
+    }
+
+    fn stop_clipping(&mut self) {
+        self.ctx.restore();
+
+        // `restore` also resets the styles, so forget the cached ones.
+        self.fill = None;
+        self.stroke = None;
+        self.alpha = -1.0;
+        self.line_width = 0.0;
+        self.dash = None;
+        self.font_size = 0.0;
+        self.is_bold = false;
+        self.anchor = None;
+    }
+
+    fn set_alpha(&mut self, alpha: f32) {
+        if self.alpha.to_bits() != alpha.to_bits() {
+            self.ctx.set_global_alpha(f64::from(alpha));
+            self.alpha = alpha;
         }
     }
 
@@ -180,10 +201,8 @@ impl CanvasPainter<'_> {
     }
 
     fn draw_item(&mut self, item: &SceneItem) {
-        if self.alpha.to_bits() != item.alpha.to_bits() {
-            self.ctx.set_global_alpha(f64::from(item.alpha));
-            self.alpha = item.alpha;
-        }
+        self.set_alpha(item.alpha);
+
         let ctx = self.ctx;
         match &item.shape {
             Shape::Line {
@@ -255,16 +274,20 @@ impl CanvasPainter<'_> {
                 self.set_text_style(*size, *bold, *anchor);
                 let angle = along.map_or(0.0, |(dx, dy)| f64::from(dy.atan2(dx)));
                 self.rotate(*at, angle);
-                if *halo {
-                    self.set_stroke(ColourRole::Paper, 3.5);
-                    self.set_dash(None);
-                    let _ = ctx.stroke_text(text, at.0.into(), at.1.into());
-                }
-                self.set_fill(item.ink);
-                let _ = ctx.fill_text(text, at.0.into(), at.1.into());
+                self.draw_text(text, *at, item.ink, *halo);
                 self.rotate(*at, -angle);
             }
         }
+    }
+
+    fn draw_text(&mut self, text: &str, (x, y): Point, colour: ColourRole, has_halo: bool) {
+        if has_halo {
+            self.set_stroke(ColourRole::Paper, HALO_WIDTH_PX);
+            self.set_dash(None);
+            let _ = self.ctx.stroke_text(text, x.into(), y.into());
+        }
+        self.set_fill(colour);
+        let _ = self.ctx.fill_text(text, x.into(), y.into());
     }
 
     /// Rotates around a point. Undo it with the opposite angle: `restore` would invalidate the
@@ -277,6 +300,7 @@ impl CanvasPainter<'_> {
         }
     }
 
+    /// Strokes the path that `path` builds. If `filled`, the current fill colour goes under it.
     fn draw_outline(
         &mut self,
         colour: ColourRole,
@@ -294,13 +318,12 @@ impl CanvasPainter<'_> {
     }
 
     fn set_text_style(&mut self, size: f32, bold: bool, anchor: TextAnchor) {
-        if self.font != (size, bold) {
-            self.ctx.set_font(&format!(
-                "{} {}px {FONT_FAMILY}",
-                if bold { 600 } else { 400 },
-                format_number(size)
-            ));
-            self.font = (size, bold);
+        if self.font_size != size || self.is_bold != bold {
+            let weight = if bold { 600 } else { 400 };
+            let font = format!("{weight} {}px {FONT_FAMILY}", format_number(size));
+            self.ctx.set_font(&font);
+            self.font_size = size;
+            self.is_bold = bold;
         }
         if self.anchor != Some(anchor) {
             self.ctx.set_text_align(match anchor {
@@ -312,18 +335,23 @@ impl CanvasPainter<'_> {
         }
     }
 
+    /// Fills a rectangle with lines that rise to the right at 45°.
     fn draw_hatching(&mut self, r: &Rect, colour: ColourRole) {
         let ctx = self.ctx;
         let x = f64::from(r.x);
         let y = f64::from(r.y);
         let w = f64::from(r.w);
         let h = f64::from(r.h);
-        self.set_stroke(colour, 1.3);
+
+        self.set_stroke(colour, HATCH_LINE_WIDTH_PX);
         self.set_dash(None);
         ctx.begin_path();
-        // Aligned to the canvas, so that the hatching does not crawl while scrolling.
+
+        // `start` is the x at which a line meets the level of the bottom edge. It is aligned to the
+        // canvas, so that the hatching does not crawl while scrolling.
         let mut start = ((x - h) / HATCH_PX).floor() * HATCH_PX;
         while start < x + w {
+            // Cut the line to the rectangle. `from` and `to` are heights above the bottom edge.
             let from = (x - start).max(0.0);
             let to = (x + w - start).min(h);
             if from < to {

@@ -141,9 +141,11 @@ impl WorkerLoop {
 
     /// Schedules a slice after pending messages.
     fn schedule_slice(self: &Rc<Self>) {
-        if self.paused.get() || self.is_scheduled.replace(true) {
+        if self.paused.get() || self.is_scheduled.get() {
             return;
         }
+        self.is_scheduled.set(true);
+
         let worker_loop = Rc::clone(self);
         Timeout::new(0, move || {
             worker_loop.is_scheduled.set(false);

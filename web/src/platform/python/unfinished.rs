@@ -27,7 +27,7 @@ impl Fingerprint {
 }
 
 thread_local! {
-    /// What earlier visits have left.
+    /// The programs that did not finish in earlier visits.
     static BLOCKED: RefCell<Vec<Fingerprint>> = RefCell::new(load_fingerprints());
     static LAST_BLOCKED: Cell<Option<Fingerprint>> = const { Cell::new(None) };
 }
@@ -41,8 +41,9 @@ fn load_fingerprints() -> Vec<Fingerprint> {
         .collect()
 }
 
-/// Whether a call has to wait for [`allow_unfinished_program`].
-pub(super) fn is_blocked(fingerprint: Fingerprint) -> bool {
+/// Returns whether a call has to wait for [`allow_unfinished_program`]. If so, it becomes the call
+/// that is allowed next.
+pub(super) fn hold_back_if_listed(fingerprint: Fingerprint) -> bool {
     let is_listed = BLOCKED.with_borrow(|blocked| blocked.contains(&fingerprint));
     if is_listed {
         LAST_BLOCKED.set(Some(fingerprint));
@@ -58,23 +59,22 @@ pub(super) fn set_unfinished(fingerprint: Fingerprint, is_unfinished: bool) {
     }
     // Read the earlier visits' list before changing it.
     BLOCKED.with(|_| {});
+
     let mut all = load_fingerprints();
     all.retain(|other| *other != fingerprint);
     if is_unfinished {
         all.push(fingerprint);
     }
-    let newest = all.iter().skip(all.len().saturating_sub(FINGERPRINTS_MAX));
-    WebStorage.write(
-        StorageArea::Local,
-        STORAGE_KEY,
-        &newest
-            .map(|fingerprint| fingerprint.0.to_string())
-            .collect::<Vec<_>>()
-            .join(" "),
-    );
+
+    let newest: Vec<String> = all
+        .iter()
+        .skip(all.len().saturating_sub(FINGERPRINTS_MAX))
+        .map(|fingerprint| fingerprint.0.to_string())
+        .collect();
+    WebStorage.write(StorageArea::Local, STORAGE_KEY, &newest.join(" "));
 }
 
-/// Lets the program run that was held back last.
+/// Allows the program that was held back last to run.
 pub(crate) fn allow_unfinished_program() {
     if let Some(fingerprint) = LAST_BLOCKED.take() {
         BLOCKED.with_borrow_mut(|blocked| blocked.retain(|other| *other != fingerprint));

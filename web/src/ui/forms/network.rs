@@ -20,6 +20,8 @@ const DELAY_STEPS_US: [u64; 22] = [
     50_000, 60_000, 80_000, 100_000, 150_000, 200_000, 300_000, 500_000, 700_000, 1_000_000,
 ];
 
+const PPM_PER_PERCENT: u32 = 10_000;
+
 #[derive(Clone, Copy, PartialEq)]
 enum DelayModel {
     Constant,
@@ -27,16 +29,32 @@ enum DelayModel {
     Exponential,
 }
 
-fn split_delay(delay: Delay) -> (DelayModel, u64, u64) {
-    match delay {
+/// A delay as the controls show it.
+struct DelayParts {
+    model: DelayModel,
+    /// The minimum.
+    low_us: u64,
+    /// The maximum of a uniform delay, or the mean of an exponential one.
+    high_us: u64,
+}
+
+fn split_delay(delay: Delay) -> DelayParts {
+    let (model, low_us, high_us) = match delay {
         Delay::Constant(us) => (DelayModel::Constant, us, us),
         Delay::Uniform { min_us, max_us } => (DelayModel::Uniform, min_us, max_us),
         Delay::Exponential { min_us, mean_us } => (DelayModel::Exponential, min_us, mean_us),
+    };
+    DelayParts {
+        model,
+        low_us,
+        high_us,
     }
 }
 
-fn build_delay(model: DelayModel, low: u64, high: u64) -> Delay {
-    let (low, high) = (low.min(high), high.max(low));
+/// The inverse of [`split_delay`]. The two times may be given in either order.
+fn build_delay(model: DelayModel, one_us: u64, other_us: u64) -> Delay {
+    let low = one_us.min(other_us);
+    let high = one_us.max(other_us);
     match model {
         DelayModel::Constant => Delay::Constant(high),
         DelayModel::Uniform => Delay::Uniform {
@@ -69,13 +87,15 @@ struct SliderProps {
 #[component]
 fn Slider(props: &SliderProps) -> Html {
     let dragged_value = use_state(|| None::<usize>);
+
     // If a scroll gesture starts on the slider, the browser cancels the touch but still fires
-    // `change`.
+    // `change`. That change is ignored.
     let scrolled = use_mut_ref(|| false);
     let touch = |is_scroll: bool| {
         let scrolled = scrolled.clone();
         Callback::from(move |_: PointerEvent| *scrolled.borrow_mut() = is_scroll)
     };
+
     let shown = dragged_value.unwrap_or(props.value);
     let oninput = set_state(&dragged_value, |e: InputEvent| event_value(&e).parse().ok());
     let onchange = {
@@ -84,11 +104,13 @@ fn Slider(props: &SliderProps) -> Html {
         let scrolled = scrolled.clone();
         Callback::from(move |e: Event| {
             dragged_value.set(None);
-            if let (false, Ok(value)) = (scrolled.take(), event_value(&e).parse()) {
+            let was_scroll = scrolled.take();
+            if !was_scroll && let Ok(value) = event_value(&e).parse() {
                 on_change.emit(value);
             }
         })
     };
+
     let text = props.format_value.emit(shown);
     html! {
         <label class="row slider" style={format!("--done:{}%", shown * 100 / props.max)}>
@@ -112,15 +134,16 @@ fn Slider(props: &SliderProps) -> Html {
 
 /// The delay with a new upper end or mean, and the same proportions.
 fn scaled_delay(delay: Delay, high_us: u64) -> Delay {
-    let (model, low, high) = split_delay(delay);
-    let low_us = low * high_us / high.max(1);
-    // Whole milliseconds are easier to read.
+    let old = split_delay(delay);
+    let low_us = old.low_us * high_us / old.high_us.max(1);
+
+    // Round to whole milliseconds, which are easier to read.
     let rounded_us = if low_us >= 1_000 {
         (low_us + 500) / 1_000 * 1_000
     } else {
         low_us.max(DELAY_US_MIN)
     };
-    build_delay(model, rounded_us, high_us)
+    build_delay(old.model, rounded_us, high_us)
 }
 
 fn set_delay(delay: Delay) -> Command {
@@ -146,14 +169,19 @@ fn percent_slider(
 ) -> Html {
     let on_change = on_command.reform(move |percent: usize| {
         Command::SetNetwork(
-            change(percent as u32 * 10_000),
+            change(percent as u32 * PPM_PER_PERCENT),
             format!("{percent}% {}", name.to_lowercase()),
         )
     });
-    let value = ppm.div_ceil(10_000) as usize;
-    let format_value = move |percent: usize| match percent == value {
-        true => format!("{}%", f64::from(ppm) / 10_000.0),
-        false => format!("{percent}%"),
+
+    // The slider moves in whole percent, but its current position shows the exact setting.
+    let value = ppm.div_ceil(PPM_PER_PERCENT) as usize;
+    let format_value = move |percent: usize| {
+        if percent == value {
+            format!("{}%", f64::from(ppm) / f64::from(PPM_PER_PERCENT))
+        } else {
+            format!("{percent}%")
+        }
     };
     html! {
         <Slider {name} max=100 {value} {format_value} {on_change} />
@@ -165,8 +193,10 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
     let s = props.model.get();
     let on_command = &props.frame.on_command;
     let network = &s.frame().network;
+
+    // The delay may lie between two steps. The nearest step then stands for the exact delay.
     let delay = current_delay(&s);
-    let value = nearest_delay_step(split_delay(delay).2);
+    let value = nearest_delay_step(split_delay(delay).high_us);
     let delay_at = move |step: usize| {
         if step == value {
             delay
@@ -174,23 +204,14 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
             scaled_delay(delay, DELAY_STEPS_US[step])
         }
     };
+
     let is_holding = s.is_holding();
     let toggle_holding = send(on_command, ScriptCommand::Hold(!is_holding));
-    let note = match network.links.as_slice() {
-        [] if is_holding => String::new(),
-        [] => "Or click an arrow to delay or drop it.".into(),
-        [link] => {
-            let [from, to] = [link.from, link.to].map(|node| s.process_name(node));
-            match link.delay.as_deref().and_then(parse_delay) {
-                Some(own) => format!("The link from {from} to {to} takes {}.", format_delay(own)),
-                None => format!("The link from {from} to {to} has its own settings."),
-            }
-        }
-        links => format!(
-            "{} have their own settings.",
-            pluralize(links.len() as u64, "link", "links")
-        ),
+    let loss = |ppm| LinkChange {
+        loss_ppm: Some(ppm),
+        ..LinkChange::default()
     };
+
     let content = html! {
         <>
             <label
@@ -213,21 +234,13 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
                     format_value={move |step| format_delay(delay_at(step))}
                     on_change={on_command.reform(move |step| set_delay(delay_at(step)))}
                 />
-                { percent_slider(
-                "Loss",
-                network.loss_ppm,
-                |ppm| LinkChange {
-                    loss_ppm: Some(ppm),
-                    ..LinkChange::default()
-                },
-                on_command,
-            ) }
+                { percent_slider("Loss", network.loss_ppm, loss, on_command) }
             }
             <FaultButtons
                 model={props.model.clone()}
                 {on_command}
             />
-            <p class="note">{ note }</p>
+            <p class="note">{ links_note(&s) }</p>
             if props.frame.is_expanded {
                 { more_settings(&s, on_command) }
                 { deferred!(<MoreFaults model={props.model.clone()} {on_command} />) }
@@ -245,39 +258,73 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
     )
 }
 
+/// Says which links have their own settings, or else gives a hint.
+fn links_note(s: &Session) -> String {
+    match s.frame().network.links.as_slice() {
+        [] if s.is_holding() => String::new(),
+        [] => "Or click an arrow to delay or drop it.".into(),
+        [link] => {
+            let [from, to] = [link.from, link.to].map(|node| s.process_name(node));
+            match link.delay.as_deref().and_then(parse_delay) {
+                Some(own) => format!("The link from {from} to {to} takes {}.", format_delay(own)),
+                None => format!("The link from {from} to {to} has its own settings."),
+            }
+        }
+        links => format!(
+            "{} have their own settings.",
+            pluralize(links.len() as u64, "link", "links")
+        ),
+    }
+}
+
+fn set_fifo(fifo: bool) -> Command {
+    let change = LinkChange {
+        fifo: Some(fifo),
+        ..LinkChange::default()
+    };
+    let name = if fifo {
+        "FIFO links"
+    } else {
+        "unordered links"
+    };
+    Command::SetNetwork(change, name.into())
+}
+
 fn more_settings(s: &Session, on_command: &Callback<Command>) -> Html {
     let network = &s.frame().network;
-    let (model, low, high) = split_delay(current_delay(s));
+    let DelayParts {
+        model,
+        low_us,
+        high_us,
+    } = split_delay(current_delay(s));
+
     let models = [
         (DelayModel::Constant, "Constant"),
         (DelayModel::Uniform, "Uniform"),
         (DelayModel::Exponential, "Exponential"),
     ];
-    let on_model = on_command
-        .reform(move |model| set_delay(build_delay(model, low.min(high / 2).max(1), high)));
+    let on_model = on_command.reform(move |model| {
+        // Keep the minimum at half the upper value or less, so that a constant delay gets a range.
+        let low_us = low_us.min(high_us / 2).max(1);
+        set_delay(build_delay(model, low_us, high_us))
+    });
+
+    // The minimum may lie between two steps. The nearest step then stands for the exact value.
+    let low_step = nearest_delay_step(low_us);
     let low_at = move |step: usize| {
-        if step == nearest_delay_step(low) {
-            low
+        if step == low_step {
+            low_us
         } else {
             DELAY_STEPS_US[step]
         }
     };
-    let on_low = on_command
-        .reform(move |step| set_delay(build_delay(model, low_at(step), high.max(low_at(step)))));
-    let on_fifo = on_command.reform(|fifo: bool| {
-        let name = if fifo {
-            "FIFO links"
-        } else {
-            "unordered links"
-        };
-        Command::SetNetwork(
-            LinkChange {
-                fifo: Some(fifo),
-                ..LinkChange::default()
-            },
-            name.into(),
-        )
+    let on_low = on_command.reform(move |step| {
+        // A minimum above the upper value raises that too.
+        let low_us = low_at(step);
+        set_delay(build_delay(model, low_us, high_us.max(low_us)))
     });
+
+    let on_fifo = on_command.reform(set_fifo);
     let duplication = |ppm| LinkChange {
         duplicate_ppm: Some(ppm),
         ..LinkChange::default()
@@ -289,7 +336,7 @@ fn more_settings(s: &Session, on_command: &Callback<Command>) -> Html {
                 <Slider
                     name="Minimum"
                     max={DELAY_STEPS_US.len() - 1}
-                    value={nearest_delay_step(low)}
+                    value={low_step}
                     format_value={move |step| format!("{} ms", millis_text(low_at(step)))}
                     on_change={on_low}
                 />

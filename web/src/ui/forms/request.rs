@@ -24,9 +24,11 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
     let spec = props.model.get().lab().spec();
     let model = props.model.clone();
     let on_command = &props.frame.on_command;
-    let heading = Some(spec.screen.request_heading)
-        .filter(|text| !text.is_empty())
-        .unwrap_or("Send a request");
+    let heading = match spec.screen.request_heading {
+        "" => "Send a request",
+        heading => heading,
+    };
+
     let content = html! {
         <>
             if spec.operations.is_empty() {
@@ -75,7 +77,7 @@ fn traffic_switch(s: &Session, on_command: &Callback<Command>) -> Html {
     }
 }
 
-/// The run's own locks or keys, and a new one.
+/// Buttons that choose what requests are about: one of the run's locks or keys, or a new one.
 fn subject_row(subjects: &Subjects, current: &str, on_choose: &Callback<String>) -> Html {
     let button = |subject: &String| {
         let onclick = send(on_choose, subject.clone());
@@ -104,38 +106,49 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
     let key = s.scenario_cache_key();
     let subjects = use_memo(key, |_| Subjects::of(s.run().scenario()));
-    // A choice lasts until the next action. The latest request then sets the subject.
+
+    // The user's choice of subject lasts until the next action changes the scenario's key. The
+    // latest request then sets the subject.
     let choice = use_state(|| None::<(ScenarioCacheKey, String)>);
     let chosen = match &*choice {
         Some((chosen_at, subject)) if *chosen_at == key => Some(subject.clone()),
         _ => None,
     };
     let on_choose = Callback::from(move |subject: String| choice.set(Some((key, subject))));
+
     let options = use_memo((key, chosen.clone()), |_| {
         options_by_node(&s, chosen.as_deref())
     });
-    let entry = |node: NodeId, option: &RequestOption| {
-        let status = s.process_status(node.into());
-        let refusal = disabled_reason(status, "request");
-        let onclick = close_and_send(on_command, Command::Action(option.action.clone()));
-        html! {
-            <button disabled={refusal.is_some()} title={refusal} {onclick}>
-                { format!("{}: {}", process_label(s.process_name(node), status), option.label) }
-            </button>
-        }
-    };
+
     html! {
         <Dropdown class="request-picker" text="Choose a request">
             if let Some(subjects) = &*subjects {
                 { subject_row(subjects, chosen.as_ref().unwrap_or(&subjects.current), &on_choose) }
             }
             for (node, requests) in options.iter() {
-                { for requests.iter().map(|option| entry(*node, option)) }
+                { for requests.iter().map(|option| request_item(&s, *node, option, on_command)) }
             }
             if options.is_empty() {
                 <p class="says">{ "Single requests need arguments. Enter them under More…" }</p>
             }
         </Dropdown>
+    }
+}
+
+/// A menu item that sends a request to `node`. It is disabled if the process cannot take one.
+fn request_item(
+    s: &Session,
+    node: NodeId,
+    option: &RequestOption,
+    on_command: &Callback<Command>,
+) -> Html {
+    let status = s.process_status(node.into());
+    let refusal = disabled_reason(status, "request");
+    let onclick = close_and_send(on_command, Command::Action(option.action.clone()));
+    html! {
+        <button disabled={refusal.is_some()} title={refusal} {onclick}>
+            { format!("{}: {}", process_label(s.process_name(node), status), option.label) }
+        </button>
     }
 }
 
@@ -145,32 +158,40 @@ fn RequestForm(props: &ControlProps) -> Html {
     let s = props.model.get();
     let spec = s.lab().spec();
     let names: Vec<String> = s.run().display_names().to_vec();
-    let lab = (spec.id, spec.title);
-    let selected = use_state(|| 0usize);
-    let node = use_state(|| 0usize);
+
+    let operation_index = use_state(|| 0usize);
+    let chosen_node = use_state(|| 0usize);
     let values = use_state(ArgumentValues::new);
+
+    // Reset the form when the lab or the number of processes changes.
     {
-        let selected = selected.clone();
-        let node = node.clone();
+        let operation_index = operation_index.clone();
+        let chosen_node = chosen_node.clone();
         let values = values.clone();
+        let lab = (spec.id, spec.title);
         use_effect_with((lab, names.len()), move |_| {
-            selected.set(0);
-            node.set(0);
+            operation_index.set(0);
+            chosen_node.set(0);
             values.set(ArgumentValues::new());
         });
     }
-    let Some(operation) = spec.operations.get(*selected).or(spec.operations.last()) else {
+
+    let operations = spec.operations;
+    let Some(operation) = operations.get(*operation_index).or(operations.last()) else {
         return html! {};
     };
+
+    // If the chosen process does not take this operation, use the first one that does.
     let processes = s.run().scenario().processes();
     let accepts = |i: &usize| operation.is_taken_by(processes[*i].role);
     let eligible_nodes: Vec<usize> = (0..names.len()).filter(accepts).collect();
-    let target = if eligible_nodes.contains(&*node) {
-        *node
+    let target = if eligible_nodes.contains(&*chosen_node) {
+        *chosen_node
     } else {
         eligible_nodes.first().copied().unwrap_or(0)
     };
-    let refuse = disabled_reason(s.process_status(target), "request");
+
+    let refusal = disabled_reason(s.process_status(target), "request");
     let (fields, json) = argument_fields_and_json(operation, s.run().scenario(), target, &values);
     let onclick = send(&props.on_command, Command::ActionJson(json));
     let process_option = |&i: &usize| {
@@ -180,10 +201,11 @@ fn RequestForm(props: &ControlProps) -> Html {
             process_label(&names[i], s.process_status(i)),
         )
     };
-    let on_node = set_state(&node, selected_index);
+    let on_node = set_state(&chosen_node, selected_index);
+
     html! {
         <>
-            { operation_row(spec, operation, set_state(&selected, selected_index)) }
+            { operation_row(spec, operation, set_state(&operation_index, selected_index)) }
             <p class="note">{ operation.says }</p>
             if let Some(index) = situation_for(&s, operation) {
                 <button class="wide" onclick={send(&props.on_command, Command::Situation(index))}>
@@ -195,11 +217,11 @@ fn RequestForm(props: &ControlProps) -> Html {
             <button
                 class="primary go"
                 {onclick}
-                disabled={refuse.is_some()}
+                disabled={refusal.is_some()}
             >
                 { "Send" }
             </button>
-            if let Some(reason) = refuse {
+            if let Some(reason) = refusal {
                 <p class="note">{ format!("{}: {reason}", names[target]) }</p>
             }
         </>
@@ -215,35 +237,50 @@ fn argument_fields_and_json(
 ) -> (Html, String) {
     let processes = scenario.processes();
     let names: Vec<String> = processes.iter().map(|p| p.name.clone()).collect();
-    let suggestions = |p: &Param| argument_suggestions(scenario, operation, p);
-    let value =
-        |p: &'static Param| argument_value(p, values.get(p.name), target, &names, &suggestions(p));
-    let argument = |p: &'static Param| {
-        let on_change = edit_state(values, |values, value| drop(values.insert(p.name, value)));
-        let is_eligible = |i: &usize| match p.takes {
-            ParamType::NodeOr { roles, .. } => {
-                roles.is_empty() || roles.contains(&processes[*i].role)
-            }
-            _ => *i != target,
-        };
-        let names: Vec<String> = (0..names.len())
-            .filter(is_eligible)
-            .map(|i| names[i].clone())
-            .collect();
-        html! {
-            <ArgumentInput
-                key={p.name}
-                param={p}
-                value={value(p)}
-                process_names={names}
-                user_names={scenario.user_names()}
-                suggestions={suggestions(p)}
-                {on_change}
-            />
-        }
+    let value = |param: &'static Param| {
+        let suggestions = argument_suggestions(scenario, operation, param);
+        argument_value(param, values.get(param.name), target, &names, &suggestions)
     };
     let json = request_json(&names[target], operation, &args_json(operation, value));
-    (html! { { for operation.args.iter().map(argument) } }, json)
+
+    let fields = html! {
+        { for operation.args.iter().map(|param| html! {
+            <ArgumentInput
+                key={param.name}
+                {param}
+                value={value(param)}
+                process_names={eligible_names(scenario, param, target)}
+                user_names={scenario.user_names()}
+                suggestions={argument_suggestions(scenario, operation, param)}
+                on_change={set_argument(values, param)}
+            />
+        }) }
+    };
+    (fields, json)
+}
+
+fn set_argument(
+    values: &UseStateHandle<ArgumentValues>,
+    param: &'static Param,
+) -> Callback<String> {
+    edit_state(values, |values, value| {
+        values.insert(param.name, value);
+    })
+}
+
+/// The processes that an argument may name in a request to the process `target`.
+fn eligible_names(scenario: &Scenario, param: &Param, target: usize) -> Vec<String> {
+    let mut names = Vec::new();
+    for (index, process) in scenario.processes().iter().enumerate() {
+        let is_eligible = match param.takes {
+            ParamType::NodeOr { roles, .. } => roles.is_empty() || roles.contains(&process.role),
+            _ => index != target,
+        };
+        if is_eligible {
+            names.push(process.name.clone());
+        }
+    }
+    names
 }
 
 fn operation_row(spec: &LabSpec, current: &Operation, onchange: Callback<Event>) -> Html {
