@@ -19,4 +19,4 @@ pub(crate) use legend::{Legend, SymbolIcon};
 pub(crate) use lightcone_model::canvas_state::SceneRef;
 pub(crate) use search::{SearchBox, SearchField, render_hits};
 pub(crate) use tooltip::EventTooltip;
-pub(crate) use wheel::{wheel_command, wheel_factor};
+pub(crate) use wheel::{WHEEL_LINE_PX, wheel_command, wheel_factor};

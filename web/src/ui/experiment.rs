@@ -14,7 +14,7 @@ use lightcone_model::outgoing::figure_notice;
 use lightcone_model::page::Page;
 use lightcone_model::script::{ScriptCommand, ScriptView};
 use lightcone_model::work::WorkCommand;
-use lightcone_script::experiment::{ChartKind, Edit, Experiment, Results};
+use lightcone_script::experiment::{ChartKind, Distribution, Edit, Experiment, Results};
 use lightcone_script::title;
 use lightcone_split::split_point;
 use std::rc::Rc;
@@ -145,26 +145,6 @@ fn render_menus(
     results: &Results,
     on_command: &Callback<Command>,
 ) -> Html {
-    let menu = |label, entries: Vec<(String, Edit)>, current: Option<Edit>| {
-        let (mut names, edits): (Vec<String>, Vec<Edit>) = entries.into_iter().unzip();
-        let selected = edits.iter().position(|edit| Some(edit) == current.as_ref());
-        if selected.is_none() {
-            names.push("Nothing".into());
-        }
-        let on_change = on_command.reform(move |i: usize| {
-            edits
-                .get(i)
-                .cloned()
-                .map_or(ExperimentCommand::Start, ExperimentCommand::Edit)
-                .into()
-        });
-        select_field(
-            label,
-            &names,
-            selected.unwrap_or(names.len() - 1),
-            &on_change,
-        )
-    };
     let factors = experiment
         .available_factors()
         .into_iter()
@@ -179,15 +159,50 @@ fn render_menus(
         .factors
         .first()
         .map(|factor| Edit::Vary(factor.quantity.key.clone()));
+
     Html::from_iter([
-        menu("Vary", factors.collect(), varied),
-        menu(
+        edit_menu("Vary", factors.collect(), varied, on_command),
+        edit_menu(
             "Measure",
             measures.collect(),
             Some(Edit::Measure(results.measures[0].key.clone())),
+            on_command,
         ),
-        menu("Chart", charts.into(), Some(Edit::Chart(results.chart))),
+        edit_menu(
+            "Chart",
+            charts.into(),
+            Some(Edit::Chart(results.chart)),
+            on_command,
+        ),
     ])
+}
+
+/// A list of named edits. If `current` is not among them, the list gets a last option, "Nothing".
+fn edit_menu(
+    label: &'static str,
+    entries: Vec<(String, Edit)>,
+    current: Option<Edit>,
+    on_command: &Callback<Command>,
+) -> Html {
+    let (mut names, edits): (Vec<String>, Vec<Edit>) = entries.into_iter().unzip();
+    let selected = edits.iter().position(|edit| Some(edit) == current.as_ref());
+    if selected.is_none() {
+        names.push("Nothing".into());
+    }
+
+    let on_change = on_command.reform(move |i: usize| {
+        edits
+            .get(i)
+            .cloned()
+            .map_or(ExperimentCommand::Start, ExperimentCommand::Edit)
+            .into()
+    });
+    select_field(
+        label,
+        &names,
+        selected.unwrap_or(names.len() - 1),
+        &on_change,
+    )
 }
 
 fn link(text: &str, command: ExperimentCommand, on_command: &Callback<Command>) -> Html {
@@ -226,20 +241,7 @@ fn render_status(
 fn render_chart(results: &Rc<Results>, measure: usize, on_command: &Callback<Command>) -> Html {
     let drawn = Rc::clone(results);
     let on_command = on_command.clone();
-    // The keyboard reaches the runs through the table.
-    let button = move |hotspot: Hotspot| {
-        html! {
-            if let Some(HotspotAction::OpenRun(run)) = hotspot.action {
-                <a
-                    class={classes!("run-point", (hotspot.rect.x > 170.0).then_some("opens-left"))}
-                    onclick={send(&on_command, ExperimentCommand::OpenRun(run))}
-                    title=""
-                >
-                    <span><b>{ hotspot.label }</b>{ "Open this run" }</span>
-                </a>
-            }
-        }
-    };
+    let button = move |hotspot| run_point(hotspot, &on_command);
     html! {
         <FittedDrawing
             title={format!("Chart: {}", results.measures[measure].name)}
@@ -249,28 +251,31 @@ fn render_chart(results: &Rc<Results>, measure: usize, on_command: &Callback<Com
     }
 }
 
+/// The link from a point of the chart to its run. The keyboard reaches the runs through the table.
+fn run_point(hotspot: Hotspot, on_command: &Callback<Command>) -> Html {
+    html! {
+        if let Some(HotspotAction::OpenRun(run)) = hotspot.action {
+            <a
+                class={classes!("run-point", (hotspot.rect.x > 170.0).then_some("opens-left"))}
+                onclick={send(on_command, ExperimentCommand::OpenRun(run))}
+                title=""
+            >
+                <span><b>{ hotspot.label }</b>{ "Open this run" }</span>
+            </a>
+        }
+    }
+}
+
 fn render_table(results: &Results, measure: usize, on_command: &Callback<Command>) -> Html {
     let table = results.table(measure);
     let statistics = results.statistics(measure);
     let row = |(group, cells): (usize, &Vec<String>)| {
-        let (labels, amounts) = cells.split_at(cells.len() - statistics.len());
-        let values = results.distribution(measure, group);
-        html! {
-            <tr>
-                for label in labels {
-                    <td>{ label }</td>
-                }
-                for (amount, (_, percent)) in amounts.iter().zip(&statistics) {
-                    <td>
-                        if let Some((_, run)) = values.percentile(*percent) {
-                            { link(amount, ExperimentCommand::OpenRun(run), on_command) }
-                        } else {
-                            { amount }
-                        }
-                    </td>
-                }
-            </tr>
-        }
+        render_row(
+            cells,
+            &statistics,
+            &results.distribution(measure, group),
+            on_command,
+        )
     };
     html! {
         <table aria-label={table.title.clone()}>
@@ -279,6 +284,32 @@ fn render_table(results: &Results, measure: usize, on_command: &Callback<Command
             </thead>
             <tbody>{ for table.rows.iter().enumerate().map(row) }</tbody>
         </table>
+    }
+}
+
+/// One group of runs: its labels, then its statistics, each with a link to the run that has it.
+fn render_row(
+    cells: &[String],
+    statistics: &[(&str, usize)],
+    values: &Distribution,
+    on_command: &Callback<Command>,
+) -> Html {
+    let (labels, amounts) = cells.split_at(cells.len() - statistics.len());
+    html! {
+        <tr>
+            for label in labels {
+                <td>{ label }</td>
+            }
+            for (amount, (_, percent)) in amounts.iter().zip(statistics) {
+                <td>
+                    if let Some((_, run)) = values.percentile(*percent) {
+                        { link(amount, ExperimentCommand::OpenRun(run), on_command) }
+                    } else {
+                        { amount }
+                    }
+                </td>
+            }
+        </tr>
     }
 }
 

@@ -107,7 +107,8 @@ struct GlossaryTermProps {
 /// The style that keeps an explanation inside the window.
 fn popup_style(element: &Element) -> String {
     let rect = element.get_bounding_client_rect();
-    let (width, height) = (platform::window_width(), platform::window_height());
+    let width = platform::window_width();
+    let height = platform::window_height();
     let left = rect
         .left()
         .min(width - POPUP_WIDTH_PX - WINDOW_MARGIN_PX)

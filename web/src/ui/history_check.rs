@@ -9,7 +9,7 @@ pub(crate) use verdict::{render_error, render_file_verdict, render_test_verdict}
 use crate::ui::imported::{FileCanvas, Gesture, line_link};
 use lightcone_consistency::describe_operation;
 use lightcone_model::command::Command;
-use lightcone_model::history_check::{HistoryCheckState, HistoryCommand};
+use lightcone_model::history_check::{HistoryCheckModel, HistoryCheckState, HistoryCommand};
 use lightcone_model::imported::ImportedFile;
 use yew::prelude::*;
 
@@ -22,16 +22,9 @@ pub(crate) fn render_diagram(
     let checker = file.history.clone();
     let on_command = on_command.clone();
     let on_gesture = move |gesture| {
-        let command = match gesture {
-            Gesture::Click(at) => HistoryCommand::Select(checker.get().operation_at(at)),
-            Gesture::Pan(right, down) => HistoryCommand::Pan(right, down),
-            Gesture::Wheel(down, _) if checker.get().has_hidden_lanes() => {
-                HistoryCommand::Pan(0.0, down)
-            }
-            Gesture::Wheel(down, _) => HistoryCommand::Pan(down, 0.0),
-            Gesture::Hover(_) | Gesture::Pinch(..) | Gesture::MoveCut(..) => return,
-        };
-        on_command.emit(command.into());
+        if let Some(command) = gesture_command(&checker, gesture) {
+            on_command.emit(command.into());
+        }
     };
     let label = format!(
         "Diagram of {}. {}",
@@ -43,6 +36,19 @@ pub(crate) fn render_diagram(
             <FileCanvas {id} {canvas} {label} {on_gesture} />
         </div>
     }
+}
+
+fn gesture_command(checker: &HistoryCheckModel, gesture: Gesture) -> Option<HistoryCommand> {
+    let command = match gesture {
+        Gesture::Click(at) => HistoryCommand::Select(checker.get().operation_at(at)),
+        Gesture::Pan(right, down) => HistoryCommand::Pan(right, down),
+        Gesture::Wheel(down, _) if checker.get().has_hidden_lanes() => {
+            HistoryCommand::Pan(0.0, down)
+        }
+        Gesture::Wheel(down, _) => HistoryCommand::Pan(down, 0.0),
+        Gesture::Hover(_) | Gesture::Pinch(..) | Gesture::MoveCut(..) => return None,
+    };
+    Some(command)
 }
 
 pub(crate) fn render_selection(

@@ -26,6 +26,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
         current.map(|index| (index, s.step_text(index))),
         s.listed_steps().start,
     );
+
     let listed = if props.frame.is_expanded {
         0..s.story.steps().len()
     } else {
@@ -33,22 +34,12 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
     };
     let item = |index: usize| {
         if props.frame.is_expanded {
-            return render_editor(&s, index, &s.story.steps()[index], on_command);
-        }
-        let class = (current < Some(index)).then_some("later");
-        html! {
-            <li {class} key={index}>
-                <button
-                    aria-current={(current == Some(index)).then_some("step")}
-                    onclick={send(on_command, SessionCommand::GoToStep(index))}
-                >
-                    <i class="number">{ index + 1 }</i>
-                    { " " }
-                    <span>{ s.step_text(index) }</span>
-                </button>
-            </li>
+            render_editor(&s, index, &s.story.steps()[index], on_command)
+        } else {
+            render_step(&s, index, current, on_command)
         }
     };
+
     let content = html! {
         <>
             if props.frame.is_expanded {
@@ -79,6 +70,28 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
         ["Edit", "Done"],
         content,
     )
+}
+
+/// A button that goes to the step at `index`.
+fn render_step(
+    s: &Session,
+    index: usize,
+    current: Option<usize>,
+    on_command: &Callback<Command>,
+) -> Html {
+    let class = (current < Some(index)).then_some("later");
+    html! {
+        <li {class} key={index}>
+            <button
+                aria-current={(current == Some(index)).then_some("step")}
+                onclick={send(on_command, SessionCommand::GoToStep(index))}
+            >
+                <i class="number">{ index + 1 }</i>
+                { " " }
+                <span>{ s.step_text(index) }</span>
+            </button>
+        </li>
+    }
 }
 
 /// Scrolls to the current step when it or the list changes. Returns the list's `onscroll`.

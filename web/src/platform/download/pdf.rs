@@ -47,35 +47,35 @@ pub(crate) fn download_pdf(
 /// Browsers do not say which characters their fonts have, so this compares one with the box of a
 /// noncharacter.
 pub(crate) fn has_glyph(character: char) -> bool {
-    let pixels = |character: char| {
-        let shape = Shape::Text {
-            at: (2.0, 18.0),
-            size: 16.0,
-            bold: false,
-            anchor: TextAnchor::Start,
-            text: character.into(),
-            halo: false,
-            along: None,
-        };
-        let items = vec![SceneItem {
-            shape,
-            ink: ColourRole::Text,
-            alpha: 1.0,
-            clipped: false,
-            part: None,
-        }];
-        rasterise(
-            &Scene {
-                width: 24.0,
-                height: 24.0,
-                items,
-                ..Scene::default()
-            },
-            1.0,
-        )
-    };
     character.is_whitespace()
-        || pixels(character).is_none_or(|drawn| Some(drawn) != pixels(char::MAX))
+        || glyph_pixels(character).is_none_or(|drawn| Some(drawn) != glyph_pixels(char::MAX))
+}
+
+/// One character, drawn on a small canvas.
+fn glyph_pixels(character: char) -> Option<Vec<u8>> {
+    let shape = Shape::Text {
+        at: (2.0, 18.0),
+        size: 16.0,
+        bold: false,
+        anchor: TextAnchor::Start,
+        text: character.into(),
+        halo: false,
+        along: None,
+    };
+    let items = vec![SceneItem {
+        shape,
+        ink: ColourRole::Text,
+        alpha: 1.0,
+        clipped: false,
+        part: None,
+    }];
+    let scene = Scene {
+        width: 24.0,
+        height: 24.0,
+        items,
+        ..Scene::default()
+    };
+    rasterise(&scene, 1.0)
 }
 
 /// Paints a line of a PDF with the browser's fonts.

@@ -316,13 +316,21 @@ impl Platform for Browser {
             theme,
             scale,
         });
-        let is_same_target =
-            canvas == CanvasId::Diagram && self.diagram_target.replace(target.clone()) == target;
-        let Some(previous) = previous.filter(|_| is_same_target) else {
-            return platform::paint(&surface.context, scene, theme, scale);
-        };
-        if let Some(area) = scene.damage_since(previous) {
-            platform::paint_area(&surface.context, scene, area, theme, scale);
+
+        // Only the diagram is repainted in part, and only if its canvas, theme and scale are the
+        // same as last time.
+        let mut is_same_target = false;
+        if canvas == CanvasId::Diagram {
+            let last_target = self.diagram_target.replace(target.clone());
+            is_same_target = last_target == target;
+        }
+
+        if is_same_target && let Some(previous) = previous {
+            if let Some(area) = scene.damage_since(previous) {
+                platform::paint_area(&surface.context, scene, area, theme, scale);
+            }
+        } else {
+            platform::paint(&surface.context, scene, theme, scale);
         }
     }
 

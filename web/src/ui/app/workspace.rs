@@ -251,28 +251,7 @@ impl App {
                 is_highlighted,
                 ..self.section_frame(section, on_command)
             };
-            let props = SectionProps {
-                model: model.clone(),
-                frame,
-            };
-            match section {
-                Section::Settings => deferred!(<SettingsSection ..props />),
-                Section::Steps => html! {
-                    <StepsSection ..props />
-                },
-                Section::Network => html! {
-                    <NetworkSection ..props />
-                },
-                Section::Request => html! {
-                    <RequestSection ..props />
-                },
-                Section::Why => html! {
-                    <WhySection ..props />
-                },
-                Section::Rules => html! {
-                    <RulesSection ..props />
-                },
-            }
+            section_view(section, model, frame)
         };
         html! {
             <aside class="right" aria-label="Steps, actions and explanations">
@@ -468,4 +447,29 @@ fn set_classes(flags: &[(&'static str, bool)]) -> Classes {
         .filter(|(_, is_set)| *is_set)
         .map(|(name, _)| *name)
         .collect()
+}
+
+fn section_view(section: Section, model: &Model, frame: SectionFrame) -> Html {
+    let props = SectionProps {
+        model: model.clone(),
+        frame,
+    };
+    match section {
+        Section::Settings => deferred!(<SettingsSection ..props />),
+        Section::Steps => html! {
+            <StepsSection ..props />
+        },
+        Section::Network => html! {
+            <NetworkSection ..props />
+        },
+        Section::Request => html! {
+            <RequestSection ..props />
+        },
+        Section::Why => html! {
+            <WhySection ..props />
+        },
+        Section::Rules => html! {
+            <RulesSection ..props />
+        },
+    }
 }

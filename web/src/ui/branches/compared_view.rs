@@ -21,20 +21,6 @@ pub(crate) fn ComparedView(props: &Props) -> Html {
         return html! {};
     };
     let tables = TableComparison::new(&props.title, [s.panels(), &compare.run.views()]);
-    let cell = |side: usize, row: usize, column: usize| {
-        let text = tables.cell_texts(row, column)[side];
-        let Some(details) = tables.differing_details(row, column) else {
-            return html! {
-                <td>{ text }</td>
-            };
-        };
-        let title = (!details[side].is_empty()).then(|| details[side].to_string());
-        html! {
-            <td>
-                <mark {title}>{ if text.is_empty() { "–" } else { text } }</mark>
-            </td>
-        }
-    };
     html! {
         <div
             class={classes!(
@@ -52,7 +38,7 @@ pub(crate) fn ComparedView(props: &Props) -> Html {
                                 <tr>
                                     <th scope="row">{ head }</th>
                                     { for (0..tables.columns.len())
-                                        .map(|column| cell(side, row, column)) }
+                                        .map(|column| render_cell(&tables, side, row, column)) }
                                 </tr>
                             }
                         </tbody>
@@ -60,5 +46,21 @@ pub(crate) fn ComparedView(props: &Props) -> Html {
                 </TableArea>
             }
         </div>
+    }
+}
+
+/// A cell of the table on one `side` of the comparison, marked if the other side differs.
+fn render_cell(tables: &TableComparison, side: usize, row: usize, column: usize) -> Html {
+    let text = tables.cell_texts(row, column)[side];
+    let Some(details) = tables.differing_details(row, column) else {
+        return html! {
+            <td>{ text }</td>
+        };
+    };
+    let title = (!details[side].is_empty()).then(|| details[side].to_string());
+    html! {
+        <td>
+            <mark {title}>{ if text.is_empty() { "–" } else { text } }</mark>
+        </td>
     }
 }

@@ -3,6 +3,7 @@
 use crate::ui::controls::{ControlProps, Dropdown, close_and_send};
 use lightcone_base::format::format_ms;
 use lightcone_model::branches::{Branch, BranchCommand};
+use lightcone_model::command::Command;
 use lightcone_model::screen::{ScreenCommand, Tool};
 use yew::prelude::*;
 
@@ -11,20 +12,7 @@ pub(crate) fn BranchMenu(props: &ControlProps) -> Html {
     let s = props.model.get();
     let current = s.tree().current();
     let item = |(depth, branch): (usize, &Branch)| {
-        let id = branch.id;
-        let onclick = close_and_send(&props.on_command, BranchCommand::Enter(id));
-        let is_current = (id == current.id).then_some("true");
-        let origin_text = match branch.parent {
-            Some(_) => format!("branched at {}", format_ms(branch.forked_at_us)),
-            None => "from the start".into(),
-        };
-        let style = format!("padding-left:{}px", 9 + 12 * depth.min(6));
-        html! {
-            <button aria-current={is_current} {style} {onclick}>
-                <b>{ &branch.name }</b>
-                <span>{ origin_text }</span>
-            </button>
-        }
+        render_item(branch, depth, branch.id == current.id, &props.on_command)
     };
     let show_all = close_and_send(
         &props.on_command,
@@ -44,5 +32,26 @@ pub(crate) fn BranchMenu(props: &ControlProps) -> Html {
                 <span>{ "Rename, compare, delete" }</span>
             </button>
         </Dropdown>
+    }
+}
+
+/// `depth` is the branch's level in the tree, which indents its item.
+fn render_item(
+    branch: &Branch,
+    depth: usize,
+    is_current: bool,
+    on_command: &Callback<Command>,
+) -> Html {
+    let onclick = close_and_send(on_command, BranchCommand::Enter(branch.id));
+    let origin_text = match branch.parent {
+        Some(_) => format!("branched at {}", format_ms(branch.forked_at_us)),
+        None => "from the start".into(),
+    };
+    let style = format!("padding-left:{}px", 9 + 12 * depth.min(6));
+    html! {
+        <button aria-current={is_current.then_some("true")} {style} {onclick}>
+            <b>{ &branch.name }</b>
+            <span>{ origin_text }</span>
+        </button>
     }
 }

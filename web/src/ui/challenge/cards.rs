@@ -9,6 +9,7 @@ use lightcone_model::challenge::{
     challenge_switches,
 };
 use lightcone_model::command::Command;
+use lightcone_spec::Switch;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -30,46 +31,9 @@ pub(crate) fn ChallengeCards(props: &Props) -> Html {
         .filter(|card| c.is_solved(lab.spec().id, card.name))
         .count();
     let active = c.active.as_ref().filter(|t| t.lab == lab.spec().id);
-    let card = |switch: &&'static lightcone_spec::Switch| {
-        let name = switch.name;
-        let solved = c.is_solved(lab.spec().id, name);
-        let needed = c.is_reverse_solved(lab.spec().id, name);
-        let active = active.filter(|t| t.switch.name == name);
-        html! {
-            <li key={name} class={classes!("task-card", solved.then_some("solved"))}>
-                <p>
-                    <b>{ if solved { "✓ " } else { "" } }{ identifier_to_words(name) }</b>
-                    if solved {
-                        <span class="sr">{ " solved" }</span>
-                    }
-                    if needed {
-                        <span class="needed">{ " ✓ needed" }</span>
-                    }
-                </p>
-                <p>{ with_glossary_terms(switch.says) }</p>
-                { active.map(render_status_and_hints).unwrap_or_default() }
-                <div class="group wrap">
-                    <button onclick={send(&on_command, ChallengeCommand::Start(name))}>
-                        { if active.is_some_and(|t| !t.is_reverse) { "Restart" } else { "Try it" } }
-                    </button>
-                    <button
-                        title="Keep the rule in force, and find a run that passes with it but \
-                               fails without it."
-                        onclick={send(&on_command, ChallengeCommand::StartReverse(name))}
-                    >
-                        { if active.is_some_and(|t| t.is_reverse) {
-                            "Restart"
-                        } else {
-                            "Show the rule is needed"
-                        } }
-                    </button>
-                    if let Some(t) = active {
-                        { render_challenge_buttons(t, &on_command) }
-                    }
-                </div>
-            </li>
-        }
-    };
+    let card =
+        |switch: &&'static Switch| render_card(switch, lab.spec().id, &c, active, &on_command);
+
     html! {
         <section class="cards" hidden={all.is_empty()} aria-label="Challenges">
             <h3>{ "Challenges" }</h3>
@@ -83,6 +47,54 @@ pub(crate) fn ChallengeCards(props: &Props) -> Html {
             </p>
             <ul>{ for all.iter().map(card) }</ul>
         </section>
+    }
+}
+
+/// The challenge for one switch. `active` is the lab's running challenge, whichever card has it.
+fn render_card(
+    switch: &'static Switch,
+    lab_id: &'static str,
+    state: &ChallengeState,
+    active: Option<&ActiveChallenge>,
+    on_command: &Callback<ChallengeCommand>,
+) -> Html {
+    let name = switch.name;
+    let solved = state.is_solved(lab_id, name);
+    let needed = state.is_reverse_solved(lab_id, name);
+    let active = active.filter(|t| t.switch.name == name);
+    html! {
+        <li key={name} class={classes!("task-card", solved.then_some("solved"))}>
+            <p>
+                <b>{ if solved { "✓ " } else { "" } }{ identifier_to_words(name) }</b>
+                if solved {
+                    <span class="sr">{ " solved" }</span>
+                }
+                if needed {
+                    <span class="needed">{ " ✓ needed" }</span>
+                }
+            </p>
+            <p>{ with_glossary_terms(switch.says) }</p>
+            { active.map(render_status_and_hints).unwrap_or_default() }
+            <div class="group wrap">
+                <button onclick={send(on_command, ChallengeCommand::Start(name))}>
+                    { if active.is_some_and(|t| !t.is_reverse) { "Restart" } else { "Try it" } }
+                </button>
+                <button
+                    title="Keep the rule in force, and find a run that passes with it but \
+                           fails without it."
+                    onclick={send(on_command, ChallengeCommand::StartReverse(name))}
+                >
+                    { if active.is_some_and(|t| t.is_reverse) {
+                        "Restart"
+                    } else {
+                        "Show the rule is needed"
+                    } }
+                </button>
+                if let Some(t) = active {
+                    { render_challenge_buttons(t, on_command) }
+                }
+            </div>
+        </li>
     }
 }
 

@@ -54,11 +54,13 @@ pub(super) fn render_message(
 ) -> Html {
     let flight = &marker.flight;
     let key = format!("{:?} {} {}", flight.message, flight.copy, flight.origin);
-    let Some(message) = flight.message.filter(|_| !flight.link) else {
+    let message = if flight.link { None } else { flight.message };
+    let Some(message) = message else {
         return html! {
             <g {key} class="token layer">{ render_shapes(&marker.symbol()) }</g>
         };
     };
+
     let [from, to] = [flight.from, flight.to].map(|node| s.process_name(node));
     let copy = if flight.copy > 1 {
         format!(", copy {}", flight.copy)
@@ -70,8 +72,14 @@ pub(super) fn render_message(
         "{label} from {from} to {to}{copy}, arrives at {}",
         format_ms(flight.arrive_us)
     );
-    let start = (path.0.0 / size.0, path.0.1 / size.1);
-    let anchor = ["start", "middle", "end"][((start.0 * 3.0) as usize).min(2)];
+
+    // Place the label towards the middle of the picture, judging by where the message starts.
+    let ((start_x, start_y), _) = path;
+    let (width, height) = size;
+    let third = ((start_x / width * 3.0) as usize).min(2);
+    let anchor = ["start", "middle", "end"][third];
+    let is_in_upper_half = start_y / height < 0.5;
+
     html! {
         <g
             {key}
@@ -88,7 +96,7 @@ pub(super) fn render_message(
             <circle class="hit" r="11" />
             <@{"text"}
                 class="says-what"
-                y={if start.1 < 0.5 { "19" } else { "-10" }}
+                y={if is_in_upper_half { "19" } else { "-10" }}
                 text-anchor={anchor}
             >
                 { shorten(&flight.label, LABEL_CHARS_MAX) }

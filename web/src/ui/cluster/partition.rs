@@ -31,28 +31,8 @@ pub(crate) fn CustomPartitionForm(props: &ControlProps) -> Html {
             .min(GROUPS_MAX - 1)
         })
         .collect();
-    let row = |(i, name): (usize, &String)| {
-        let onchange = {
-            let groups = groups.clone();
-            set_state(&selected, move |e| {
-                let mut next = groups.clone();
-                next[i] = selected_index(e);
-                next
-            })
-        };
-        let option = |g: usize| {
-            let letter = char::from(b'A' + g as u8).to_string();
-            select_option(g, g == groups[i], letter)
-        };
-        html! {
-            <label class="row">
-                <span>{ name }</span>
-                <select aria-label={format!("Group of {name}")} {onchange}>
-                    { for (0..GROUPS_MAX.min(names.len())).map(option) }
-                </select>
-            </label>
-        }
-    };
+    let row = |(i, name): (usize, &String)| group_row(i, name, &groups, &selected);
+
     let disabled_reason = groups
         .iter()
         .all(|g| *g == groups[0])
@@ -76,5 +56,34 @@ pub(crate) fn CustomPartitionForm(props: &ControlProps) -> Html {
                 { "Apply partition" }
             </button>
         </details>
+    }
+}
+
+/// The selector for the group of process `i`. `groups` has each process's group as it is shown.
+fn group_row(
+    i: usize,
+    name: &String,
+    groups: &[usize],
+    selected: &UseStateHandle<Vec<usize>>,
+) -> Html {
+    let onchange = {
+        let groups = groups.to_vec();
+        set_state(selected, move |e| {
+            let mut next = groups.clone();
+            next[i] = selected_index(e);
+            next
+        })
+    };
+    let option = |g: usize| {
+        let letter = char::from(b'A' + g as u8).to_string();
+        select_option(g, g == groups[i], letter)
+    };
+    html! {
+        <label class="row">
+            <span>{ name }</span>
+            <select aria-label={format!("Group of {name}")} {onchange}>
+                { for (0..GROUPS_MAX.min(groups.len())).map(option) }
+            </select>
+        </label>
     }
 }

@@ -48,27 +48,6 @@ pub(crate) fn FittedDrawing(props: &Props) -> Html {
     let area = use_node_ref();
     let size = use_size(&area);
     let drawing = (size.0 > 0).then(|| draw_to_fit(props, size));
-    let hotspot = |hotspot: &Hotspot, scale: f32| {
-        let [x, y, w, h] = [
-            hotspot.rect.x,
-            hotspot.rect.y,
-            hotspot.rect.w,
-            hotspot.rect.h,
-        ]
-        .map(|length| format_number(length * scale));
-        let button = props
-            .button
-            .as_ref()
-            .map(|button| button.emit(hotspot.clone()));
-        html! {
-            <span
-                style={format!("left:{x}px;top:{y}px;width:{w}px;height:{h}px")}
-                title={hotspot.label.clone()}
-            >
-                { button }
-            </span>
-        }
-    };
     html! {
         <div
             class="fitted scroll"
@@ -88,7 +67,7 @@ pub(crate) fn FittedDrawing(props: &Props) -> Html {
                     >
                         { render_shapes(&drawing) }
                     </svg>
-                    { for drawing.hotspots.iter().map(|spot| hotspot(spot, scale)) }
+                    { for drawing.hotspots.iter().map(|spot| render_hotspot(props, spot, scale)) }
                     <ul class="sr">
                         for line in &drawing.alternative {
                             <li>{ line }</li>
@@ -97,5 +76,28 @@ pub(crate) fn FittedDrawing(props: &Props) -> Html {
                 </div>
             }
         </div>
+    }
+}
+
+/// The area of a hotspot over the drawing, with its button if the drawing has buttons.
+fn render_hotspot(props: &Props, hotspot: &Hotspot, scale: f32) -> Html {
+    let [x, y, w, h] = [
+        hotspot.rect.x,
+        hotspot.rect.y,
+        hotspot.rect.w,
+        hotspot.rect.h,
+    ]
+    .map(|length| format_number(length * scale));
+    let button = props
+        .button
+        .as_ref()
+        .map(|button| button.emit(hotspot.clone()));
+    html! {
+        <span
+            style={format!("left:{x}px;top:{y}px;width:{w}px;height:{h}px")}
+            title={hotspot.label.clone()}
+        >
+            { button }
+        </span>
     }
 }

@@ -110,7 +110,9 @@ fn place(menu: &Element, button: &Element) {
     } else {
         ("top", rect.bottom())
     };
-    let (along, room_px) = (along + GAP_PX, height - along - 3.0 * GAP_PX);
+
+    let room_px = height - along - 3.0 * GAP_PX;
+    let along = along + GAP_PX;
     let style =
         format!("--across:{across}px;{side}:var(--inset);{edge}:{along}px;max-height:{room_px}px");
     let _ = menu.set_attribute("style", &style);

@@ -3,7 +3,7 @@
 use super::playback_bar::Props;
 use super::{input_number, send, use_size};
 use lightcone_base::json::millis_text;
-use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::session::{Session, StoryStep};
 use lightcone_trace::{RecordId, RecordKind};
 use yew::prelude::*;
@@ -35,6 +35,7 @@ pub(super) fn Scrubber(
             SessionCommand::Seek(at_us).into()
         })
     };
+
     let steps = if *shows_steps {
         &s.story.steps()[..s.revealed_step_count()]
     } else {
@@ -47,6 +48,7 @@ pub(super) fn Scrubber(
     let has_numbers =
         !s.has_timeline() && steps.len().saturating_sub(1) as f64 * distance <= NUMBERS_SHARE_MAX;
     let (steps, dotted) = steps.split_at(if has_numbers { steps.len() } else { 0 });
+
     let fractions = step_fractions(&s, steps, distance);
     let current = s.story.current_step(s.run());
     let at_step = current.filter(|index| {
@@ -58,19 +60,15 @@ pub(super) fn Scrubber(
         || s.slider_fraction(s.playback.view_us()),
         |index| fractions[index],
     );
+
     let number = |index: usize| {
-        let class = classes!("number", (at_step == Some(index)).then_some("current"));
-        let onclick = send(on_command, SessionCommand::GoToStep(index));
-        html! {
-            <i
-                {class}
-                style={left(fractions[index])}
-                title={s.step_text(index)}
-                {onclick}
-            >
-                { index + 1 }
-            </i>
-        }
+        step_number(
+            &s,
+            index,
+            fractions[index],
+            at_step == Some(index),
+            on_command,
+        )
     };
     let text = format!(
         "{} of {} milliseconds",
@@ -97,6 +95,28 @@ pub(super) fn Scrubber(
                 { for (0..steps.len()).map(number) }
             </div>
         </div>
+    }
+}
+
+/// A step's number, at `fraction` of the slider's length.
+fn step_number(
+    s: &Session,
+    index: usize,
+    fraction: f64,
+    is_current: bool,
+    on_command: &Callback<Command>,
+) -> Html {
+    let class = classes!("number", is_current.then_some("current"));
+    let onclick = send(on_command, SessionCommand::GoToStep(index));
+    html! {
+        <i
+            {class}
+            style={left(fraction)}
+            title={s.step_text(index)}
+            {onclick}
+        >
+            { index + 1 }
+        </i>
     }
 }
 

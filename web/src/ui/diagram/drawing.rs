@@ -60,6 +60,7 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
     let drag = use_mut_ref(|| None::<DrawGesture>);
     let render = use_force_update();
     let label = use_state(|| None::<MessageLabel>);
+
     let onpointerdown = {
         let drag = drag.clone();
         let props = props.clone();
@@ -76,40 +77,49 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
             }
         }
     };
+
     let onpointermove = {
         let drag = drag.clone();
         let render = render.clone();
         move |e: PointerEvent| {
-            let moved = drag
-                .borrow_mut()
-                .as_mut()
-                .filter(|_| e.is_primary())
-                .map(|drag| drag.current = pointer_position(&e));
-            if moved.is_some() {
-                render.force_update();
+            if !e.is_primary() {
+                return;
             }
+            match drag.borrow_mut().as_mut() {
+                Some(gesture) => gesture.current = pointer_position(&e),
+                None => return,
+            }
+            render.force_update();
         }
     };
+
     let on_release = {
         let drag = drag.clone();
         let props = props.clone();
         let label = label.setter();
         Callback::from(move |e: PointerEvent| {
-            let finished = drag.take().filter(|_| e.type_() == "pointerup");
-            let GestureOutcome {
-                command,
-                label: new_label,
-            } = finished
-                .map(|drag| drag.outcome(&props.model.get()))
-                .unwrap_or_default();
-            // A phone's keyboard would cover the diagram after every arrow.
-            label.set(new_label.filter(|_| command.is_none() || e.pointer_type() != "touch"));
-            command
-                .into_iter()
-                .for_each(|command| props.on_command.emit(command));
+            // A cancelled pointer ends the gesture without an outcome.
+            let outcome = match drag.take() {
+                Some(gesture) if e.type_() == "pointerup" => gesture.outcome(&props.model.get()),
+                _ => GestureOutcome::default(),
+            };
+
+            // Open no label after a touch has drawn something: a phone's keyboard would cover the
+            // diagram after every arrow.
+            let is_drawn_by_touch = outcome.command.is_some() && e.pointer_type() == "touch";
+            label.set(if is_drawn_by_touch {
+                None
+            } else {
+                outcome.label
+            });
+
+            if let Some(command) = outcome.command {
+                props.on_command.emit(command);
+            }
             render.force_update();
         })
     };
+
     let scene = props.scene.clone();
     let on_command = props.on_command.clone();
     let onwheel = move |e: WheelEvent| {
@@ -117,6 +127,7 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
             on_command.emit(wheel_command(&scene, &e, pointer_position(&e)));
         }
     };
+
     let preview = drag
         .borrow()
         .as_ref()

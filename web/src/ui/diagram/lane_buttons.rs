@@ -25,28 +25,29 @@ pub(super) fn render(
     {
         return None;
     }
-    let button = |action: LaneAction| {
-        let is_request = matches!(action.command, Command::LaneRequest(..));
-        html! {
-            <button
-                class={classes!(is_request.then_some("asks"))}
-                aria-label={action.description.clone()}
-                title={action.description}
-                onclick={send(on_command, action.command)}
-            >
-                { action.label }
-            </button>
-        }
-    };
     Some(html! {
         <div class="lane-buttons" role="toolbar" aria-label="Lane actions">
             for (node, y) in lanes {
                 <div key={node} style={format!("top:{y:.0}px")}>
-                    { for lane_actions(s, node).into_iter().map(button) }
+                    { for lane_actions(s, node).into_iter().map(|action| action_button(action, on_command)) }
                 </div>
             }
         </div>
     })
+}
+
+fn action_button(action: LaneAction, on_command: &Callback<Command>) -> Html {
+    let is_request = matches!(action.command, Command::LaneRequest(..));
+    html! {
+        <button
+            class={classes!(is_request.then_some("asks"))}
+            aria-label={action.description.clone()}
+            title={action.description}
+            onclick={send(on_command, action.command)}
+        >
+            { action.label }
+        </button>
+    }
 }
 
 /// The processes that have a lane to themselves, with its position, from top to bottom.

@@ -156,17 +156,8 @@ pub(crate) fn render_hits(
         (.., 1) => "1 match".into(),
         _ => format!("{hits} matches"),
     };
-    let step_button = |forward: bool, name: &'static str, symbol: &'static str| {
-        html! {
-            <button
-                onclick={on_next.reform(move |_| forward)}
-                disabled={hits == 0}
-                aria-label={name}
-                title={name}
-            >
-                { symbol }
-            </button>
-        }
+    let step_button = |forward: bool, name, symbol| {
+        hit_button(name, symbol, hits == 0, on_next.reform(move |_| forward))
     };
     html! {
         <>
@@ -176,5 +167,16 @@ pub(crate) fn render_hits(
                 { step_button(true, "Next match (Enter)", "›") }
             </span>
         </>
+    }
+}
+
+fn hit_button(
+    name: &'static str,
+    symbol: &'static str,
+    disabled: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! {
+        <button {onclick} {disabled} aria-label={name} title={name}>{ symbol }</button>
     }
 }

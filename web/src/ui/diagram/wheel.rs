@@ -7,7 +7,7 @@ use web_sys::WheelEvent;
 use yew::TargetCast;
 
 /// Pixels per line of wheel movement.
-const WHEEL_LINE_PX: f64 = 20.0;
+pub(crate) const WHEEL_LINE_PX: f64 = 20.0;
 
 /// The pan or zoom for a wheel event.
 pub(crate) fn wheel_command(scene: &SceneRef, e: &WheelEvent, at: Point) -> Command {

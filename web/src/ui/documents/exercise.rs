@@ -178,6 +178,7 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
         answers: vec![String::new(); exercise.questions.len()],
         ..AnswerState::default()
     });
+
     let answer = |i: usize| {
         edit_state(&state, move |state, text| {
             state.answers[i] = text;
@@ -192,6 +193,7 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
         state.is_marked = true;
         state.solutions_shown = true;
     });
+
     let is_right = |(question, text): (&Question, &String)| question.accepts(text, exercise.kind);
     let correct_count = exercise
         .questions
@@ -199,31 +201,12 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
         .zip(&state.answers)
         .filter(|pair| is_right(*pair))
         .count();
-    let render_question = |(i, question)| {
-        let text: &String = &state.answers[i];
-        let is_attempted = state.is_marked && !text.trim().is_empty();
-        let is_correct = is_right((question, text));
-        html! {
-            <li>
-                { render_answer_field(exercise, question, text, answer(i)) }
-                if state.is_marked {
-                    <b class={if is_correct { "tick" } else { "cross" }}>
-                        { if is_correct { "correct" } else { "incorrect" } }
-                    </b>
-                }
-                if state.solutions_shown && !is_correct {
-                    { " " }
-                    <span>{ format!("The answer is {}.", question.accept.join(" or ")) }</span>
-                }
-                if !is_correct && (state.solutions_shown || is_attempted) {
-                    <p>{ exercise.explain(question, text) }</p>
-                }
-            </li>
-        }
-    };
+    let item =
+        |(i, question)| render_question(exercise, question, &state.answers[i], &state, answer(i));
+
     html! {
         <form onsubmit={submit}>
-            <ol>{ for exercise.questions.iter().enumerate().map(render_question) }</ol>
+            <ol>{ for exercise.questions.iter().enumerate().map(item) }</ol>
             <div class="group wrap">
                 <button class="primary" type="submit">{ "Check" }</button>
                 <button type="button" onclick={show}>{ "Show answers" }</button>
@@ -234,6 +217,35 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
                 </p>
             </div>
         </form>
+    }
+}
+
+/// A question with the user's answer `text`, and with feedback once the answers are marked.
+fn render_question(
+    exercise: &Exercise,
+    question: &Question,
+    text: &str,
+    state: &AnswerState,
+    on_answer: Callback<String>,
+) -> Html {
+    let is_attempted = state.is_marked && !text.trim().is_empty();
+    let is_correct = question.accepts(text, exercise.kind);
+    html! {
+        <li>
+            { render_answer_field(exercise, question, text, on_answer) }
+            if state.is_marked {
+                <b class={if is_correct { "tick" } else { "cross" }}>
+                    { if is_correct { "correct" } else { "incorrect" } }
+                </b>
+            }
+            if state.solutions_shown && !is_correct {
+                { " " }
+                <span>{ format!("The answer is {}.", question.accept.join(" or ")) }</span>
+            }
+            if !is_correct && (state.solutions_shown || is_attempted) {
+                <p>{ exercise.explain(question, text) }</p>
+            }
+        </li>
     }
 }
 

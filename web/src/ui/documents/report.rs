@@ -216,30 +216,7 @@ impl Component for ReportDialog {
 fn render_sections(editor: &ReportEditor, on_edit: &Callback<ReportEdit>) -> Html {
     let sections = &editor.draft.sections;
     let send = |edit: ReportEdit| on_edit.reform(move |_: MouseEvent| edit.clone());
-    let icon = |sign: &str, label: String, edit: Option<ReportEdit>| {
-        let disabled = edit.is_none();
-        let onclick = edit.map(send);
-        html! { <button class="plain" aria-label={label} {disabled} {onclick}>{ sign }</button> }
-    };
-    let item = |(i, section): (usize, &Section)| {
-        let number = i + 1;
-        let up = i.checked_sub(1).map(ReportEdit::MoveDown);
-        let down = (number < sections.len()).then_some(ReportEdit::MoveDown(i));
-        html! {
-            <li>
-                <button
-                    class="quiet"
-                    aria-pressed={(i == editor.selected).to_string()}
-                    onclick={send(ReportEdit::Select(i))}
-                >
-                    { format!("{number}. {}", section.heading()) }
-                </button>
-                { icon("↑", format!("Move section {number} up"), up) }
-                { icon("↓", format!("Move section {number} down"), down) }
-                { icon("×", format!("Remove section {number}"), Some(ReportEdit::Remove(i))) }
-            </li>
-        }
-    };
+    let item = |(i, section)| render_section_item(editor, i, section, on_edit);
     let replace = format!("Replace section {} with it", editor.selected + 1);
     html! {
         <fieldset class="report-sections">
@@ -255,6 +232,40 @@ fn render_sections(editor: &ReportEditor, on_edit: &Callback<ReportEdit>) -> Htm
             <p>{ ADDING_HINT }</p>
             { button("Start another report", false, send(ReportEdit::StartNew)) }
         </fieldset>
+    }
+}
+
+/// A section in the list, with the buttons that move and remove it.
+fn render_section_item(
+    editor: &ReportEditor,
+    i: usize,
+    section: &Section,
+    on_edit: &Callback<ReportEdit>,
+) -> Html {
+    let send = |edit: ReportEdit| on_edit.reform(move |_: MouseEvent| edit.clone());
+    let icon = |sign: &str, label: String, edit: Option<ReportEdit>| {
+        let disabled = edit.is_none();
+        let onclick = edit.map(send);
+        html! { <button class="plain" aria-label={label} {disabled} {onclick}>{ sign }</button> }
+    };
+
+    let number = i + 1;
+    // A section moves up when the one before it moves down.
+    let up = i.checked_sub(1).map(ReportEdit::MoveDown);
+    let down = (number < editor.draft.sections.len()).then_some(ReportEdit::MoveDown(i));
+    html! {
+        <li>
+            <button
+                class="quiet"
+                aria-pressed={(i == editor.selected).to_string()}
+                onclick={send(ReportEdit::Select(i))}
+            >
+                { format!("{number}. {}", section.heading()) }
+            </button>
+            { icon("↑", format!("Move section {number} up"), up) }
+            { icon("↓", format!("Move section {number} down"), down) }
+            { icon("×", format!("Remove section {number}"), Some(ReportEdit::Remove(i))) }
+        </li>
     }
 }
 
@@ -325,6 +336,7 @@ fn render_questions(
         return Html::default();
     };
     let draft = &editor.draft.sections[editor.selected].input;
+
     // The diagram's selection and cut mean nothing in other runs.
     let is_open = editor.current_index() == Some(editor.selected);
     let selected = if is_open {
@@ -335,27 +347,11 @@ fn render_questions(
     let preferred = [0, 1].map(|side| picked[side].or(selected[side]));
     let cut = if is_open { s.cut.as_ref() } else { None };
     let cut_question = cut.map(|cut| CausalQuestion::about_cut(s.run(), &cut.bounds()));
+
     let send = |edit: ReportEdit| on_message.reform(move |_: MouseEvent| Msg::Edit(edit.clone()));
     let add = |text: &str, pair| button(text, false, send(ReportEdit::AddQuestion(pair)));
     let item = |pair: &[String; 2]| {
-        let (question, answer) = question_and_answer(run, pair);
-        let answer = answer.unwrap_or_else(|reason| format!("Left out: {reason}."));
-        html! {
-            <li>
-                <p>
-                    <b>{ &question }</b>
-                    { " " }
-                    { answer }
-                </p>
-                <button
-                    class="plain"
-                    aria-label={format!("Remove: {question}")}
-                    onclick={send(ReportEdit::RemoveQuestion(pair.clone()))}
-                >
-                    { "×" }
-                </button>
-            </li>
-        }
+        render_question(run, pair, send(ReportEdit::RemoveQuestion(pair.clone())))
     };
     html! {
         <fieldset>
@@ -366,5 +362,26 @@ fn render_questions(
             }
             <ul aria-live="polite">{ for draft.questions.iter().map(item) }</ul>
         </fieldset>
+    }
+}
+
+fn render_question(run: &Run, pair: &[String; 2], on_remove: Callback<MouseEvent>) -> Html {
+    let (question, answer) = question_and_answer(run, pair);
+    let answer = answer.unwrap_or_else(|reason| format!("Left out: {reason}."));
+    html! {
+        <li>
+            <p>
+                <b>{ &question }</b>
+                { " " }
+                { answer }
+            </p>
+            <button
+                class="plain"
+                aria-label={format!("Remove: {question}")}
+                onclick={on_remove}
+            >
+                { "×" }
+            </button>
+        </li>
     }
 }

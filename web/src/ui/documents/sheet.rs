@@ -112,9 +112,11 @@ impl SheetDialog {
         // Never store what could not be read back.
         let json = spec.to_json();
         SheetSpec::parse(&json).map_err(|error| error.to_string())?;
+
         if spec.names != self.spec.names {
             self.file_notes.clear();
         }
+
         let Props { work, version, .. } = ctx.props();
         // A file with another seed is another sheet. Without its seed, a key cannot be made again.
         if can_undo && spec.seed != self.spec.seed {
@@ -122,7 +124,9 @@ impl SheetDialog {
         }
         let saved = work.save(Item::document(Kind::Sheet, &json), version.get());
         version.set(Some(saved));
-        self.undo_spec = Some(std::mem::replace(&mut self.spec, spec)).filter(|_| can_undo);
+
+        let previous = std::mem::replace(&mut self.spec, spec);
+        self.undo_spec = can_undo.then_some(previous);
         self.sheets = None;
         self.is_saving = false;
         self.error = (!work.is_saved(saved)).then(|| NOT_SAVED_WARNING.into());
@@ -320,16 +324,12 @@ fn apply_picked_file(
 fn save_output(sheets: &ClassSheets, output: SheetOutput, on_error: Callback<String>) {
     let name = |suffix: &str| file_name_from_title(sheets.title(), suffix);
     let pdf = |pages, suffix| {
-        platform::download_pdf(
-            pages,
-            Theme::Print,
-            sheets.title().into(),
-            FigureFile {
-                name: name(suffix),
-                source: None,
-            },
-            move |error| on_error.emit(error),
-        )
+        let file = FigureFile {
+            name: name(suffix),
+            source: None,
+        };
+        let on_error = move |error| on_error.emit(error);
+        platform::download_pdf(pages, Theme::Print, sheets.title().into(), file, on_error)
     };
     match output {
         SheetOutput::Sheets => pdf(sheets.pages(), ".pdf"),

@@ -287,20 +287,21 @@ fn render_size_table(outcome: &SearchOutcome) -> Html {
 
 /// The result of each shrinking pass.
 fn render_passes(steps: &[ShrinkProgress]) -> Html {
-    let row = |step: &ShrinkProgress| {
-        html! {
-            <li>
-                <b>{ step.says.clone() }</b>
-                { format!(
-                    ": {} ({})",
-                    format_run_size(step.acts, step.processes, step.events),
-                    pluralize(step.runs, "attempt", "attempts")
-                ) }
-            </li>
-        }
-    };
     html! {
-        <ol class="passes">{ for steps.iter().map(row) }</ol>
+        <ol class="passes">{ for steps.iter().map(render_pass) }</ol>
+    }
+}
+
+fn render_pass(step: &ShrinkProgress) -> Html {
+    html! {
+        <li>
+            <b>{ step.says.clone() }</b>
+            { format!(
+                ": {} ({})",
+                format_run_size(step.acts, step.processes, step.events),
+                pluralize(step.runs, "attempt", "attempts")
+            ) }
+        </li>
     }
 }
 

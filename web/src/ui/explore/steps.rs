@@ -48,22 +48,29 @@ pub(super) fn render_list(
     on_select: &Callback<usize>,
 ) -> Html {
     let step = |(i, step): (usize, &Explanation)| {
-        let current = (highlighted == Some(step)).then_some("step");
-        html! {
-            <li>
-                <button
-                    aria-current={current}
-                    title="Show in the diagram"
-                    onclick={on_select.reform(move |_| i)}
-                >
-                    { &step.sentence }
-                </button>
-            </li>
-        }
+        render_step(
+            step,
+            highlighted == Some(step),
+            on_select.reform(move |_| i),
+        )
     };
     html! {
         <ol class="failure-steps" aria-label="How it happens">
             { for steps.iter().enumerate().map(step) }
         </ol>
+    }
+}
+
+fn render_step(step: &Explanation, is_current: bool, onclick: Callback<MouseEvent>) -> Html {
+    html! {
+        <li>
+            <button
+                aria-current={is_current.then_some("step")}
+                title="Show in the diagram"
+                {onclick}
+            >
+                { &step.sentence }
+            </button>
+        </li>
     }
 }

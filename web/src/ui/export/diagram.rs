@@ -144,18 +144,11 @@ fn size_row(options: ExportOptions, on_change: &OptionsHandle) -> Html {
 
 fn action_buttons(s: &Session, handle: &OptionsHandle, on_command: &Callback<Command>) -> Html {
     let options = handle.get();
-    let button = |class: &'static str,
-                  text: &'static str,
-                  command: fn(ExportOptions) -> ExportCommand,
-                  disabled_reason: Option<&'static str>| {
+    let export = |command: fn(ExportOptions) -> ExportCommand| {
         let handle = handle.clone();
-        let onclick = on_command.reform(move |_| command(handle.get()).into());
-        html! {
-            <button {class} {onclick} disabled={disabled_reason.is_some()} title={disabled_reason}>
-                { text }
-            </button>
-        }
+        on_command.reform(move |_| command(handle.get()).into())
     };
+
     let backwards = options.is_range_reversed();
     let disabled_reason = backwards.then_some("The range must end after it starts.");
     let is_too_long = !options.is_picture()
@@ -164,23 +157,32 @@ fn action_buttons(s: &Session, handle: &OptionsHandle, on_command: &Callback<Com
     let copy_text_disabled = disabled_reason.or_else(|| {
         is_too_long.then_some("This text is too long for the clipboard. Save it as a file.")
     });
+
     html! {
         <div class="group wrap does">
-            { button("primary", "Save file", ExportCommand::Save, disabled_reason) }
+            { action_button("primary", "Save file", export(ExportCommand::Save), disabled_reason) }
             if options.is_picture() {
-                { button(
-                    "",
-                    "Copy as image",
-                    ExportCommand::CopyPicture,
-                    disabled_reason,
-                ) }
+                { action_button("", "Copy as image", export(ExportCommand::CopyPicture), disabled_reason) }
             }
             if options.is_text() {
-                { button("", "Copy as text", ExportCommand::CopyText, copy_text_disabled) }
+                { action_button("", "Copy as text", export(ExportCommand::CopyText), copy_text_disabled) }
             }
             if backwards {
                 <span class="wrong" role="alert">{ disabled_reason }</span>
             }
         </div>
+    }
+}
+
+fn action_button(
+    class: &'static str,
+    text: &'static str,
+    onclick: Callback<MouseEvent>,
+    disabled_reason: Option<&'static str>,
+) -> Html {
+    html! {
+        <button {class} {onclick} disabled={disabled_reason.is_some()} title={disabled_reason}>
+            { text }
+        </button>
     }
 }

@@ -129,20 +129,7 @@ pub(super) fn FileExport(
     }: &FileProps,
 ) -> Html {
     let options = *options;
-    let edge = |name: &'static str, index: usize| {
-        let value = <[u32; 2]>::from(options.steps)[index].to_string();
-        let on_commit = on_change.edit(move |next, text: String| {
-            let mut steps = <[u32; 2]>::from(next.steps);
-            steps[index] = text.trim().parse().unwrap_or(steps[index]);
-            next.steps = steps.into();
-        });
-        html! {
-            <label class="row">
-                <span>{ name }</span>
-                <TextInput {name} inputmode="numeric" {value} {on_commit} />
-            </label>
-        }
-    };
+    let edge = |name, index| step_range_field(name, index, options, on_change);
     let rows = html! {
         <>
             { choice_row(
@@ -159,6 +146,7 @@ pub(super) fn FileExport(
             }
         </>
     };
+
     // Only an SVG file may be taller than a canvas.
     let figure = file.lay_out_figure(&ExportOptions {
         format: ExportFormat::Png,
@@ -182,6 +170,7 @@ pub(super) fn FileExport(
             }
         }
     };
+
     let handle = on_change.clone();
     let on_export = on_command.reform(move |destination| {
         Command::ExportDialog(ExportCommand::File(handle.get(), destination))
@@ -195,6 +184,27 @@ pub(super) fn FileExport(
         on_export,
     }
     .render(options, on_change)
+}
+
+/// The field for the first (`index` 0) or the last (`index` 1) step of the range.
+fn step_range_field(
+    name: &'static str,
+    index: usize,
+    options: ExportOptions,
+    on_change: &OptionsHandle,
+) -> Html {
+    let value = <[u32; 2]>::from(options.steps)[index].to_string();
+    let on_commit = on_change.edit(move |next, text: String| {
+        let mut steps = <[u32; 2]>::from(next.steps);
+        steps[index] = text.trim().parse().unwrap_or(steps[index]);
+        next.steps = steps.into();
+    });
+    html! {
+        <label class="row">
+            <span>{ name }</span>
+            <TextInput {name} inputmode="numeric" {value} {on_commit} />
+        </label>
+    }
 }
 
 /// The options, preview and buttons for one picture.

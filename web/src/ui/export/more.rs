@@ -199,20 +199,8 @@ fn range_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) ->
     if s.selection.selected()[0].is_some() {
         ranges.push((ExportRange::CausalPast, "Causes of the selected event"));
     }
-    let edge = |name: &'static str, us: u64, set: fn(&mut ExportOptions, u64)| {
-        let on_commit = on_change.edit(move |next, text: String| {
-            if let Ok(us) = parse_millis_as_us(&text) {
-                set(next, us);
-            }
-        });
-        html! {
-            <label class="row with-unit">
-                <span>{ name }</span>
-                <TextInput {name} inputmode="decimal" value={millis_text(us)} {on_commit} />
-                <span>{ "ms" }</span>
-            </label>
-        }
-    };
+
+    let edge = |name, us, set: fn(&mut ExportOptions, u64)| time_field(name, us, set, on_change);
     let on_range = on_change.edit(|next, range| next.range = range);
     html! {
         <>
@@ -224,6 +212,27 @@ fn range_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) ->
                 </div>
             }
         </>
+    }
+}
+
+/// A field in milliseconds. `set` gets the new time in microseconds, unless the text is invalid.
+fn time_field(
+    name: &'static str,
+    us: u64,
+    set: fn(&mut ExportOptions, u64),
+    on_change: &OptionsHandle,
+) -> Html {
+    let on_commit = on_change.edit(move |next, text: String| {
+        if let Ok(us) = parse_millis_as_us(&text) {
+            set(next, us);
+        }
+    });
+    html! {
+        <label class="row with-unit">
+            <span>{ name }</span>
+            <TextInput {name} inputmode="decimal" value={millis_text(us)} {on_commit} />
+            <span>{ "ms" }</span>
+        </label>
     }
 }
 

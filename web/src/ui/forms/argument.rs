@@ -38,14 +38,11 @@ pub(crate) fn ArgumentInput(props: &Props) -> Html {
         ParamType::Bool => Some(vec!["true", "false"]),
         _ => None,
     };
+
     let takes_process = matches!(p.takes, ParamType::Node(_) | ParamType::NodeOr { .. });
-    let label = |value: &str| {
-        props
-            .user_names
-            .get(value)
-            .filter(|_| takes_process)
-            .cloned()
-            .unwrap_or_else(|| value.into())
+    let label = |value: &str| match props.user_names.get(value) {
+        Some(user_name) if takes_process => user_name.clone(),
+        _ => value.into(),
     };
     let field = match options {
         Some(options) => html! {

@@ -113,23 +113,29 @@ pub(super) fn MoreFaults(ControlProps { model, on_command }: &ControlProps) -> H
 /// All of the lab's situations that act on this run, with their keys. The picker has those that
 /// open a scenario.
 fn situation_buttons(s: &Session, on_command: &Callback<Command>) -> Html {
-    let button = |(index, situation): (usize, Situation)| {
-        let key = (index < NUMBER_KEYS).then(|| (index + 1).to_string());
-        let (title, disabled) = match (&situation.how, &key) {
-            (SituationSetup::Opens(_), _) => return None,
-            (SituationSetup::Cannot(reason), _) => (format!("Not available now: {reason}"), true),
-            (_, Some(key)) => (format!("{} (key {key})", situation.says), false),
-            _ => (situation.says.to_string(), false),
-        };
-        let onclick = send(on_command, Command::Situation(index));
-        Some(html! {
-            <button {onclick} {title} {disabled} aria-keyshortcuts={key}>{ situation.name }</button>
-        })
-    };
     s.run()
         .situations()
         .into_iter()
         .enumerate()
-        .filter_map(button)
+        .filter_map(|(index, situation)| situation_button(index, situation, on_command))
         .collect()
+}
+
+/// `None` for a situation that opens a scenario.
+fn situation_button(
+    index: usize,
+    situation: Situation,
+    on_command: &Callback<Command>,
+) -> Option<Html> {
+    let key = (index < NUMBER_KEYS).then(|| (index + 1).to_string());
+    let (title, disabled) = match (&situation.how, &key) {
+        (SituationSetup::Opens(_), _) => return None,
+        (SituationSetup::Cannot(reason), _) => (format!("Not available now: {reason}"), true),
+        (_, Some(key)) => (format!("{} (key {key})", situation.says), false),
+        _ => (situation.says.to_string(), false),
+    };
+    let onclick = send(on_command, Command::Situation(index));
+    Some(html! {
+        <button {onclick} {title} {disabled} aria-keyshortcuts={key}>{ situation.name }</button>
+    })
 }

@@ -21,33 +21,9 @@ pub(crate) fn SwitchesPanel(props: &ControlProps) -> Html {
     let is_unexposed = !s.run().is_violated()
         && s.builtin()
             .is_none_or(|builtin| !is_example(spec, builtin.id, enabled));
-    let switch = |sw: &'static Switch| {
-        let onchange = send(&props.on_command, Command::ToggleSwitch(sw.name));
-        let onclick = send(&props.on_command, Command::OpenBuiltin(spec, sw.scenario));
-        html! {
-            <li>
-                <label class="switch">
-                    <input type="checkbox" checked={enabled.contains(&sw.name)} {onchange} />
-                    <span>{ capitalised(&identifier_to_words(sw.name)) }</span>
-                </label>
-                <button
-                    class="link"
-                    hidden={sw.scenario.is_empty()}
-                    aria-label={format!("Show an example of {}", identifier_to_words(sw.name))}
-                    title="Open a run in which this mistake causes a violation"
-                    {onclick}
-                >
-                    { "Example" }
-                </button>
-                <p>{ with_glossary_terms(sw.says) }</p>
-                if is_unexposed && enabled.contains(&sw.name) && !sw.scenario.is_empty() {
-                    <p class="unexposed">
-                        { "No rule is violated so far. That takes the right faults and timing: \
-                         see the example." }
-                    </p>
-                }
-            </li>
-        }
+    let item = |switch: &'static Switch| {
+        let is_enabled = enabled.contains(&switch.name);
+        render_switch(spec, switch, is_enabled, is_unexposed, &props.on_command)
     };
     html! {
         <div class="breaks">
@@ -56,8 +32,44 @@ pub(crate) fn SwitchesPanel(props: &ControlProps) -> Html {
                 <p>{ "This protocol has no switches." }</p>
             }
             <ul>
-                { for spec.switches.iter().map(switch) }
+                { for spec.switches.iter().map(item) }
             </ul>
         </div>
+    }
+}
+
+/// `is_unexposed` says that the run violates no rule, and is not a switch's example.
+fn render_switch(
+    spec: &'static LabSpec,
+    switch: &'static Switch,
+    is_enabled: bool,
+    is_unexposed: bool,
+    on_command: &Callback<Command>,
+) -> Html {
+    let onchange = send(on_command, Command::ToggleSwitch(switch.name));
+    let onclick = send(on_command, Command::OpenBuiltin(spec, switch.scenario));
+    html! {
+        <li>
+            <label class="switch">
+                <input type="checkbox" checked={is_enabled} {onchange} />
+                <span>{ capitalised(&identifier_to_words(switch.name)) }</span>
+            </label>
+            <button
+                class="link"
+                hidden={switch.scenario.is_empty()}
+                aria-label={format!("Show an example of {}", identifier_to_words(switch.name))}
+                title="Open a run in which this mistake causes a violation"
+                {onclick}
+            >
+                { "Example" }
+            </button>
+            <p>{ with_glossary_terms(switch.says) }</p>
+            if is_unexposed && is_enabled && !switch.scenario.is_empty() {
+                <p class="unexposed">
+                    { "No rule is violated so far. That takes the right faults and timing: \
+                     see the example." }
+                </p>
+            }
+        </li>
     }
 }

@@ -111,23 +111,13 @@ fn render_answer_fields(
     draft: &UseStateHandle<Vec<String>>,
     on_command: &Callback<GuideCommand>,
 ) -> Html {
-    let field = |i: usize, name: &str, count: usize, number: bool| {
+    let field = |i: usize, name: &str, count: usize, is_number: bool| {
         let oninput = edit_state(draft, move |values, e: InputEvent| {
             values.resize(count, String::new());
             values[i] = event_value(&e);
         });
-        html! {
-            <label>
-                <span>{ name.to_string() }</span>
-                <input
-                    type="text"
-                    inputmode={if number { "numeric" } else { "text" }}
-                    autocomplete="off"
-                    value={values.get(i).cloned().unwrap_or_default()}
-                    {oninput}
-                />
-            </label>
-        }
+        let value = values.get(i).cloned().unwrap_or_default();
+        answer_field(name, value, is_number, oninput)
     };
     match answer {
         Answer::Clock(names, _) => html! {
@@ -160,6 +150,21 @@ fn render_answer_fields(
     }
 }
 
+fn answer_field(name: &str, value: String, is_number: bool, oninput: Callback<InputEvent>) -> Html {
+    html! {
+        <label>
+            <span>{ name.to_string() }</span>
+            <input
+                type="text"
+                inputmode={if is_number { "numeric" } else { "text" }}
+                autocomplete="off"
+                {value}
+                {oninput}
+            />
+        </label>
+    }
+}
+
 /// An ordering question, answered by clicking the options in sequence.
 fn render_order_question(
     correct_order: &[String],
@@ -168,26 +173,29 @@ fn render_order_question(
 ) -> Html {
     let mut options = correct_order.to_vec();
     options.sort();
-    let option = |text: &String| {
-        let position = values.iter().position(|v| v == text);
-        let clicked = text.clone();
-        let onclick = edit_state(draft, move |order, _| {
-            match order.iter().position(|other| *other == clicked) {
-                Some(i) => order.truncate(i),
-                None => order.push(clicked.clone()),
-            }
-        });
-        let number = position.map(|i| format!("{}. ", i + 1)).unwrap_or_default();
-        html! {
-            <button type="button" aria-pressed={position.is_some().to_string()} {onclick}>
-                { number }
-                { text }
-            </button>
-        }
-    };
     html! {
         <div class="choices" role="group" aria-label="Select in order, first to last">
-            { for options.iter().map(option) }
+            { for options.iter().map(|text| order_option(text, values, draft)) }
         </div>
+    }
+}
+
+/// A click appends the option to the order. If it is in the order already, the click removes it
+/// and all later ones.
+fn order_option(text: &String, values: &[String], draft: &UseStateHandle<Vec<String>>) -> Html {
+    let position = values.iter().position(|v| v == text);
+    let clicked = text.clone();
+    let onclick = edit_state(draft, move |order, _| {
+        match order.iter().position(|other| *other == clicked) {
+            Some(i) => order.truncate(i),
+            None => order.push(clicked.clone()),
+        }
+    });
+    let number = position.map(|i| format!("{}. ", i + 1)).unwrap_or_default();
+    html! {
+        <button type="button" aria-pressed={position.is_some().to_string()} {onclick}>
+            { number }
+            { text }
+        </button>
     }
 }

@@ -16,18 +16,7 @@ pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCo
         (0..steps.len()).filter(|&i| steps[i].question.is_some() || steps[i].check.is_some());
     let (correct, to_review): (Vec<usize>, Vec<usize>) =
         graded_steps.partition(|&i| outcomes[i] == StepOutcome::Right);
-    let retry = |&i: &usize| {
-        html! {
-            <li>
-                <button class="link" onclick={send(on_command, GuideCommand::Retry(i))}>
-                    { &steps[i].title }
-                </button>
-                if outcomes[i] != StepOutcome::Missed {
-                    <small>{ " (skipped)" }</small>
-                }
-            </li>
-        }
-    };
+    let retry = |&i: &usize| retry_item(player, i, on_command);
     let total = correct.len() + to_review.len();
     html! {
         <div class="ending">
@@ -62,37 +51,30 @@ pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCo
     }
 }
 
+/// A link back to step `i`, which was missed or skipped.
+fn retry_item(player: &GuidePlayer, i: usize, on_command: &Callback<GuideCommand>) -> Html {
+    html! {
+        <li>
+            <button class="link" onclick={send(on_command, GuideCommand::Retry(i))}>
+                { &player.guide.steps[i].title }
+            </button>
+            if player.results.outcomes[i] != StepOutcome::Missed {
+                <small>{ " (skipped)" }</small>
+            }
+        </li>
+    }
+}
+
 pub(super) fn render_submission_form(
     player: &GuidePlayer,
     answer: &Submission,
     on_command: &Callback<GuideCommand>,
 ) -> Html {
-    let render_task = |(task, solution): (GuideTask, &Option<_>)| {
-        let GuideTask {
-            step_index: i,
-            step,
-            check,
-        } = task;
-        let (class, state) = match player.task_program(i) {
-            Some((program, task)) if program.has_passed(task) => ("tick", "solved"),
-            Some((program, _)) if program.source.is_some() => {
-                ("cross", "included, but has not passed the tests")
-            }
-            _ if solution.is_some() => ("tick", "solved"),
-            _ => ("cross", "not solved"),
-        };
-        html! {
-            <li {class}>
-                <button class="link" onclick={send(on_command, GuideCommand::GoToStep(i))}>
-                    { &step.title }
-                </button>
-                <small>
-                    { format!(" ({state}, worth {})", pluralize(check.points, "point", "points")) }
-                </small>
-            </li>
-        }
-    };
-    let tasks = player.guide.tasks().zip(&answer.solutions).map(render_task);
+    let tasks = player
+        .guide
+        .tasks()
+        .zip(&answer.solutions)
+        .map(|(task, solution)| render_task(player, task, solution.is_some(), on_command));
     let disabled = answer.name.trim().is_empty();
     html! {
         <div class="ending">
@@ -127,5 +109,36 @@ pub(super) fn render_submission_form(
                 </button>
             </div>
         </div>
+    }
+}
+
+fn render_task(
+    player: &GuidePlayer,
+    task: GuideTask<'_>,
+    has_solution: bool,
+    on_command: &Callback<GuideCommand>,
+) -> Html {
+    let GuideTask {
+        step_index: i,
+        step,
+        check,
+    } = task;
+    let (class, state) = match player.task_program(i) {
+        Some((program, task)) if program.has_passed(task) => ("tick", "solved"),
+        Some((program, _)) if program.source.is_some() => {
+            ("cross", "included, but has not passed the tests")
+        }
+        _ if has_solution => ("tick", "solved"),
+        _ => ("cross", "not solved"),
+    };
+    html! {
+        <li {class}>
+            <button class="link" onclick={send(on_command, GuideCommand::GoToStep(i))}>
+                { &step.title }
+            </button>
+            <small>
+                { format!(" ({state}, worth {})", pluralize(check.points, "point", "points")) }
+            </small>
+        </li>
     }
 }

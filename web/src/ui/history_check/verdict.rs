@@ -1,7 +1,7 @@
 //! The verdicts on a history, and the controls of its check.
 
 use crate::ui::controls::{event_value, select_option, select_row, send};
-use lightcone_consistency::{Consistency, Model, Verdict, format_verdict};
+use lightcone_consistency::{CheckResult, Consistency, Model, Verdict, format_verdict};
 use lightcone_model::command::Command;
 use lightcone_model::history_check::{ConsistencyResult, HistoryCheckState, HistoryCommand};
 use yew::prelude::*;
@@ -109,40 +109,12 @@ pub(super) fn render_verdicts(
     checker: &HistoryCheckState,
     on_command: &Callback<HistoryCommand>,
 ) -> Html {
-    let verdict_button = |consistency: Consistency| {
-        let (class, label) = match checker.result_for(consistency) {
-            None if checker.worker_progress.is_some() => ("open", "…"),
-            None | Some(ConsistencyResult::Inapplicable(_)) => ("open", "–"),
-            Some(ConsistencyResult::Parts(parts)) => match parts.first().map(|worst| worst.verdict)
-            {
-                Some(Verdict::Yes) => ("yes", "yes"),
-                Some(Verdict::No) => ("no", "no"),
-                _ => ("open", "unknown"),
-            },
-        };
-        let pressed = (consistency == checker.shown_consistency).to_string();
-        html! {
-            <button
-                {class}
-                aria-pressed={pressed}
-                title={consistency.definition()}
-                onclick={send(on_command, HistoryCommand::ShowConsistency(consistency))}
-            >
-                if let Some(worst) = checker.worst_result().filter(|_| consistency.is_workload()) {
-                    <b>{ format_verdict(worst) }</b>
-                } else {
-                    { consistency.adjective() }
-                    { " " }
-                    <b>{ label }</b>
-                }
-            </button>
-        }
-    };
+    let button = |&consistency: &Consistency| verdict_button(checker, consistency, on_command);
     html! {
         <>
             { render_progress(checker, on_command) }
             <div class="verdicts" role="group" aria-label="Consistency models">
-                { for checker.model.consistencies().iter().copied().map(verdict_button) }
+                { for checker.model.consistencies().iter().map(button) }
             </div>
             <p class="because">
                 { checker.describe_verdict() }
@@ -151,6 +123,44 @@ pub(super) fn render_verdicts(
             </p>
             { render_part_select(checker, on_command) }
         </>
+    }
+}
+
+fn verdict_button(
+    checker: &HistoryCheckState,
+    consistency: Consistency,
+    on_command: &Callback<HistoryCommand>,
+) -> Html {
+    let (class, label) = match checker.result_for(consistency) {
+        None if checker.worker_progress.is_some() => ("open", "…"),
+        None | Some(ConsistencyResult::Inapplicable(_)) => ("open", "–"),
+        Some(ConsistencyResult::Parts(parts)) => match parts.first().map(|worst| worst.verdict) {
+            Some(Verdict::Yes) => ("yes", "yes"),
+            Some(Verdict::No) => ("no", "no"),
+            _ => ("open", "unknown"),
+        },
+    };
+    let workload_result = if consistency.is_workload() {
+        checker.worst_result()
+    } else {
+        None
+    };
+    let pressed = (consistency == checker.shown_consistency).to_string();
+    html! {
+        <button
+            {class}
+            aria-pressed={pressed}
+            title={consistency.definition()}
+            onclick={send(on_command, HistoryCommand::ShowConsistency(consistency))}
+        >
+            if let Some(worst) = workload_result {
+                <b>{ format_verdict(worst) }</b>
+            } else {
+                { consistency.adjective() }
+                { " " }
+                <b>{ label }</b>
+            }
+        </button>
     }
 }
 
@@ -164,25 +174,23 @@ fn render_part_select(checker: &HistoryCheckState, on_command: &Callback<History
     }
     let on_part = on_command
         .reform(|e: Event| HistoryCommand::ShowPart(event_value(&e).parse().unwrap_or(0)));
-    let part = |(n, result): (usize, &lightcone_consistency::CheckResult)| {
-        let verdict = match result.verdict {
-            Verdict::Yes => "yes",
-            Verdict::No => "no",
-            Verdict::Unknown => "unknown",
-        };
-        let name = result.part.as_deref().unwrap_or("no key");
-        select_option(
-            n,
-            n == checker.shown_part.unwrap_or(0),
-            format!("{name}: {verdict}"),
-        )
-    };
+    let shown = checker.shown_part.unwrap_or(0);
     html! {
         <label class="row key" title="Keys are checked separately">
             <span>{ "Key" }</span>
             <select aria-label="Key" onchange={on_part}>
-                { for all.iter().enumerate().map(part) }
+                { for all.iter().enumerate().map(|(n, result)| part_option(n, result, n == shown)) }
             </select>
         </label>
     }
+}
+
+fn part_option(n: usize, result: &CheckResult, is_shown: bool) -> Html {
+    let verdict = match result.verdict {
+        Verdict::Yes => "yes",
+        Verdict::No => "no",
+        Verdict::Unknown => "unknown",
+    };
+    let name = result.part.as_deref().unwrap_or("no key");
+    select_option(n, is_shown, format!("{name}: {verdict}"))
 }

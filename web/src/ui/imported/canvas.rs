@@ -1,7 +1,7 @@
 //! The canvas of a log or history, which turns pointer events into gestures.
 
 use crate::ui::controls::{DRAG_THRESHOLD_PX, capture_pointer, pointer_position};
-use crate::ui::diagram::SceneRef;
+use crate::ui::diagram::{SceneRef, WHEEL_LINE_PX};
 use lightcone_diagram::scene::Point;
 use lightcone_trace::NodeId;
 use web_sys::{PointerEvent, WheelEvent};
@@ -71,7 +71,11 @@ fn drag_gesture(pointers: &mut [ActivePointer], e: &PointerEvent) -> Option<Gest
 }
 
 fn wheel_gesture(e: &WheelEvent) -> Gesture {
-    let unit = if e.delta_mode() == 1 { 20.0 } else { 1.0 };
+    let unit = if e.delta_mode() == WheelEvent::DOM_DELTA_LINE {
+        WHEEL_LINE_PX
+    } else {
+        1.0
+    };
     let (dx, dy) = ((e.delta_x() * unit) as f32, (e.delta_y() * unit) as f32);
     if e.shift_key() || dx.abs() > dy.abs() {
         Gesture::Pan(if dx == 0.0 { dy } else { dx }, 0.0)

@@ -61,7 +61,12 @@ fn render_verdict(file: &ImportedFile, name: &str, frame: &SectionFrame) -> Html
     let viewer = file.log.get();
     let checker = file.history.get();
     let on_command = &frame.on_command;
-    let Some(execution) = viewer.execution().filter(|_| file.is_log()) else {
+    let execution = if file.is_log() {
+        viewer.execution()
+    } else {
+        None
+    };
+    let Some(execution) = execution else {
         return frame.render(
             name,
             render_headline(file),
@@ -69,6 +74,7 @@ fn render_verdict(file: &ImportedFile, name: &str, frame: &SectionFrame) -> Html
             history_check::render_file_verdict(&checker, on_command),
         );
     };
+
     let content = html! {
         <>
             if checker.has_diagram {
@@ -82,16 +88,12 @@ fn render_verdict(file: &ImportedFile, name: &str, frame: &SectionFrame) -> Html
         </>
     };
     let has_more = execution.impossible.len().max(execution.gaps.len()) > WARNINGS_SHOWN_MAX[0];
-    frame.render(
-        name,
-        render_headline(file),
-        if has_more {
-            ["More…", "Less"]
-        } else {
-            [""; 2]
-        },
-        content,
-    )
+    let toggle_labels = if has_more {
+        ["More…", "Less"]
+    } else {
+        [""; 2]
+    };
+    frame.render(name, render_headline(file), toggle_labels, content)
 }
 
 fn render_warnings(viewer: &LogViewerState, warnings: &[Warning], frame: &SectionFrame) -> Html {

@@ -5,6 +5,7 @@ use crate::ui::log_viewer::ReadingView;
 use crate::ui::screen::{PaneFrame, copy_menu, pane_menu};
 use lightcone_model::command::Command;
 use lightcone_model::imported::{FileView, ImportedCommand, ImportedFile};
+use lightcone_model::log_viewer::LogViewerState;
 use lightcone_model::page::Page;
 use std::ops::Range;
 use std::rc::Rc;
@@ -19,73 +20,104 @@ pub(crate) fn render_panes(
     on_command: &Callback<Command>,
 ) -> Html {
     let views = page.shown_file_views(file);
-    let render_pane = |&(pane, view): &(usize, FileView)| {
-        let title: &str = view.into();
-        let choice = |other: &FileView| {
-            menu_choice(
-                other.into(),
-                *other == view,
-                ImportedCommand::SetPane(pane, *other),
-                on_command,
+    let is_paired = views.len() > 1;
+    views
+        .iter()
+        .map(|&(pane, view)| {
+            let frame = PaneFrame {
+                pane: Some(pane),
+                is_paired,
+                is_table: false,
+            };
+            let header = render_header(file, pane, view, on_command);
+            frame.render(
+                view.into(),
+                header,
+                render_content(page, file, view, on_command),
             )
-        };
-        let (description, aside, current) = match view {
-            FileView::Reading => {
-                let lines_used = file.log.get().describe_lines_used();
-                (
-                    "The first lines, with the words that were taken for the process, time and \
-                     clock.",
-                    html! {
-                        <small>{ lines_used }</small>
-                    },
-                    None,
-                )
-            }
-            FileView::File => (
-                "The text, with the selected line.",
-                html! {},
-                page.imported
-                    .marked_line(file)
-                    .map(|line| line.saturating_sub(1)),
-            ),
-            FileView::Events | FileView::Operations => {
-                let copied = file.clone();
-                let copy = copy_menu(
-                    title,
-                    Rc::new(move || copied.table(0..copied.item_count())),
-                    on_command,
-                );
-                (
-                    "Everything in the diagram, from left to right.",
-                    copy,
-                    file.selected_position(),
-                )
-            }
-        };
-        let header = html! {
-            <>
-                { pane_menu(title, file.views().iter().map(choice).collect(), description.into()) }
-                { aside }
-            </>
-        };
-        // The key keeps a view from inheriting the state of another view or file.
-        let key = format!("{title} {}", file.title());
-        let content = match view {
-            FileView::Reading => html! {
-                <ReadingView {key} file={file.clone()} {on_command} />
-            },
-            _ => html! {
-                <Rows {key} file={file.clone()} {view} {current} {on_command} />
-            },
-        };
-        PaneFrame {
-            pane: Some(pane),
-            is_paired: views.len() > 1,
-            is_table: false,
+        })
+        .collect()
+}
+
+/// The menu of a pane's views, and what the current view shows beside it.
+fn render_header(
+    file: &ImportedFile,
+    pane: usize,
+    view: FileView,
+    on_command: &Callback<Command>,
+) -> Html {
+    let title: &str = view.into();
+    let (description, aside) = match view {
+        FileView::Reading => {
+            let lines_used = file.log.get().describe_lines_used();
+            (
+                "The first lines, with the words that were taken for the process, time and \
+                 clock.",
+                html! {
+                    <small>{ lines_used }</small>
+                },
+            )
         }
-        .render(title, header, content)
+        FileView::File => ("The text, with the selected line.", html! {}),
+        FileView::Events | FileView::Operations => {
+            let copied = file.clone();
+            let copy = copy_menu(
+                title,
+                Rc::new(move || copied.table(0..copied.item_count())),
+                on_command,
+            );
+            ("Everything in the diagram, from left to right.", copy)
+        }
     };
-    views.iter().map(render_pane).collect()
+
+    let choice = |other: &FileView| {
+        menu_choice(
+            other.into(),
+            *other == view,
+            ImportedCommand::SetPane(pane, *other),
+            on_command,
+        )
+    };
+    html! {
+        <>
+            { pane_menu(title, file.views().iter().map(choice).collect(), description.into()) }
+            { aside }
+        </>
+    }
+}
+
+fn render_content(
+    page: &Page,
+    file: &ImportedFile,
+    view: FileView,
+    on_command: &Callback<Command>,
+) -> Html {
+    let title: &str = view.into();
+    // The key keeps a view from inheriting the state of another view or file.
+    let key = format!("{title} {}", file.title());
+    let current = match view {
+        FileView::Reading => {
+            return html! {
+                <ReadingView {key} file={file.clone()} {on_command} />
+            };
+        }
+        FileView::File => page
+            .imported
+            .marked_line(file)
+            .map(|line| line.saturating_sub(1)),
+        FileView::Events | FileView::Operations => file.selected_position(),
+    };
+    html! {
+        <Rows {key} file={file.clone()} {view} {current} {on_command} />
+    }
+}
+
+/// The page of rows that the user has turned to. It is shown until another row is marked.
+#[derive(Clone, Copy)]
+struct TurnedPage {
+    page: usize,
+    /// The row that was marked at that time.
+    marked_row: Option<usize>,
 }
 
 #[derive(Properties, PartialEq)]
@@ -109,31 +141,30 @@ fn Rows(
     let area = use_node_ref();
     let current = *current;
     let onscroll = use_whole_rows(&area, current);
-    // The user's page holds until another row is marked.
-    let turned = use_state(|| (0, None));
+    let turned = use_state(|| TurnedPage {
+        page: 0,
+        marked_row: None,
+    });
+
     let count = if *view == FileView::File {
         file.line_count()
     } else {
         file.item_count()
     };
     let last_page = count.saturating_sub(1) / ROWS_PER_PAGE;
-    let page = current
-        .filter(|_| turned.1 != current)
-        .map_or(turned.0, |row| row / ROWS_PER_PAGE)
-        .min(last_page);
+    let wanted_page = match current {
+        Some(row) if turned.marked_row != current => row / ROWS_PER_PAGE,
+        _ => turned.page,
+    };
+    let page = wanted_page.min(last_page);
     let rows = page * ROWS_PER_PAGE..count.min((page + 1) * ROWS_PER_PAGE);
-    let turn = |text: &'static str, page: usize| {
-        let turned = turned.clone();
-        let area = area.clone();
-        let onclick = move |_| {
-            turned.set((page, current));
-            area.cast::<web_sys::Element>()
-                .iter()
-                .for_each(|area| area.set_scroll_top(0));
+
+    let turn = |text, page| {
+        let target = TurnedPage {
+            page,
+            marked_row: current,
         };
-        html! {
-            <button class="quiet more" {onclick}>{ text }</button>
-        }
+        turn_button(text, target, &turned, &area)
     };
     html! {
         <div
@@ -159,6 +190,26 @@ fn Rows(
     }
 }
 
+/// A button that shows the page `target`, and scrolls `area` to its top.
+fn turn_button(
+    text: &'static str,
+    target: TurnedPage,
+    turned: &UseStateHandle<TurnedPage>,
+    area: &NodeRef,
+) -> Html {
+    let turned = turned.clone();
+    let area = area.clone();
+    let onclick = move |_| {
+        turned.set(target);
+        if let Some(area) = area.cast::<web_sys::Element>() {
+            area.set_scroll_top(0);
+        }
+    };
+    html! {
+        <button class="quiet more" {onclick}>{ text }</button>
+    }
+}
+
 fn render_items(
     file: &ImportedFile,
     rows: Range<usize>,
@@ -166,23 +217,34 @@ fn render_items(
     on_command: &Callback<Command>,
 ) -> Html {
     let table = file.table(rows.clone());
-    let row = |(position, cells): (usize, Vec<String>)| {
-        html! {
-            <tr
-                class={classes!("selectable", (current == Some(position)).then_some("current"))}
-                onclick={file.select_command(position).map(|command| send(on_command, command))}
-            >
-                for (column, cell) in cells.into_iter().enumerate() {
-                    <td class={(column == 1).then_some("fill")} title={cell.clone()}>{ cell }</td>
-                }
-            </tr>
-        }
+    let row = |(position, cells)| {
+        let onclick = file
+            .select_command(position)
+            .map(|command| send(on_command, command));
+        render_item(cells, current == Some(position), onclick)
     };
     html! {
         <table class="plain-table dense">
             { table_head(table.columns) }
             <tbody>{ for rows.zip(table.rows).map(row) }</tbody>
         </table>
+    }
+}
+
+fn render_item(
+    cells: Vec<String>,
+    is_current: bool,
+    onclick: Option<Callback<MouseEvent>>,
+) -> Html {
+    html! {
+        <tr
+            class={classes!("selectable", is_current.then_some("current"))}
+            {onclick}
+        >
+            for (column, cell) in cells.into_iter().enumerate() {
+                <td class={(column == 1).then_some("fill")} title={cell.clone()}>{ cell }</td>
+            }
+        </tr>
     }
 }
 
@@ -216,31 +278,33 @@ pub(crate) fn render_file_lines(
 /// Lines with their numbers, and with the name of each file if there are several.
 pub(crate) fn render_lines(file: &ImportedFile, lines: Vec<SourceLine>) -> Html {
     let viewer = file.log.get();
-    let row = |SourceLine {
-                   number,
-                   class,
-                   content,
-               }| {
-        let (name, number) = if file.is_log() {
-            viewer.locate_line(number)
-        } else {
-            (None, number)
-        };
-        html! {
-            <tr {class}>
-                <th scope="row">
-                    if let Some(name) = name {
-                        <span title={name.to_string()}>{ name }</span>
-                    }
-                    { number }
-                </th>
-                <td>{ content }</td>
-            </tr>
-        }
-    };
     html! {
         <table class="source-lines">
-            <tbody>{ for lines.into_iter().map(row) }</tbody>
+            <tbody>{ for lines.into_iter().map(|line| render_line(file, &viewer, line)) }</tbody>
         </table>
+    }
+}
+
+fn render_line(file: &ImportedFile, viewer: &LogViewerState, line: SourceLine) -> Html {
+    let SourceLine {
+        number,
+        class,
+        content,
+    } = line;
+    let (name, number) = if file.is_log() {
+        viewer.locate_line(number)
+    } else {
+        (None, number)
+    };
+    html! {
+        <tr {class}>
+            <th scope="row">
+                if let Some(name) = name {
+                    <span title={name.to_string()}>{ name }</span>
+                }
+                { number }
+            </th>
+            <td>{ content }</td>
+        </tr>
     }
 }

@@ -26,15 +26,7 @@ pub(crate) fn render_diagrams(
     let stage = |below: bool, id: &'static str, label: String| {
         let canvas = canvases[usize::from(below)];
         let scene = &scenes[usize::from(below)];
-        let hit_scene = scene.clone();
-        let on_gesture = on_command.reform(move |gesture| {
-            let command = gesture_command(&hit_scene, gesture);
-            if below {
-                LogCommand::OnCompared(Box::new(command))
-            } else {
-                command
-            }
-        });
+        let on_gesture = gesture_handler(scene, below, &on_command);
         html! {
             if let Some((execution, view)) = viewer.execution_and_view(below) {
                 <div class="stage">
@@ -59,6 +51,23 @@ pub(crate) fn render_diagrams(
             { stage(true, "other", "Diagram of the compared execution".into()) }
         </>
     }
+}
+
+/// Turns gestures into commands for the current execution, or for the compared one `below` it.
+fn gesture_handler(
+    scene: &SceneRef,
+    below: bool,
+    on_command: &Callback<LogCommand>,
+) -> Callback<Gesture> {
+    let scene = scene.clone();
+    on_command.reform(move |gesture| {
+        let command = gesture_command(&scene, gesture);
+        if below {
+            LogCommand::OnCompared(Box::new(command))
+        } else {
+            command
+        }
+    })
 }
 
 fn gesture_command(scene: &SceneRef, gesture: Gesture) -> LogCommand {
@@ -88,39 +97,27 @@ fn render_first_difference(viewer: &LogViewerState, on_command: &Callback<LogCom
     let (Some(other), Some(above)) = (&viewer.compared, viewer.execution()) else {
         return html! {};
     };
-    let bar = |text: Html| {
-        html! {
-            <div class="cut-bar">
-                <p>{ text }</p>
-                <button
-                    class="plain"
-                    onclick={send(on_command, LogCommand::CompareWith(None))}
-                    aria-label="Stop comparing"
-                >
-                    { "×" }
-                </button>
-            </div>
-        }
-    };
     let Some(difference) = other.first_difference else {
-        return bar("The two executions are identical.".into());
+        return comparison_bar("The two executions are identical.".into(), on_command);
     };
+
     let below = &viewer.log.executions[other.execution_index];
     let event =
         |execution: &Execution, n: Option<u32>| n.map(|n| execution.events[n as usize].clone());
-    let one = event(above, difference[0]);
-    let two = event(below, difference[1]);
-    let host = one
+    let event_above = event(above, difference[0]);
+    let event_below = event(below, difference[1]);
+    let host = event_above
         .as_ref()
         .map(|e| &above.hosts[e.host as usize])
-        .or(two.as_ref().map(|e| &below.hosts[e.host as usize]));
+        .or(event_below.as_ref().map(|e| &below.hosts[e.host as usize]));
+
     let quote_event = |event: Option<LogEvent>| {
         event.map_or_else(
             || "no further event".into(),
             |event| format!("“{}”", event.text),
         )
     };
-    let description = match (one, two) {
+    let description = match (event_above, event_below) {
         (Some(a), Some(b)) if a.text == b.text => {
             format!(
                 "{} has different causes in the two executions",
@@ -129,7 +126,8 @@ fn render_first_difference(viewer: &LogViewerState, on_command: &Callback<LogCom
         }
         (a, b) => format!("{} above, {} below", quote_event(a), quote_event(b)),
     };
-    bar(html! {
+
+    let text = html! {
         <>
             <button
                 class="link inline"
@@ -139,7 +137,23 @@ fn render_first_difference(viewer: &LogViewerState, on_command: &Callback<LogCom
             </button>
             { format!(" at {}: {description}.", host.map_or("", String::as_str)) }
         </>
-    })
+    };
+    comparison_bar(text, on_command)
+}
+
+fn comparison_bar(text: Html, on_command: &Callback<LogCommand>) -> Html {
+    html! {
+        <div class="cut-bar">
+            <p>{ text }</p>
+            <button
+                class="plain"
+                onclick={send(on_command, LogCommand::CompareWith(None))}
+                aria-label="Stop comparing"
+            >
+                { "×" }
+            </button>
+        </div>
+    }
 }
 
 /// The cut's verdict.

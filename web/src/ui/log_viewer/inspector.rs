@@ -2,7 +2,7 @@
 
 use crate::ui::controls::{definition, matrix_head, send};
 use crate::ui::panels::compare_clocks;
-use lightcone_log_import::{ClockKind, Execution, Relation};
+use lightcone_log_import::{ClockKind, Execution, LogEvent, Relation};
 use lightcone_model::command::Command;
 use lightcone_model::imported::{FileView, ImportedCommand};
 use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState};
@@ -78,23 +78,8 @@ fn render_selected_event(
         .iter()
         .rev()
         .find(|other| other.host == event.host);
-    let row = |(host_index, entry): (u32, u64)| {
-        let previous_value = before.map_or(0, |before| before.entry(host_index));
-        let class = if host_index == event.host {
-            "own"
-        } else if previous_value != entry {
-            "learned"
-        } else {
-            ""
-        };
-        html! {
-            <tr {class}>
-                <th scope="row">{ &execution.hosts[host_index as usize] }</th>
-                <td>{ previous_value }</td>
-                <td class="after">{ entry }</td>
-            </tr>
-        }
-    };
+    let row = |(host_index, entry)| clock_row(execution, event, before, host_index, entry);
+
     let sources = view.newly_known_events(n);
     let sources_heading = match execution.clocks {
         ClockKind::Inferred => "Probably sent by",
@@ -105,6 +90,7 @@ fn render_selected_event(
         .lamport
         .get(n as usize)
         .filter(|value| **value > 0);
+
     html! {
         <>
             <h3 class="what">{ &*event.text }</h3>
@@ -150,6 +136,31 @@ fn render_selected_event(
                 { "Click another event to compare." }
             </p>
         </>
+    }
+}
+
+/// One host's `entry` in the clock of `event`, beside its value in the event `before`.
+fn clock_row(
+    execution: &Execution,
+    event: &LogEvent,
+    before: Option<&LogEvent>,
+    host_index: u32,
+    entry: u64,
+) -> Html {
+    let previous_value = before.map_or(0, |before| before.entry(host_index));
+    let class = if host_index == event.host {
+        "own"
+    } else if previous_value != entry {
+        "learned"
+    } else {
+        ""
+    };
+    html! {
+        <tr {class}>
+            <th scope="row">{ &execution.hosts[host_index as usize] }</th>
+            <td>{ previous_value }</td>
+            <td class="after">{ entry }</td>
+        </tr>
     }
 }
 

@@ -162,47 +162,58 @@ fn render_preview(
     part: LinePart,
     on_command: &Callback<Command>,
 ) -> Html {
-    let piece = |piece: &Piece| {
-        let class = piece.part.map(mark_class);
-        let title = piece
-            .part
-            .map(|marked| format!("Read as the {}", marked.name()));
-        match piece.rule(part) {
-            Some(rule) => {
-                let title = title.unwrap_or_else(|| format!("Use as the {}", part.name()));
-                html! {
-                    <button
-                        {class}
-                        {title}
-                        tabindex="-1"
-                        onclick={send(on_command, correction(part, rule))}
-                    >
-                        { &piece.text }
-                    </button>
-                }
+    let lines = preview
+        .iter()
+        .map(|line| preview_line(file, line, part, on_command));
+    render_lines(file, lines.collect())
+}
+
+fn preview_line(
+    file: &ImportedFile,
+    line: &PreviewLine,
+    part: LinePart,
+    on_command: &Callback<Command>,
+) -> SourceLine {
+    let is_skipped = !line.is_used && file.has_diagram();
+    let content = html! {
+        <>
+            if is_skipped {
+                <i>{ "not used" }</i>
             }
-            None => html! {
-                <span {class} {title}>{ &piece.text }</span>
-            },
-        }
+            { for line.pieces.iter().map(|piece| render_piece(piece, part, on_command)) }
+        </>
     };
-    let line = |line: &PreviewLine| {
-        let is_skipped = !line.is_used && file.has_diagram();
-        let content = html! {
-            <>
-                if is_skipped {
-                    <i>{ "not used" }</i>
-                }
-                { for line.pieces.iter().map(piece) }
-            </>
-        };
-        SourceLine {
-            number: line.number,
-            class: is_skipped.then_some("empty"),
-            content,
+    SourceLine {
+        number: line.number,
+        class: is_skipped.then_some("empty"),
+        content,
+    }
+}
+
+/// A piece of a line. It is a button if a rule can read it as `part`.
+fn render_piece(piece: &Piece, part: LinePart, on_command: &Callback<Command>) -> Html {
+    let class = piece.part.map(mark_class);
+    let title = piece
+        .part
+        .map(|marked| format!("Read as the {}", marked.name()));
+    match piece.rule(part) {
+        Some(rule) => {
+            let title = title.unwrap_or_else(|| format!("Use as the {}", part.name()));
+            html! {
+                <button
+                    {class}
+                    {title}
+                    tabindex="-1"
+                    onclick={send(on_command, correction(part, rule))}
+                >
+                    { &piece.text }
+                </button>
+            }
         }
-    };
-    render_lines(file, preview.iter().map(line).collect())
+        None => html! {
+            <span {class} {title}>{ &piece.text }</span>
+        },
+    }
 }
 
 /// The lines are one tab stop, since they have dozens of words. Up and Down go to another line.

@@ -31,24 +31,11 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
                 </button>
             }
         };
-    let field = |name: &str,
-                 value: &str,
-                 placeholder: Option<&'static str>,
-                 set: fn(String) -> LogCommand| {
-        html! {
-            <label class="log-field">
-                <span>{ name }</span>
-                <input
-                    type="text"
-                    value={value.to_string()}
-                    spellcheck="false"
-                    autocomplete="off"
-                    {placeholder}
-                    oninput={on_command.reform(move |e: InputEvent| set(event_value(&e)))}
-                />
-            </label>
-        }
+    let field = |name: &str, value: &str, placeholder, set: fn(String) -> LogCommand| {
+        let oninput = on_command.reform(move |e: InputEvent| set(event_value(&e)));
+        regex_field(name, value, placeholder, oninput)
     };
+
     let content = html! {
         <div class="log-ask">
             <div>
@@ -99,6 +86,27 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
     )
 }
 
+fn regex_field(
+    name: &str,
+    value: &str,
+    placeholder: Option<&'static str>,
+    oninput: Callback<InputEvent>,
+) -> Html {
+    html! {
+        <label class="log-field">
+            <span>{ name }</span>
+            <input
+                type="text"
+                value={value.to_string()}
+                spellcheck="false"
+                autocomplete="off"
+                {placeholder}
+                {oninput}
+            />
+        </label>
+    }
+}
+
 fn render_preview(form: &RegexFormState) -> Html {
     match &form.preview {
         None if form.event_regex.trim().is_empty() => {
@@ -134,25 +142,12 @@ fn render_parsed_events(log: &ParsedLog) -> Html {
             <p class="why bad">{ format!("No events found: {reason}") }</p>
         };
     };
-    let clock = |execution: &Execution, n: usize| match execution.lamport.get(n) {
-        Some(value) => value.to_string(),
-        None if execution.clocks == ClockKind::Inferred => "none".into(),
-        None => {
-            let entry =
-                |(host, entry): (u32, u64)| format!("{} {entry}", execution.hosts[host as usize]);
-            execution.events[n]
-                .clock
-                .iter()
-                .map(entry)
-                .collect::<Vec<_>>()
-                .join(", ")
-        }
-    };
+
     let row = |(n, event): (usize, &lightcone_log_import::LogEvent)| {
         html! {
             <tr>
                 <th scope="row">{ &execution.hosts[event.host as usize] }</th>
-                <td>{ clock(execution, n) }</td>
+                <td>{ clock_text(execution, n) }</td>
                 <td>{ &*event.text }</td>
             </tr>
         }
@@ -172,5 +167,23 @@ fn render_parsed_events(log: &ParsedLog) -> Html {
                 </tbody>
             </table>
         </div>
+    }
+}
+
+/// The clock of event `n`: its Lamport value if it has one, or else its vector.
+fn clock_text(execution: &Execution, n: usize) -> String {
+    match execution.lamport.get(n) {
+        Some(value) => value.to_string(),
+        None if execution.clocks == ClockKind::Inferred => "none".into(),
+        None => {
+            let entry =
+                |(host, entry): (u32, u64)| format!("{} {entry}", execution.hosts[host as usize]);
+            execution.events[n]
+                .clock
+                .iter()
+                .map(entry)
+                .collect::<Vec<_>>()
+                .join(", ")
+        }
     }
 }

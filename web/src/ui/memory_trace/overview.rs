@@ -52,18 +52,6 @@ fn render_legend(buckets: &[[u32; 4]], total: u32) -> Html {
             u64::from(n) * 1_000 / u64::from(total.max(1)) % 10
         )
     };
-    let entry = |cause: MissCause| {
-        let n = sums[cause as usize];
-        html! {
-            <li
-                class={classes!(cause_class(cause), (n == 0).then_some("none"))}
-                title={cause.description()}
-            >
-                <i />
-                { format!("{} {}", cause.name(), with_thousands(n.into())) }
-            </li>
-        }
-    };
     html! {
         <>
             <b>
@@ -73,8 +61,20 @@ fn render_legend(buckets: &[[u32; 4]], total: u32) -> Html {
                     format_percent(misses)
                 ) }
             </b>
-            <ul class="causes">{ for MissCause::ALL.map(entry) }</ul>
+            <ul class="causes">{ for MissCause::ALL.map(|cause| legend_entry(cause, sums[cause as usize])) }</ul>
         </>
+    }
+}
+
+fn legend_entry(cause: MissCause, misses: u32) -> Html {
+    html! {
+        <li
+            class={classes!(cause_class(cause), (misses == 0).then_some("none"))}
+            title={cause.description()}
+        >
+            <i />
+            { format!("{} {}", cause.name(), with_thousands(misses.into())) }
+        </li>
     }
 }
 
@@ -87,6 +87,7 @@ fn render_navigation(
     let kind = viewer.search_kind;
     let position = analysis.position();
     let total = analysis.len();
+
     let on_slide = on_command
         .reform(|e: InputEvent| MemoryTraceCommand::GoToAccess(input_number(&e) as usize));
     let on_number = on_command.reform(move |text: String| {
@@ -101,30 +102,13 @@ fn render_navigation(
                 .map_or(AccessKind::Any, |(kind, _)| *kind),
         )
     });
+
     let name = AccessKind::ALL
         .iter()
         .find(|(s, _)| *s == kind)
         .map_or("", |(_, name)| name);
-    let step = |forward: bool| {
-        let found = viewer.find_access(forward).is_some();
-        let title = match (found, forward) {
-            (true, true) => format!("Next: {name}"),
-            (true, false) => format!("Previous: {name}"),
-            (false, true) => format!("No later match: {name}"),
-            (false, false) => format!("No earlier match: {name}"),
-        };
-        html! {
-            <button
-                class="icon"
-                disabled={!found}
-                aria-label={title.clone()}
-                {title}
-                onclick={on_command.reform(move |_| MemoryTraceCommand::Find { forward })}
-            >
-                { if forward { "▸" } else { "◂" } }
-            </button>
-        }
-    };
+    let step = |forward| find_button(viewer, name, forward, on_command);
+
     html! {
         <div class="walk">
             <input
@@ -170,5 +154,32 @@ fn render_navigation(
                 <span>{ format!("of {}", with_thousands(total as u64)) }</span>
             </div>
         </div>
+    }
+}
+
+/// A button that goes to the next or the previous access of the kind called `name`.
+fn find_button(
+    viewer: &MemoryTraceState,
+    name: &str,
+    forward: bool,
+    on_command: &Callback<MemoryTraceCommand>,
+) -> Html {
+    let found = viewer.find_access(forward).is_some();
+    let title = match (found, forward) {
+        (true, true) => format!("Next: {name}"),
+        (true, false) => format!("Previous: {name}"),
+        (false, true) => format!("No later match: {name}"),
+        (false, false) => format!("No earlier match: {name}"),
+    };
+    html! {
+        <button
+            class="icon"
+            disabled={!found}
+            aria-label={title.clone()}
+            {title}
+            onclick={on_command.reform(move |_| MemoryTraceCommand::Find { forward })}
+        >
+            { if forward { "▸" } else { "◂" } }
+        </button>
     }
 }

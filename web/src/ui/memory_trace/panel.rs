@@ -39,22 +39,30 @@ pub(crate) fn MemoryTracePanel(props: &Props) -> Html {
 
 /// Buttons that generate example traces.
 fn render_example_buttons(on_command: &Callback<MemoryTraceCommand>) -> Html {
-    let tile = |(pattern, name, description): (SharingPattern, &'static str, &'static str)| {
-        let onclick = on_command.reform(move |_: MouseEvent| {
-            MemoryTraceCommand::Generate(TraceGenerator {
-                pattern,
-                ..DEFAULT_GENERATOR
-            })
-        });
-        html! {
-            <button {onclick}>
-                <b>{ name }</b>
-                <span>{ description }</span>
-            </button>
-        }
-    };
+    let tile =
+        |(pattern, name, description)| example_button(pattern, name, description, on_command);
     html! {
         <div class="patterns">{ for SharingPattern::ALL.map(tile) }</div>
+    }
+}
+
+fn example_button(
+    pattern: SharingPattern,
+    name: &'static str,
+    description: &'static str,
+    on_command: &Callback<MemoryTraceCommand>,
+) -> Html {
+    let onclick = on_command.reform(move |_: MouseEvent| {
+        MemoryTraceCommand::Generate(TraceGenerator {
+            pattern,
+            ..DEFAULT_GENERATOR
+        })
+    });
+    html! {
+        <button {onclick}>
+            <b>{ name }</b>
+            <span>{ description }</span>
+        </button>
     }
 }
 

@@ -98,23 +98,32 @@ fn render_access(step: &AccessDetails, number: usize) -> Html {
 
 /// The affected set of each cache; set 0 before the first access.
 fn cache_pictures(analysis: &TraceAnalysis, step: Option<&AccessDetails>) -> Vec<CachePanelData> {
+    (0..analysis.counters().len())
+        .map(|processor| cache_picture(analysis, processor, step))
+        .collect()
+}
+
+fn cache_picture(
+    analysis: &TraceAnalysis,
+    processor: usize,
+    step: Option<&AccessDetails>,
+) -> CachePanelData {
     let set = step.map_or(0, |s| s.set);
-    let geometry = analysis.geometry();
-    let picture = |p: usize| CachePanelData {
-        name: processor_name(p),
+    let places = analysis
+        .set(processor, set)
+        .into_iter()
+        .map(|held| cache_way(held, step))
+        .collect();
+    CachePanelData {
+        name: processor_name(processor),
         up: true,
         sets: vec![CacheSet {
             number: set as u32,
-            places: analysis
-                .set(p, set)
-                .into_iter()
-                .map(|held| cache_way(held, step))
-                .collect(),
+            places,
         }],
-        sets_in_all: geometry.sets() as u32,
+        sets_in_all: analysis.geometry().sets() as u32,
         ..CachePanelData::default()
-    };
-    (0..analysis.counters().len()).map(picture).collect()
+    }
 }
 
 fn cache_way(held: Option<CachedLine>, step: Option<&AccessDetails>) -> CacheWay {

@@ -5,7 +5,9 @@ use lightcone_figures::clocks::ClockComparison;
 use lightcone_model::clock_table::{
     clock_row, has_lamport_column, lamport_cell, related_events, short_description,
 };
+use lightcone_model::command::Command;
 use lightcone_model::descriptions::event_description;
+use lightcone_model::session::Session;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::cmp::Ordering;
@@ -23,6 +25,7 @@ const HALVES_WIDTH_PX: i32 = 610;
 pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
     let area = use_node_ref();
+
     let position = s.run().position();
     let earlier = (0..position)
         .rev()
@@ -36,12 +39,14 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
         .chain(later.take(ROWS_AROUND_CURSOR))
         .collect();
     ids.sort_unstable();
+
     let current = s.selection.selected()[0].or_else(|| {
         ids.iter()
             .copied()
             .rfind(|id| Some(*id) <= s.explained_event())
     });
     let onscroll = use_whole_rows(&area, current.map(|id| id as usize));
+
     let is_wide = area
         .cast::<web_sys::Element>()
         .is_some_and(|area| area.client_width() >= HALVES_WIDTH_PX);
@@ -49,35 +54,12 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
         && !has_lamport_column(&s)
         && s.run().names().len() <= 3
         && HALVES_ROWS.contains(&ids.len());
-    let row = |id: &RecordId| {
-        let row = clock_row(&s, *id);
-        let id = *id;
+
+    let row = |&id: &RecordId| {
         let is_current = current == Some(id) || s.selection.selected()[1] == Some(id);
-        let cells = row
-            .clocks
-            .map_or(["?".into(), "?".into()], |[before, after]| {
-                [
-                    render_clock(&before, &before),
-                    render_clock(&after, &before),
-                ]
-            });
-        html! {
-            <tr
-                key={row.id}
-                class={classes!("selectable", is_current.then_some("current"))}
-                onclick={on_command.reform(move |e| select_command(id, &e))}
-            >
-                <th scope="row">{ row.name }</th>
-                <td class="fill" title={row.description}>{ short_description(&s, id) }</td>
-                for cell in cells {
-                    <td>{ cell }</td>
-                }
-                if let Some(lamport) = lamport_cell(&s, id) {
-                    <td>{ lamport }</td>
-                }
-            </tr>
-        }
+        render_clock_row(&s, id, is_current, on_command)
     };
+
     // Where vector clocks are the lab's subject, there are no others to mistake them for.
     let title = if s.lab().spec().clocks != ClockLabels::Vector {
         s.index().clock_title(s.view_source().listed_clocks())
@@ -123,6 +105,40 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
     }
 }
 
+/// An event with its process's clock before and after it.
+fn render_clock_row(
+    s: &Session,
+    id: RecordId,
+    is_current: bool,
+    on_command: &Callback<Command>,
+) -> Html {
+    let row = clock_row(s, id);
+    let cells = row
+        .clocks
+        .map_or(["?".into(), "?".into()], |[before, after]| {
+            [
+                render_clock(&before, &before),
+                render_clock(&after, &before),
+            ]
+        });
+    html! {
+        <tr
+            key={row.id}
+            class={classes!("selectable", is_current.then_some("current"))}
+            onclick={on_command.reform(move |e| select_command(id, &e))}
+        >
+            <th scope="row">{ row.name }</th>
+            <td class="fill" title={row.description}>{ short_description(s, id) }</td>
+            for cell in cells {
+                <td>{ cell }</td>
+            }
+            if let Some(lamport) = lamport_cell(s, id) {
+                <td>{ lamport }</td>
+            }
+        </tr>
+    }
+}
+
 /// A clock, with the entries that differ from `before` in bold.
 fn render_clock(clock: &[u32], before: &[u32]) -> Html {
     // A table has hundreds of clocks, and one text is much faster to compare than a tree.
@@ -153,6 +169,7 @@ pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
     if s.question.are_clocks_hidden(a.max(b)) || s.question.hides_explanations() {
         return placeholder("Hidden until you answer.");
     }
+
     let ClockComparison {
         names: [name_a, name_b],
         clocks: [first, second],
@@ -160,24 +177,8 @@ pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
         reason,
         ..
     } = s.view_source().compare_clocks(a, b, relation);
-    let row = |(process, (left, right)): (&String, (&u32, &u32))| {
-        let order = left.cmp(right);
-        let entry = |value: &u32, is_larger: bool| {
-            html! {
-                <td>
-                    <span class={classes!("entry", is_larger.then_some("larger"))}>{ value }</span>
-                </td>
-            }
-        };
-        let symbol = ["<", "=", ">"][(order as i8 + 1) as usize];
-        html! {
-            <tr>
-                <th scope="row">{ format!("{process} entry") }</th>
-                { entry(left, order == Ordering::Greater) }
-                <td>{ symbol }</td>
-                { entry(right, order == Ordering::Less) }
-            </tr>
-        }
+    let row = |(process, (&left, &right)): (&String, (&u32, &u32))| {
+        render_entry_row(process, left, right)
     };
     let heading = |id: RecordId, name: &str| {
         html! {
@@ -214,5 +215,30 @@ pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
                 { reason }
             </p>
         </>
+    }
+}
+
+/// One process's entry in both clocks, with the larger one marked.
+fn render_entry_row(process: &str, left: u32, right: u32) -> Html {
+    let order = left.cmp(&right);
+    let entry = |value: u32, is_larger: bool| {
+        html! {
+            <td>
+                <span class={classes!("entry", is_larger.then_some("larger"))}>{ value }</span>
+            </td>
+        }
+    };
+    let symbol = match order {
+        Ordering::Less => "<",
+        Ordering::Equal => "=",
+        Ordering::Greater => ">",
+    };
+    html! {
+        <tr>
+            <th scope="row">{ format!("{process} entry") }</th>
+            { entry(left, order == Ordering::Greater) }
+            <td>{ symbol }</td>
+            { entry(right, order == Ordering::Less) }
+        </tr>
     }
 }

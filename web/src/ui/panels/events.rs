@@ -2,7 +2,10 @@
 
 use crate::ui::controls::{ControlProps, TableArea, select_command, set_state, table_head};
 use lightcone_base::format::format_amount;
+use lightcone_model::command::Command;
 use lightcone_model::descriptions::{EVENT_COLUMNS, event_cells};
+use lightcone_model::session::Session;
+use lightcone_trace::RecordId;
 use yew::prelude::*;
 
 /// Rows per page.
@@ -12,41 +15,15 @@ const ROWS_PER_PAGE: u32 = 100;
 pub(crate) fn EventTable(props: &ControlProps) -> Html {
     let s = props.model.get();
     let total = s.run().trace().len();
+
+    // Show the page of the event in focus, unless the user has turned to another.
     let selected_page = use_state(|| None::<u32>);
     let focus = s.selection.selected()[0].unwrap_or(s.frame().position.saturating_sub(1));
-    let page = selected_page
-        .unwrap_or(focus / ROWS_PER_PAGE)
-        .min(total.saturating_sub(1) / ROWS_PER_PAGE);
-    let go_to_page = |to: Option<u32>| set_state(&selected_page, move |_| to);
-    let row = |id: u32| {
-        let [_, _, process, kind, description, lamport, vector] = event_cells(&s, id);
-        let ms = format_amount(s.run().trace().record(id).at_us, "");
-        let is_selected = s.selection.selected().contains(&Some(id));
-        let class = classes!(
-            (id >= s.frame().position).then_some("ahead"),
-            (id == focus).then_some("current"),
-            is_selected.then_some("chosen")
-        );
-        let onclick = props
-            .on_command
-            .reform(move |e: MouseEvent| select_command(id, &e));
-        html! {
-            <tr key={id} {class}>
-                <td>
-                    <button class="link" {onclick} aria-label={format!("Select event {id}")}>
-                        { id }
-                    </button>
-                </td>
-                <td>{ ms }</td>
-                <td>{ process }</td>
-                <td>{ kind }</td>
-                <td class="label">{ description }</td>
-                <td>{ lamport }</td>
-                <td>{ vector }</td>
-            </tr>
-        }
-    };
     let last = total.saturating_sub(1) / ROWS_PER_PAGE;
+    let page = selected_page.unwrap_or(focus / ROWS_PER_PAGE).min(last);
+    let go_to_page = |to: Option<u32>| set_state(&selected_page, move |_| to);
+
+    let row = |id| render_row(&s, id, id == focus, &props.on_command);
     html! {
         <div class="events">
             if last > 0 {
@@ -75,5 +52,32 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
                 </table>
             </TableArea>
         </div>
+    }
+}
+
+fn render_row(s: &Session, id: RecordId, is_current: bool, on_command: &Callback<Command>) -> Html {
+    let [_, _, process, kind, description, lamport, vector] = event_cells(s, id);
+    let ms = format_amount(s.run().trace().record(id).at_us, "");
+    let is_selected = s.selection.selected().contains(&Some(id));
+    let class = classes!(
+        (id >= s.frame().position).then_some("ahead"),
+        is_current.then_some("current"),
+        is_selected.then_some("chosen")
+    );
+    let onclick = on_command.reform(move |e: MouseEvent| select_command(id, &e));
+    html! {
+        <tr key={id} {class}>
+            <td>
+                <button class="link" {onclick} aria-label={format!("Select event {id}")}>
+                    { id }
+                </button>
+            </td>
+            <td>{ ms }</td>
+            <td>{ process }</td>
+            <td>{ kind }</td>
+            <td class="label">{ description }</td>
+            <td>{ lamport }</td>
+            <td>{ vector }</td>
+        </tr>
     }
 }

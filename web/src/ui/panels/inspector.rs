@@ -70,42 +70,43 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
 #[component]
 pub(crate) fn ScreenReaderStatus(props: &ControlProps) -> Html {
     let s = props.model.get();
-    let text = match (
-        s.playback.is_playing(),
-        s.selection.selected(),
-        s.inspected_event(),
-    ) {
-        (true, ..) => String::new(),
-        _ if let Some(explanation) = s.pinned_explanation() => explanation.sentence.clone(),
-        (_, [Some(a), Some(b)], _) => {
-            let relation_text = match s
-                .selection
-                .relation(s.run())
-                .filter(|_| !s.question.hides_explanations())
-            {
-                Some((_, _, Relation::Before)) => "happened before",
-                Some((_, _, Relation::After)) => "happened after",
-                Some((_, _, Relation::Concurrent)) => "is concurrent with",
-                _ => "and",
-            };
-            format!(
-                "{} {relation_text} {}",
-                event_description(&s, a),
-                event_description(&s, b)
-            )
-        }
-        (_, _, Some(id)) => {
-            format!(
-                "{}, at {}",
-                event_description(&s, id),
-                format_ms(s.run().trace().record(id).at_us)
-            )
-        }
-        _ => String::new(),
-    };
+    let text = screen_reader_text(&s);
     html! {
         <p class="sr" role="status">{ text }</p>
     }
+}
+
+fn screen_reader_text(s: &Session) -> String {
+    if s.playback.is_playing() {
+        return String::new();
+    }
+    if let Some(explanation) = s.pinned_explanation() {
+        return explanation.sentence.clone();
+    }
+
+    if let [Some(a), Some(b)] = s.selection.selected() {
+        let relation_text = match s.selection.relation(s.run()) {
+            Some(_) if s.question.hides_explanations() => "and",
+            Some((_, _, Relation::Before)) => "happened before",
+            Some((_, _, Relation::After)) => "happened after",
+            Some((_, _, Relation::Concurrent)) => "is concurrent with",
+            _ => "and",
+        };
+        return format!(
+            "{} {relation_text} {}",
+            event_description(s, a),
+            event_description(s, b)
+        );
+    }
+
+    let Some(id) = s.inspected_event() else {
+        return String::new();
+    };
+    format!(
+        "{}, at {}",
+        event_description(s, id),
+        format_ms(s.run().trace().record(id).at_us)
+    )
 }
 
 /// Whether an event is only the last of the processes' starts, whose lane may even be hidden. A
@@ -265,11 +266,15 @@ fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
             .next()
             .map(|(_, text, _)| text)
     });
+
     // The list of steps already says what has happened. Beside the editor there is no list.
-    let step = s.story.steps().iter().position(|step| step.explained == id);
-    let step = step.filter(|_| {
-        s.selection.selected()[0].is_none() && s.selection.hover().is_none() && answer.is_some()
-    });
+    let is_pointed_at = s.selection.selected()[0].is_some() || s.selection.hover().is_some();
+    let step = if answer.is_some() && !is_pointed_at {
+        s.story.steps().iter().position(|step| step.explained == id)
+    } else {
+        None
+    };
+
     let class = classes!(
         "answer",
         (s.run().trace().record(id).kind == RecordKind::Violation).then_some("bad")
@@ -408,51 +413,46 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
             .and_then(|p| s.run().observer_clock(p))
             .unwrap_or_else(|| vec![0; stamp.len()])
     };
+
     // Use the protocol's vector only if it is meant to equal the simulator's.
     let has_distinct_clock = s.lab().spec().own_clock.is_some();
-    let protocol_clock = |id: RecordId| s.run().own_clock(id).filter(|_| !has_distinct_clock);
+    let protocol_clock = |id: RecordId| {
+        if has_distinct_clock {
+            None
+        } else {
+            s.run().own_clock(id)
+        }
+    };
     let (before, after) = protocol_clock(id).unwrap_or_else(|| (stamped_before(), stamp.clone()));
+
     let initial_lamport = s.run().initial_lamport(record.node);
     let lamport_before = earlier.map_or(initial_lamport, |p| trace.record(p).lamport);
     let message = (record.kind == RecordKind::Receive).then(|| {
-        let own_index = protocol_clock(record.cause).map(|(_, after)| after);
-        own_index
+        protocol_clock(record.cause)
+            .map(|(_, after)| after)
             .or_else(|| s.run().observer_clock(record.cause))
             .unwrap_or_default()
     });
-    let is_incorrect = after != stamp;
-    let own_index = usize::from(record.node);
+    let clocks = EventClocks {
+        own_index: usize::from(record.node),
+        before,
+        message,
+        correct: (after != stamp).then_some(stamp),
+        after,
+    };
+    let has_message = clocks.message.is_some();
+    let is_incorrect = clocks.correct.is_some();
+
     // Hide the vectors while the diagram shows only Lamport clocks.
     let shows_vectors = s.detail.clock_labels() != ClockLabels::Lamport;
-    let row = |(i, name): (usize, &String)| {
-        let class = if i == own_index {
-            "own"
-        } else if after[i] != before[i] {
-            "learned"
-        } else {
-            ""
-        };
-        html! {
-            <tr {class}>
-                <th scope="row">{ name }</th>
-                <td>{ before[i] }</td>
-                if let Some(m) = &message {
-                    <td>{ m[i] }</td>
-                }
-                <td
-                    class="after"
-                >
-                    { after[i] }
-                </td>
-                if is_incorrect {
-                    <td class={(after[i] != stamp[i]).then_some("wrong")}>{ stamp[i] }</td>
-                }
-            </tr>
-        }
+    let names: &[String] = if shows_vectors {
+        s.run().display_names()
+    } else {
+        &[]
     };
     let columns = [
         Some("Before"),
-        message.as_ref().map(|_| "Message"),
+        has_message.then_some("Message"),
         Some("After"),
         is_incorrect.then_some("Correct"),
     ];
@@ -466,16 +466,11 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
                 }
                 { matrix_head(columns.into_iter().flatten()) }
                 <tbody>
-                    { for s.run()
-                        .display_names()
-                        .iter()
-                        .enumerate()
-                        .filter(|_| shows_vectors)
-                        .map(row) }
+                    { for names.iter().enumerate().map(|(i, name)| clocks.render_row(i, name)) }
                     <tr class="lamport">
                         <th scope="row">{ "Lamport" }</th>
                         <td>{ lamport_before }</td>
-                        if message.is_some() {
+                        if has_message {
                             <td>{ trace.record(record.cause).lamport }</td>
                         }
                         <td
@@ -490,6 +485,55 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
                 </tbody>
             </table>
         </div>
+    }
+}
+
+/// The vector clocks around one event.
+struct EventClocks {
+    /// The entry of the event's own process.
+    own_index: usize,
+    before: Vec<u32>,
+    /// The clock of the message, if the event receives one.
+    message: Option<Vec<u32>>,
+    after: Vec<u32>,
+    /// The simulator's clock, if `after` differs from it.
+    correct: Option<Vec<u32>>,
+}
+
+impl EventClocks {
+    /// Entry `i` of each clock.
+    fn render_row(&self, i: usize, name: &str) -> Html {
+        let EventClocks {
+            own_index,
+            before,
+            message,
+            after,
+            correct,
+        } = self;
+        let class = if i == *own_index {
+            "own"
+        } else if after[i] != before[i] {
+            "learned"
+        } else {
+            ""
+        };
+        html! {
+            <tr {class}>
+                <th scope="row">{ name }</th>
+                <td>{ before[i] }</td>
+                if let Some(message) = message {
+                    <td>{ message[i] }</td>
+                }
+                <td
+                    class="after"
+                >
+                    { after[i] }
+                </td>
+                if let Some(correct) = correct {
+                    <td class={(after[i] != correct[i]).then_some("wrong")}>{ correct[i] }</td>
+                }
+            </tr>
+        }
     }
 }
 
@@ -558,21 +602,6 @@ pub(crate) fn compare_clocks<'a>(
     [name_a, name_b]: [&str; 2],
     entries: impl Iterator<Item = (&'a String, [u64; 2])>,
 ) -> Html {
-    let row = |(name, [a, b]): (&String, [u64; 2])| {
-        let (class, symbol) = match a.cmp(&b) {
-            Ordering::Less => ("learned", "<"),
-            Ordering::Equal => ("", "="),
-            Ordering::Greater => ("learned", ">"),
-        };
-        html! {
-            <tr {class}>
-                <th scope="row">{ name }</th>
-                <td>{ a }</td>
-                <td>{ symbol }</td>
-                <td>{ b }</td>
-            </tr>
-        }
-    };
     html! {
         <div
             class="scroll clocks"
@@ -589,8 +618,24 @@ pub(crate) fn compare_clocks<'a>(
                         <th scope="col">{ name_b }</th>
                     </tr>
                 </thead>
-                <tbody>{ for entries.map(row) }</tbody>
+                <tbody>{ for entries.map(comparison_row) }</tbody>
             </table>
         </div>
+    }
+}
+
+fn comparison_row((name, [a, b]): (&String, [u64; 2])) -> Html {
+    let (class, symbol) = match a.cmp(&b) {
+        Ordering::Less => ("learned", "<"),
+        Ordering::Equal => ("", "="),
+        Ordering::Greater => ("learned", ">"),
+    };
+    html! {
+        <tr {class}>
+            <th scope="row">{ name }</th>
+            <td>{ a }</td>
+            <td>{ symbol }</td>
+            <td>{ b }</td>
+        </tr>
     }
 }

@@ -6,9 +6,12 @@ use crate::ui::forms::SwitchesPanel;
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::screen::SectionProps;
 use lightcone_base::format::{capitalised, pluralize};
-use lightcone_engine::{NOT_SETTLED, Run};
+use lightcone_engine::{NOT_SETTLED, Run, ViolationReport};
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Tool};
+use lightcone_model::session::Session;
+use lightcone_protocol::UncheckedRule;
+use lightcone_trace::frame::RuleFrame;
 use yew::prelude::*;
 
 /// With more rules, those that hold are collapsed.
@@ -53,60 +56,12 @@ fn RuleList(props: &ControlProps) -> Html {
     let violations = s.run().violations();
     let unchecked = s.run().unchecked_rules();
     let broken_assumptions = s.run().broken_assumptions();
-    let reason = |rule: &str| {
-        unchecked
-            .iter()
-            .find(|unchecked| unchecked.rule == rule)
-            .map(|u| &u.reason)
+    let row = |rule: &RuleFrame| {
+        let violation = violations.iter().find(|v| Some(v.id) == rule.violated);
+        let skipped = unchecked.iter().find(|skipped| skipped.rule == rule.rule);
+        render_rule(props, &s, rule, violation, skipped)
     };
-    let row = |rule: &lightcone_trace::frame::RuleFrame| {
-        let description = spec.rule(&rule.rule).map_or("", |r| r.says);
-        let source = spec.rule(&rule.rule).map_or("", |r| r.source);
-        let violation = violations
-            .iter()
-            .find(|v| Some(v.id) == rule.violated)
-            .cloned();
-        let (class, symbol, verdict) = rule_status(
-            violation.is_some(),
-            reason(&rule.rule).is_none(),
-            broken_assumptions.is_empty(),
-        );
-        html! {
-            <li {class}>
-                <details open={violation.is_some() || spec.rules.len() <= EXPANDED_RULES_MAX}>
-                    <summary>
-                        <b>
-                            <span aria-hidden="true">{ symbol }</span>
-                            if violation.is_none() && rule.rule == STUCK_RULE {
-                                { "Not stuck" }
-                            } else {
-                                { capitalised(&spec.plain_name(&rule.rule)) }
-                            }
-                        </b>
-                        { verdict }
-                    </summary>
-                    if let Some(v) = violation {
-                        <FailureSteps
-                            model={props.model.clone()}
-                            violation={v.clone()}
-                            on_command={&props.on_command}
-                        />
-                        { show_event_link(
-                            v.events.last().copied().unwrap_or(v.id),
-                            &props.on_command,
-                        ) }
-                    }
-                    if let Some(reason) = reason(&rule.rule) {
-                        <p>{ format!("Not checked: {reason}.") }</p>
-                    }
-                    <p class="rule">
-                        { with_glossary_terms(description) }
-                        <em>{ format!(" {source}") }</em>
-                    </p>
-                </details>
-            </li>
-        }
-    };
+
     let (shown, others): (Vec<_>, Vec<_>) = s
         .frame()
         .rules
@@ -137,6 +92,58 @@ fn RuleList(props: &ControlProps) -> Html {
                 { "Search for a failing run" }
             </button>
         </div>
+    }
+}
+
+fn render_rule(
+    props: &ControlProps,
+    s: &Session,
+    rule: &RuleFrame,
+    violation: Option<&ViolationReport>,
+    unchecked: Option<&UncheckedRule>,
+) -> Html {
+    let spec = s.lab().spec();
+    let description = spec.rule(&rule.rule).map_or("", |r| r.says);
+    let source = spec.rule(&rule.rule).map_or("", |r| r.source);
+    let (class, symbol, verdict) = rule_status(
+        violation.is_some(),
+        unchecked.is_none(),
+        s.run().broken_assumptions().is_empty(),
+    );
+    html! {
+        <li {class}>
+            <details open={violation.is_some() || spec.rules.len() <= EXPANDED_RULES_MAX}>
+                <summary>
+                    <b>
+                        <span aria-hidden="true">{ symbol }</span>
+                        if violation.is_none() && rule.rule == STUCK_RULE {
+                            { "Not stuck" }
+                        } else {
+                            { capitalised(&spec.plain_name(&rule.rule)) }
+                        }
+                    </b>
+                    { verdict }
+                </summary>
+                if let Some(v) = violation {
+                    <FailureSteps
+                        model={props.model.clone()}
+                        violation={v.clone()}
+                        on_command={&props.on_command}
+                    />
+                    { show_event_link(
+                        v.events.last().copied().unwrap_or(v.id),
+                        &props.on_command,
+                    ) }
+                }
+                if let Some(UncheckedRule { reason, .. }) = unchecked {
+                    <p>{ format!("Not checked: {reason}.") }</p>
+                }
+                <p class="rule">
+                    { with_glossary_terms(description) }
+                    <em>{ format!(" {source}") }</em>
+                </p>
+            </details>
+        </li>
     }
 }
 

@@ -28,7 +28,9 @@ pub(crate) struct Props {
 }
 
 /// A heading and its cards, each with what a search looks through.
-type Group<'a> = (&'a str, Vec<(String, GalleryCardProps)>);
+type Group<'a> = (&'a str, Vec<SearchableCard>);
+/// The text that a search looks in, and the card.
+type SearchableCard = (String, GalleryCardProps);
 
 #[component]
 pub(crate) fn Gallery(props: &Props) -> Html {
@@ -119,15 +121,19 @@ fn GalleryCard(props: &GalleryCardProps) -> Html {
         says: description,
         cost,
     } = props.summary.clone();
-    let message_count_text = messages
-        .filter(|_| cost.is_empty())
-        .map(|count| format!("Messages: {count} in this run."));
+
+    // A card without a stated cost shows the number of messages in its thumbnail's run.
+    let cost = match *messages {
+        Some(count) if cost.is_empty() => format!("Messages: {count} in this run."),
+        _ => cost,
+    };
+    let ready_lab = if props.ready { props.lab.clone() } else { None };
     html! {
         <li hidden={props.is_hidden}>
             <button onclick={&props.onclick}>
                 if props.lab.is_some() {
                     <Thumbnail
-                        lab={props.lab.clone().filter(|_| props.ready)}
+                        lab={ready_lab}
                         theme={props.theme}
                         {on_drawn}
                     />
@@ -136,58 +142,18 @@ fn GalleryCard(props: &GalleryCardProps) -> Html {
                     { title }
                 </b>
                 <span>{ description }</span>
-                <small>{ message_count_text.unwrap_or(cost) }</small>
+                <small>{ cost }</small>
             </button>
         </li>
     }
 }
 
 fn card_groups(props: &Props, has_python: bool) -> Vec<Group<'static>> {
-    let card = |summary: Summary, lab: Option<String>, ready: bool, command: Command| {
-        let onclick = send(&props.on_command, command);
-        GalleryCardProps {
-            summary,
-            lab,
-            ready,
-            is_hidden: false,
-            theme: props.theme,
-            onclick,
-        }
-    };
-    let open = |source: &str| Command::Program(ProgramCommand::Open(source.into()));
-    let draft = |text: &String| {
-        let summary = Summary {
-            cost: format!("Lines: {}", text.lines().count()),
-            ..examples::summary(text)
-        };
-        (
-            format!("{} {}", summary.title, examples::searchable_text(text)),
-            card(summary, None, false, open(text)),
-        )
-    };
-    let example = |ExampleProgram { id, source, .. }: &ExampleProgram| {
-        let lab = Some(format!("{}/{id}", program::LAB.spec().id));
-        let text = format!("{id} {}", examples::searchable_text(source));
-        (
-            text,
-            card(examples::summary(source), lab, has_python, open(source)),
-        )
-    };
-    let lab = |lab: &&dyn Lab| {
-        let spec = lab.spec();
-        let summary = Summary {
-            title: spec.title.into(),
-            says: spec.says.into(),
-            cost: String::new(),
-        };
-        let command =
-            Command::OpenBuiltin(spec, spec.introduction().map_or("", |builtin| builtin.id));
-        (
-            format!("{} {} {}", spec.id, spec.title, spec.says),
-            card(summary, Some(spec.id.into()), true, command),
-        )
-    };
     let topics = examples::ALL.chunk_by(|a, b| a.topic == b.topic);
+    let draft = |text: &String| draft_card(props, text);
+    let example = |example| example_card(props, example, has_python);
+    let lab = |&lab: &&dyn Lab| lab_card(props, lab);
+
     let mut groups: Vec<Group<'_>> = vec![(
         "Your programs, newest first",
         props.drafts.iter().map(draft).collect(),
@@ -195,4 +161,67 @@ fn card_groups(props: &Props, has_python: bool) -> Vec<Group<'static>> {
     groups.extend(topics.map(|topic| (topic[0].topic, topic.iter().map(example).collect())));
     groups.push(("Labs with guides", LABS.iter().map(lab).collect()));
     groups
+}
+
+fn card(
+    props: &Props,
+    summary: Summary,
+    lab: Option<String>,
+    ready: bool,
+    command: Command,
+) -> GalleryCardProps {
+    let onclick = send(&props.on_command, command);
+    GalleryCardProps {
+        summary,
+        lab,
+        ready,
+        is_hidden: false,
+        theme: props.theme,
+        onclick,
+    }
+}
+
+fn open_program(source: &str) -> Command {
+    Command::Program(ProgramCommand::Open(source.into()))
+}
+
+fn draft_card(props: &Props, text: &str) -> SearchableCard {
+    let summary = Summary {
+        cost: format!("Lines: {}", text.lines().count()),
+        ..examples::summary(text)
+    };
+    (
+        format!("{} {}", summary.title, examples::searchable_text(text)),
+        card(props, summary, None, false, open_program(text)),
+    )
+}
+
+fn example_card(props: &Props, example: &ExampleProgram, has_python: bool) -> SearchableCard {
+    let ExampleProgram { id, source, .. } = example;
+    let lab = Some(format!("{}/{id}", program::LAB.spec().id));
+    let text = format!("{id} {}", examples::searchable_text(source));
+    (
+        text,
+        card(
+            props,
+            examples::summary(source),
+            lab,
+            has_python,
+            open_program(source),
+        ),
+    )
+}
+
+fn lab_card(props: &Props, lab: &dyn Lab) -> SearchableCard {
+    let spec = lab.spec();
+    let summary = Summary {
+        title: spec.title.into(),
+        says: spec.says.into(),
+        cost: String::new(),
+    };
+    let command = Command::OpenBuiltin(spec, spec.introduction().map_or("", |builtin| builtin.id));
+    (
+        format!("{} {} {}", spec.id, spec.title, spec.says),
+        card(props, summary, Some(spec.id.into()), true, command),
+    )
 }

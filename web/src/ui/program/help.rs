@@ -14,26 +14,6 @@ pub(super) struct Props {
 #[component]
 pub(super) fn ProgramHelp(props: &Props) -> Html {
     let sections = use_memo((), |()| sections());
-    let entry = |&HelpEntry {
-                     name,
-                     says: description,
-                     example,
-                 }: &HelpEntry| {
-        html! {
-            <>
-                <p>
-                    <b>{ name }{ ": " }</b>
-                    { render_inline_code(description) }
-                </p>
-                <button
-                    title="Insert this example"
-                    onclick={props.on_insert.reform(move |_| example)}
-                >
-                    <pre>{ reindent(example, 0) }</pre>
-                </button>
-            </>
-        }
-    };
     html! {
         <section class="program-help" aria-label="Help for programs">
             <p>
@@ -43,8 +23,30 @@ pub(super) fn ProgramHelp(props: &Props) -> Html {
             </p>
             for (title, entries) in sections.iter() {
                 <h3>{ *title }</h3>
-                { for entries.iter().map(entry) }
+                { for entries.iter().map(|entry| render_entry(entry, props)) }
             }
         </section>
+    }
+}
+
+fn render_entry(entry: &HelpEntry, props: &Props) -> Html {
+    let HelpEntry {
+        name,
+        says: description,
+        example,
+    } = *entry;
+    html! {
+        <>
+            <p>
+                <b>{ name }{ ": " }</b>
+                { render_inline_code(description) }
+            </p>
+            <button
+                title="Insert this example"
+                onclick={props.on_insert.reform(move |_| example)}
+            >
+                <pre>{ reindent(example, 0) }</pre>
+            </button>
+        </>
     }
 }

@@ -107,12 +107,20 @@ pub(crate) fn ProgramPanel(
             .map(|rejected| rejected.error.clone())
             .or_else(|| raised_error(&session)),
     };
-    let handler = rejected
-        .is_none()
-        .then(|| session.debugged_handler())
-        .flatten();
+    let handler = if rejected.is_none() {
+        session.debugged_handler()
+    } else {
+        None
+    };
     let original = examples::original_of(&text);
     let step = guide::step_of(&text);
+    let editable_processes = if program.tests.is_none() {
+        program.processes
+    } else {
+        None
+    };
+    let shown_tests = if *help { None } else { tests.clone() };
+
     let opened = editor.clone();
     let go_to =
         Callback::from(move |line| opened.iter().for_each(|editor| editor.go_to_line(line)));
@@ -128,7 +136,7 @@ pub(crate) fn ProgramPanel(
                     {on_command}
                 />
             }
-            if let Some(json) = program.processes.filter(|_| program.tests.is_none()) {
+            if let Some(json) = editable_processes {
                 <ProcessesForm key={json} {json} classes={program.classes} {on_command} />
             }
             <CodeEditor
@@ -140,7 +148,7 @@ pub(crate) fn ProgramPanel(
                 original={original.filter(|original| *changes && text != *original)}
                 {on_command}
             />
-            if let Some(run) = tests.clone().filter(|_| !*help) {
+            if let Some(run) = shown_tests {
                 <TestResults {run} current={rejected.is_none().then_some(program)} {on_command} />
             }
             if *help {

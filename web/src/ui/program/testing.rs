@@ -106,7 +106,9 @@ fn render_test(
                 }
             </li>
         },
-        TestStatus::Failed { explain, run } => html! {
+        TestStatus::Failed { explain, run } => {
+            let opened_run = if is_opened { run.as_ref() } else { None };
+            html! {
             <li title={test.description.clone()} aria-current={is_opened.then_some("true")}>
                 { sign("test-failed", "✕", "Failed") }
                 if run.is_some() {
@@ -117,7 +119,7 @@ fn render_test(
                     { name }
                 }
                 <p>{ explain }</p>
-                if let Some(run) = run.as_ref().filter(|_| is_opened) {
+                if let Some(run) = opened_run {
                     <ol aria-label="How it happens">
                         { for run.story
                             .iter()
@@ -126,6 +128,7 @@ fn render_test(
                     </ol>
                 }
             </li>
-        },
+            }
+        }
     }
 }

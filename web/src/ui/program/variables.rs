@@ -98,28 +98,37 @@ fn scroll_to_focus(area: &Element) {
     }
 }
 
+/// What the latest handler did to a variable.
+enum Change<'a> {
+    Unchanged,
+    Created,
+    /// Holds the earlier value.
+    Replaced(&'a Variable),
+}
+
 /// One process's value of a variable.
 struct Cell<'a> {
     node: NodeId,
     value: Option<&'a Variable>,
-    /// Set if the latest handler changed it. Holds the earlier value, unless the variable is new.
-    change: Option<Option<&'a Variable>>,
+    change: Change<'a>,
     has_run: bool,
 }
 
 impl Cell<'_> {
     fn new<'a>(node: NodeId, process: &'a ProcessVariables, name: &str) -> Cell<'a> {
-        let changes = process.handler.iter().flat_map(|handler| handler.changes());
+        let mut changes = process.handler.iter().flat_map(|handler| handler.changes());
+        let change = match changes.find(|(_, new)| new.name == name) {
+            None => Change::Unchanged,
+            Some((None, _)) => Change::Created,
+            Some((Some(old), _)) => Change::Replaced(old),
+        };
         Cell {
             node,
             value: process
                 .variables
                 .iter()
                 .find(|variable| variable.name == name),
-            change: changes
-                .into_iter()
-                .find(|(_, new)| new.name == name)
-                .map(|(old, _)| old),
+            change,
             has_run: process.handler.is_some(),
         }
     }
@@ -128,9 +137,17 @@ impl Cell<'_> {
         self.value?.items.as_deref()
     }
 
+    fn is_changed(&self) -> bool {
+        !matches!(self.change, Change::Unchanged)
+    }
+
+    /// The items before the latest handler ran, or `None` if it did not change the variable.
     fn old_items(&self) -> Option<&[String]> {
-        self.change
-            .map(|old| old.and_then(|old| old.items.as_deref()).unwrap_or_default())
+        match self.change {
+            Change::Unchanged => None,
+            Change::Created => Some(&[]),
+            Change::Replaced(old) => Some(old.items.as_deref().unwrap_or_default()),
+        }
     }
 
     /// The boxes of a list. Items that the handler has removed from its end are struck through.
@@ -172,28 +189,69 @@ impl Cell<'_> {
         let has_boxes = self.items().is_some_and(|items| {
             !items.is_empty() || self.old_items().is_some_and(|old| !old.is_empty())
         });
+        if has_boxes {
+            return html! {
+                <span class="boxes">
+                    { self.boxes(
+                        |class, text| html! { <span {class}>{ text.to_string() }</span> },
+                    ) }
+                </span>
+            };
+        }
+
         match self.change {
-            _ if has_boxes => {
-                html! {
-                    <span class="boxes">
-                        { self.boxes(
-                            |class, text| html! { <span {class}>{ text.to_string() }</span> },
-                        ) }
-                    </span>
-                }
-            }
-            Some(Some(old)) => {
-                html! {
-                    <>
-                        <span class="old">{ &old.text }{ " → " }</span>
-                        <b>{ &value.text }</b>
-                    </>
-                }
-            }
-            Some(None) => html! {
+            Change::Replaced(old) => html! {
+                <>
+                    <span class="old">{ &old.text }{ " → " }</span>
+                    <b>{ &value.text }</b>
+                </>
+            },
+            Change::Created => html! {
                 <b>{ &value.text }</b>
             },
-            None => html! { { &value.text } },
+            Change::Unchanged => html! { { &value.text } },
+        }
+    }
+
+    fn title(&self) -> Option<String> {
+        self.value.map(|value| value.detail.clone())
+    }
+
+    /// The width of a list's boxes, in characters. It is 0 for other values.
+    fn list_chars(&self) -> usize {
+        self.items()
+            .unwrap_or_default()
+            .iter()
+            .map(|item| item.chars().count() + BOX_CHARS)
+            .sum::<usize>()
+    }
+
+    fn render_in_column(&self, onclick: Option<Callback<MouseEvent>>) -> Html {
+        let class = classes!(
+            self.has_run.then_some("ran"),
+            self.value.map(|_| "selectable")
+        );
+        html! {
+            <td {class} title={self.title()} {onclick}>
+                { self.content() }
+            </td>
+        }
+    }
+
+    fn render_on_own_line(&self, process: &str, onclick: Callback<MouseEvent>) -> Html {
+        html! {
+            <tr
+                class={self.has_run.then_some("ran")}
+                title={self.title()}
+                {onclick}
+            >
+                <th scope="row">{ process }</th>
+                if self.items().is_some() {
+                    { self.boxes(render_box) }
+                } else {
+                    <td>{ self.content() }</td>
+                }
+            </tr>
         }
     }
 }
@@ -201,6 +259,7 @@ impl Cell<'_> {
 fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<HistoryTarget>) -> Html {
     let processes = s.debugger().process_variables();
     let names = s.run().display_names();
+
     let mut rows: Vec<&str> = processes
         .iter()
         .flat_map(|p| &p.variables)
@@ -211,56 +270,30 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
     rows.sort_by_cached_key(|name| {
         variable_rank(s.program().map_or("", |program| program.source), name)
     });
-    let failure = |process: &ProcessVariables| {
-        process
-            .handler
-            .as_ref()
-            .and_then(|handler| handler.trace.failure.clone())
-    };
-    let heading = |(node, process): (usize, &ProcessVariables)| {
-        let (class, status) = match s.process_status(node) {
-            Status::Crashed if failure(process).is_some() => ("down", "failed"),
-            Status::Crashed if process.is_at_fault => ("down", "at fault, crashed later"),
-            Status::Crashed => ("down", "crashed"),
-            _ if process.is_at_fault => ("down", "at fault"),
-            _ if process.handler.is_some() => ("ran", "ran"),
-            Status::Paused => ("", "paused"),
-            Status::Up => ("", ""),
-        };
-        let is_focus = focus.map(usize::from) == Some(node);
-        let class = classes!(
-            class,
-            is_focus.then_some("focus"),
-            process.is_at_fault.then_some("at-fault")
-        );
-        html! {
-            <th scope="col" {class}>
-                <b>{ &names[node] }</b>
-                { " " }
-                { status }
-            </th>
-        }
-    };
+
     let name_chars = rows
         .iter()
         .map(|name| name.chars().count())
         .max()
         .unwrap_or(0);
+
+    // Only the first row with a change is marked as current.
     let mut has_current_row = false;
     let mut row = |name: &str| {
         let cells: Vec<Cell> = (0..)
             .zip(&processes)
             .map(|(node, process)| Cell::new(node, process, name))
             .collect();
-        let is_current = cells.iter().any(|cell| cell.change.is_some())
-            && !std::mem::replace(&mut has_current_row, true);
+        let is_current = !has_current_row && cells.iter().any(Cell::is_changed);
+        has_current_row |= is_current;
         render_row(name, &cells, names, is_current, on_select)
     };
+
     html! {
         <>
             for (name, process) in names.iter().zip(&processes) {
                 if let Some(failure) = failure(process) {
-                    { render_traceback(name, &failure) }
+                    { render_traceback(name, failure) }
                 }
             }
             if rows.is_empty() {
@@ -273,7 +306,7 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
                     <thead>
                         <tr>
                             <td />
-                            { for processes.iter().enumerate().map(heading) }
+                            { for processes.iter().enumerate().map(|(node, process)| render_heading(s, node, process, focus)) }
                         </tr>
                     </thead>
                     <tbody>{ for rows.iter().map(|name| row(name)) }</tbody>
@@ -281,6 +314,41 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
                 <p class="note">{ "Click a name or a value for its history." }</p>
             }
         </>
+    }
+}
+
+fn failure(process: &ProcessVariables) -> Option<&HandlerFailure> {
+    process.handler.as_ref()?.trace.failure.as_ref()
+}
+
+/// The heading of a process's column: its name and its status.
+fn render_heading(
+    s: &Session,
+    node: usize,
+    process: &ProcessVariables,
+    focus: Option<NodeId>,
+) -> Html {
+    let (class, status) = match s.process_status(node) {
+        Status::Crashed if failure(process).is_some() => ("down", "failed"),
+        Status::Crashed if process.is_at_fault => ("down", "at fault, crashed later"),
+        Status::Crashed => ("down", "crashed"),
+        _ if process.is_at_fault => ("down", "at fault"),
+        _ if process.handler.is_some() => ("ran", "ran"),
+        Status::Paused => ("", "paused"),
+        Status::Up => ("", ""),
+    };
+    let is_focus = focus.map(usize::from) == Some(node);
+    let class = classes!(
+        class,
+        is_focus.then_some("focus"),
+        process.is_at_fault.then_some("at-fault")
+    );
+    html! {
+        <th scope="col" {class}>
+            <b>{ &s.run().display_names()[node] }</b>
+            { " " }
+            { status }
+        </th>
     }
 }
 
@@ -298,47 +366,24 @@ fn render_row(
         };
         on_select.reform(move |_: MouseEvent| target.clone())
     };
-    let title = |cell: &Cell| cell.value.map(|value| value.detail.clone());
-    let width = |cell: &Cell| {
-        cell.items()
-            .unwrap_or_default()
-            .iter()
-            .map(|item| item.chars().count() + BOX_CHARS)
-            .sum::<usize>()
+    let column = |cell: &Cell| {
+        let onclick = cell.value.map(|_| select(Some(cell.node)));
+        cell.render_in_column(onclick)
     };
     let own_line = |cell: &Cell| {
-        html! {
-            <tr
-                class={cell.has_run.then_some("ran")}
-                title={title(cell)}
-                onclick={select(Some(cell.node))}
-            >
-                <th scope="row">{ &names[usize::from(cell.node)] }</th>
-                if cell.items().is_some() {
-                    { cell.boxes(render_box) }
-                } else {
-                    <td>{ cell.content() }</td>
-                }
-            </tr>
-        }
+        cell.render_on_own_line(&names[usize::from(cell.node)], select(Some(cell.node)))
     };
-    let column = |cell: &Cell| {
-        let class = classes!(
-            cell.has_run.then_some("ran"),
-            cell.value.map(|_| "selectable")
-        );
-        html! {
-            <td {class} title={title(cell)} onclick={cell.value.map(|_| select(Some(cell.node)))}>
-                { cell.content() }
-            </td>
-        }
-    };
+
+    let has_long_list = cells.len() > 1
+        && cells
+            .iter()
+            .any(|cell| cell.list_chars() > ROW_CHARS / cells.len());
     html! {
         <tr key={name} class={is_current.then_some("current")}>
             <th scope="row">
                 <button title="Show its history" onclick={select(None)}>{ name }</button>
             </th>
-            if cells.len() > 1 && cells.iter().any(|cell| width(cell) > ROW_CHARS / cells.len()) {
+            if has_long_list {
                 <td class="long-lists" colspan={cells.len().to_string()}>
                     <table class="selectable" aria-label={name.to_string()}>
                         <tbody>
@@ -354,32 +399,34 @@ fn render_row(
 }
 
 fn render_traceback(process: &str, failure: &HandlerFailure) -> Html {
-    let frame = |StackFrame {
-                     function,
-                     line,
-                     locals,
-                 }: &StackFrame| {
-        let locals: Vec<String> = locals
-            .iter()
-            .map(|local| format!("{} = {}", local.name, local.text))
-            .collect();
-        html! {
-            <li>
-                <code>{ function }</code>
-                { format!(", line {line}") }
-                if !locals.is_empty() {
-                    <span>{ ": " }{ locals.join(", ") }</span>
-                }
-            </li>
-        }
-    };
     html! {
         if !failure.traceback.is_empty() {
             <div class="traceback">
                 <b>{ format!("{process} failed in") }</b>
-                <ol aria-label="Traceback">{ for failure.traceback.iter().map(frame) }</ol>
+                <ol aria-label="Traceback">{ for failure.traceback.iter().map(render_stack_frame) }</ol>
             </div>
         }
+    }
+}
+
+fn render_stack_frame(frame: &StackFrame) -> Html {
+    let StackFrame {
+        function,
+        line,
+        locals,
+    } = frame;
+    let locals: Vec<String> = locals
+        .iter()
+        .map(|local| format!("{} = {}", local.name, local.text))
+        .collect();
+    html! {
+        <li>
+            <code>{ function }</code>
+            { format!(", line {line}") }
+            if !locals.is_empty() {
+                <span>{ ": " }{ locals.join(", ") }</span>
+            }
+        </li>
     }
 }
 
@@ -403,6 +450,7 @@ fn VariableHistory(
     let s = model.get();
     let run = s.run();
     let name = &target.name;
+
     // Replaying for every frame would slow playback down, so the list is completed at the next
     // pause.
     let known_records = if s.playback.is_playing() {
@@ -430,26 +478,19 @@ fn VariableHistory(
             all
         },
     );
+
     let latest = history
         .iter()
         .rfind(|change| change.event < run.position())
         .map(|change| change.event);
     let select = |event| send(on_command, SessionCommand::Select(Some(event)));
-    let row = |VariableChange { event, value }: &VariableChange| {
-        html! {
-            <tr
-                class={classes!("selectable", (latest == Some(*event)).then_some("current"))}
-                onclick={select(*event)}
-            >
-                <td>{ format_amount(run.trace().record(*event).at_us, "") }</td>
-                <td title={value.as_ref().map(|value| value.detail.clone())}>
-                    { value.as_ref().map_or("erased", |value| &value.text) }
-                </td>
-                <th scope="row">
-                    <button class="link">{ event_description(&s, *event) }</button>
-                </th>
-            </tr>
-        }
+    let row = |change: &VariableChange| {
+        render_change(
+            &s,
+            change,
+            latest == Some(change.event),
+            select(change.event),
+        )
     };
     let band_button = band_button(run, name, on_command);
     html! {
@@ -490,6 +531,29 @@ fn VariableHistory(
                 <tbody>{ for history.iter().map(row) }</tbody>
             </table>
         </>
+    }
+}
+
+fn render_change(
+    s: &Session,
+    change: &VariableChange,
+    is_latest: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    let VariableChange { event, value } = change;
+    html! {
+        <tr
+            class={classes!("selectable", is_latest.then_some("current"))}
+            {onclick}
+        >
+            <td>{ format_amount(s.run().trace().record(*event).at_us, "") }</td>
+            <td title={value.as_ref().map(|value| value.detail.clone())}>
+                { value.as_ref().map_or("erased", |value| &value.text) }
+            </td>
+            <th scope="row">
+                <button class="link">{ event_description(s, *event) }</button>
+            </th>
+        </tr>
     }
 }
 

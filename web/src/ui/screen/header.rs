@@ -179,27 +179,29 @@ pub(crate) fn lab_menu(
     first_items: Html,
     on_command: &Callback<Command>,
 ) -> Html {
-    let choice = |lab: &'static dyn Lab| {
-        let command = match lightcone_labs::PROGRAMMABLE.contains(&lab) {
-            true => Command::Program(ProgramCommand::OpenLatest),
-            false => Command::OpenLab(lab.summary()),
-        };
-        menu_choice(
-            lab.summary().title,
-            Some(lab.summary().id) == lab_id,
-            command,
-            on_command,
-        )
-    };
     html! {
         <Dropdown class="lab-menu" label={format!("Lab: {title}")} text={title}>
             { first_items }
-            { for lightcone_labs::all().map(choice) }
+            { for lightcone_labs::all().map(|lab| lab_choice(lab, lab_id, on_command)) }
             <hr />
             { menu_item("Gallery…", "Paxos and more", OPEN_GALLERY, on_command) }
             { menu_item("New run…", "Write it as text", OPEN_NEW_RUN_DIALOG, on_command) }
         </Dropdown>
     }
+}
+
+fn lab_choice(
+    lab: &'static dyn Lab,
+    current_id: Option<&str>,
+    on_command: &Callback<Command>,
+) -> Html {
+    let command = if lightcone_labs::PROGRAMMABLE.contains(&lab) {
+        Command::Program(ProgramCommand::OpenLatest)
+    } else {
+        Command::OpenLab(lab.summary())
+    };
+    let is_current = Some(lab.summary().id) == current_id;
+    menu_choice(lab.summary().title, is_current, command, on_command)
 }
 
 fn share_items(on_command: &Callback<Command>) -> Html {

@@ -52,24 +52,9 @@ pub(crate) fn Panes(props: &PanesProps) -> Html {
         .iter()
         .find(|(_, title)| title == CLUSTER_VIEW)
         .map(|(pane, _)| *pane);
-    let content = |title: &str| match title {
-        RELATION_VIEW => html! {
-            <RelationView model={model.clone()} {on_command} />
-        },
-        CLOCK_TABLE_VIEW => html! {
-            <ClockTable model={model.clone()} {on_command} />
-        },
-        _ if s.comparison().is_some() => compared_view(model, title),
-        VARIABLES_VIEW if s.program().is_some() => variables_view(model, on_command),
-        // The key keeps a view from inheriting the previous one's scroll position.
-        _ => {
-            let model = model.clone();
-            html! {
-                <LabPanel key={title} {model} title={title.to_string()} {on_command} />
-            }
-        }
-    };
+    let content = |title: &str| render_view(&s, model, title, on_command);
     let others = views.iter().filter(|(_, title)| title != CLUSTER_VIEW);
+
     // The cluster stays mounted, to keep the positions that the user has set.
     let cluster = html! {
         <Cluster
@@ -85,6 +70,27 @@ pub(crate) fn Panes(props: &PanesProps) -> Html {
             { for others
                 .map(|(pane, title)| render_pane(props, Some(*pane), title, content(title))) }
         </>
+    }
+}
+
+/// The content of any view but the cluster.
+fn render_view(s: &Session, model: &Model, title: &str, on_command: &Callback<Command>) -> Html {
+    match title {
+        RELATION_VIEW => html! {
+            <RelationView model={model.clone()} {on_command} />
+        },
+        CLOCK_TABLE_VIEW => html! {
+            <ClockTable model={model.clone()} {on_command} />
+        },
+        _ if s.comparison().is_some() => compared_view(model, title),
+        VARIABLES_VIEW if s.program().is_some() => variables_view(model, on_command),
+        // The key keeps a view from inheriting the previous one's scroll position.
+        _ => {
+            let model = model.clone();
+            html! {
+                <LabPanel key={title} {model} title={title.to_string()} {on_command} />
+            }
+        }
     }
 }
 
@@ -217,18 +223,9 @@ fn view_picker(
         let differs = compared
             .as_ref()
             .is_some_and(|c| TableComparison::new(other, [s.panels(), c]).has_differences());
-        let text = if differs {
-            format!("{other} (differs)")
-        } else {
-            other.into()
-        };
-        menu_choice(
-            &text,
-            other == title,
-            ScreenCommand::SetPane(pane, other.into()),
-            on_command,
-        )
+        view_choice(pane, other, other == title, differs, on_command)
     };
+
     let description = match (panel, title) {
         (Some(panel), _) => with_glossary_terms(panel_description(panel).to_string()),
         (_, CLUSTER_VIEW) => cluster_help(s),
@@ -237,6 +234,7 @@ fn view_picker(
               bold."
             .into(),
     };
+
     let entry = combined_view(s, title).unwrap_or(title);
     let details = view_titles(s).filter(|other| combined_view(s, other) == Some(entry));
     let details: Vec<Html> = details.map(choice).collect();
@@ -250,6 +248,24 @@ fn view_picker(
         </>
     };
     pane_menu(title, choices, description)
+}
+
+/// The menu item that shows the view `title` in `pane`. `differs` says that the view is not the
+/// same in the compared run.
+fn view_choice(
+    pane: usize,
+    title: &str,
+    is_current: bool,
+    differs: bool,
+    on_command: &Callback<Command>,
+) -> Html {
+    let text = if differs {
+        format!("{title} (differs)")
+    } else {
+        title.into()
+    };
+    let command = ScreenCommand::SetPane(pane, title.into());
+    menu_choice(&text, is_current, command, on_command)
 }
 
 pub(crate) fn pane_menu(title: &str, choices: Html, description: Html) -> Html {
@@ -282,23 +298,28 @@ pub(crate) fn copy_menu(
     table: Rc<dyn Fn() -> TextTable>,
     on_command: &Callback<Command>,
 ) -> Html {
-    let item = |(format, name): (TableFormat, &'static str)| {
-        let table = table.clone();
-        let on_command = on_command.clone();
-        let onclick = move |e: MouseEvent| {
-            close_dropdown(&e);
-            let text = write_table(&table(), format);
-            on_command.emit(Command::CopyText("table", text));
-        };
-        html! {
-            <button {onclick} disabled={!crate::platform::has_part(Part::DETAILS)}>{ name }</button>
-        }
-    };
+    let item = |(format, name)| copy_item(name, format, table.clone(), on_command.clone());
     html! {
         <Dropdown class="quiet bare more" label={format!("Copy {title}")} text="Copy">
             <h3>{ "Copy as" }</h3>
             { for TableFormat::ALL.map(item) }
         </Dropdown>
+    }
+}
+
+fn copy_item(
+    name: &'static str,
+    format: TableFormat,
+    table: Rc<dyn Fn() -> TextTable>,
+    on_command: Callback<Command>,
+) -> Html {
+    let onclick = move |e: MouseEvent| {
+        close_dropdown(&e);
+        let text = write_table(&table(), format);
+        on_command.emit(Command::CopyText("table", text));
+    };
+    html! {
+        <button {onclick} disabled={!crate::platform::has_part(Part::DETAILS)}>{ name }</button>
     }
 }
 

@@ -33,32 +33,10 @@ fn topics(lab: &dyn Lab) -> Vec<(&'static str, Vec<&'static BuiltinScenario>)> {
 }
 
 fn render_topics(props: &Props) -> Html {
-    let profile = props.lab.script_profile();
     let on_command = &props.on_command;
-    let scripts = |twin: Option<&'static str>| {
-        let all = profile.examples.iter().enumerate();
-        all.filter(move |(index, _)| profile.example_twins.get(*index).unwrap_or(&None) == &twin)
-            .map(|(_, text)| *text)
-    };
     let is_current = |builtin: &BuiltinScenario| props.builtin_id == Some(builtin.id);
-    let row = |builtin: &BuiltinScenario| {
-        let title =
-            lightcone_labs::parse(&builtin.json()).map_or(builtin.id.into(), |parsed| parsed.title);
-        let open = Command::OpenBuiltin(props.lab.spec(), builtin.id);
-        html! {
-            <div class="scenario">
-                { menu_choice(&title, is_current(builtin), open, on_command) }
-                for text in scripts(Some(builtin.id)) {
-                    <button
-                        aria-label={format!("{title}, as a script")}
-                        onclick={close_and_send(on_command, ScriptCommand::Start(text.into()))}
-                    >
-                        { "as a script" }
-                    </button>
-                }
-            </div>
-        }
-    };
+    let row = |builtin| scenario_row(props, builtin, is_current(builtin));
+
     let mut folds = Vec::new();
     let mut count = 0;
     for (title, scenarios) in topics(props.lab) {
@@ -68,14 +46,46 @@ fn render_topics(props: &Props) -> Html {
         let rows = scenarios.into_iter().map(row).collect();
         folds.push(fold_with_state(title, open, rows));
     }
-    if scripts(None).next().is_some() {
-        let entries = scripts(None).map(|text| {
+
+    if scripts(props.lab, None).next().is_some() {
+        let entries = scripts(props.lab, None).map(|text| {
             let title = lightcone_script::title(text).unwrap_or("Example");
             menu_item(title, "", ScriptCommand::Start(text.into()), on_command)
         });
         folds.push(fold_with_state("More scripts", false, entries.collect()));
     }
     folds.into_iter().collect()
+}
+
+fn scenario_row(props: &Props, builtin: &BuiltinScenario, is_current: bool) -> Html {
+    let on_command = &props.on_command;
+    let title =
+        lightcone_labs::parse(&builtin.json()).map_or(builtin.id.into(), |parsed| parsed.title);
+    let open = Command::OpenBuiltin(props.lab.spec(), builtin.id);
+    html! {
+        <div class="scenario">
+            { menu_choice(&title, is_current, open, on_command) }
+            for text in scripts(props.lab, Some(builtin.id)) {
+                <button
+                    aria-label={format!("{title}, as a script")}
+                    onclick={close_and_send(on_command, ScriptCommand::Start(text.into()))}
+                >
+                    { "as a script" }
+                </button>
+            }
+        </div>
+    }
+}
+
+/// The lab's example scripts that match the scenario `twin`, or with `None` those that match none.
+fn scripts(
+    lab: &'static dyn Lab,
+    twin: Option<&'static str>,
+) -> impl Iterator<Item = &'static str> {
+    let profile = lab.script_profile();
+    let all = profile.examples.iter().enumerate();
+    all.filter(move |(index, _)| profile.example_twins.get(*index).unwrap_or(&None) == &twin)
+        .map(|(_, text)| *text)
 }
 
 #[component]

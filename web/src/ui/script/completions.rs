@@ -80,20 +80,6 @@ impl Completions {
     }
 
     pub(super) fn render(&self, on_accept: &Callback<usize>) -> Html {
-        let option = |(i, item): (usize, &Completion)| {
-            html! {
-                <li
-                    id={format!("completion-{i}")}
-                    role="option"
-                    aria-selected={(self.selected == Some(i)).to_string()}
-                    title={item.says}
-                    onclick={on_accept.reform(move |_| i)}
-                >
-                    <code>{ &item.text }</code>
-                    <span>{ item.says }</span>
-                </li>
-            }
-        };
         html! {
             // Pressing must not take the focus from the text.
             <ul
@@ -104,8 +90,23 @@ impl Completions {
                 hidden={self.items.is_empty()}
                 onmousedown={|e: MouseEvent| e.prevent_default()}
             >
-                { for self.items.iter().enumerate().map(option) }
+                { for self.items.iter().enumerate().map(|(i, item)| self.render_option(i, item, on_accept)) }
             </ul>
+        }
+    }
+
+    fn render_option(&self, i: usize, item: &Completion, on_accept: &Callback<usize>) -> Html {
+        html! {
+            <li
+                id={format!("completion-{i}")}
+                role="option"
+                aria-selected={(self.selected == Some(i)).to_string()}
+                title={item.says}
+                onclick={on_accept.reform(move |_| i)}
+            >
+                <code>{ &item.text }</code>
+                <span>{ item.says }</span>
+            </li>
         }
     }
 }

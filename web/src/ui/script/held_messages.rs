@@ -33,32 +33,34 @@ impl PartialEq for Props {
 
 /// Each message with the space above it, which brings it near its lane.
 fn place(s: &Session, scene: &Scene) -> Vec<(HeldMessage, f32)> {
+    if !s.is_holding() {
+        return Vec::new();
+    }
     let groups: Vec<_> = s
         .lanes()
         .into_iter()
-        .filter(|_| s.is_holding())
         .map(|node| (node, held_messages_to(s.run(), node)))
         .collect();
-    let mut spare = scene.height
-        - HEADING_PX
-        - ROW_PX * groups.iter().map(|(_, group)| group.len()).sum::<usize>() as f32;
+    let count: usize = groups.iter().map(|(_, group)| group.len()).sum();
+
+    // Centre each group on its lane, as far as the height that the rows leave over allows.
+    let mut spare = scene.height - HEADING_PX - ROW_PX * count as f32;
     let mut placed = Vec::new();
     let mut y = HEADING_PX;
     for (node, group) in groups.into_iter().filter(|(_, group)| !group.is_empty()) {
-        let lane_y = scene
-            .lanes
-            .get(usize::from(node))
-            .filter(|_| scene.orientation == Orientation::Right)
-            .unwrap_or(&0.0);
+        let lane_y = match scene.lanes.get(usize::from(node)) {
+            Some(&lane_y) if scene.orientation == Orientation::Right => lane_y,
+            _ => 0.0,
+        };
         let height = ROW_PX * group.len() as f32;
         let mut gap = (lane_y - height / 2.0 - y).min(spare).max(0.0).floor();
         y = y + gap + height;
         spare -= gap;
-        placed.extend(
-            group
-                .into_iter()
-                .map(|held| (held, std::mem::take(&mut gap))),
-        );
+        for held in group {
+            placed.push((held, gap));
+            // Only the first message of a group has space above it.
+            gap = 0.0;
+        }
     }
     placed
 }
@@ -104,59 +106,17 @@ pub(crate) fn HeldMessages(
     let pointed = use_state_eq(|| None::<MessageInTransit>);
     let list = use_node_ref();
     let placed = place(&s, &scene);
-    let item = |(held, gap): &(HeldMessage, f32)| {
-        let message = held.message;
-        let route = message_route(s.run(), held.message.id);
-        let [from, to] = [message.from, message.to].map(|node| s.process_name(node));
-        let point = |at: Option<MessageInTransit>| {
-            let set = pointed.setter();
-            Callback::from(move |()| set.set(at))
-        };
-        let decide = |fate: MessageFate| {
-            let action = held.action(fate);
-            let list = list.clone();
-            on_command.reform(move |_: MouseEvent| {
-                // The button is about to go, and Tab should lead to the remaining ones.
-                platform::focus_element(list.cast::<Element>().as_ref());
-                Command::Action(action.clone())
-            })
-        };
-        let title = held
-            .obstacle
-            .clone()
-            .unwrap_or_else(|| format!("Deliver “{}”", s.run().display_message_label(message.id)));
-        html! {
-            <li
-                key={format!("{}.{}", message.id, message.copy)}
-                style={format!("--gap:{gap}px")}
-                class={classes!(
-                    hue_class(s.index().message_hue(message.id)),
-                    held.obstacle.is_some().then_some("blocked")
-                )}
-                onpointerenter={point(Some(message)).reform(drop)}
-                onpointerleave={point(None).reform(drop)}
-                onfocusin={point(Some(message)).reform(drop)}
-                onfocusout={point(None).reform(drop)}
-            >
-                <button
-                    aria-label={format!("Deliver {} {route}", held.label)}
-                    {title}
-                    onclick={decide(MessageFate::Receive)}
-                >
-                    <b>{ &held.label }</b>
-                    { " " }
-                    <span>{ format!("{from} → {to}") }</span>
-                </button>
-                <button
-                    aria-label={format!("Lose {} {route}", held.label)}
-                    title="Lose this message"
-                    onclick={decide(MessageFate::Lose)}
-                >
-                    { "×" }
-                </button>
-            </li>
-        }
+    let on_decide = {
+        let list = list.clone();
+        on_command.reform(move |command| {
+            // The button is about to go, and Tab should lead to the remaining ones.
+            platform::focus_element(list.cast::<Element>().as_ref());
+            command
+        })
     };
+    let item =
+        |(held, gap): &(HeldMessage, f32)| render_message(&s, held, *gap, &pointed, &on_decide);
+
     let shown = pointed.filter(|message| placed.iter().any(|(held, _)| held.message == *message));
     html! {
         <>
@@ -179,5 +139,63 @@ pub(crate) fn HeldMessages(
             // With a varying number of children, Yew would build the list again and lose the focus.
             { shown.and_then(|message| origin_line(&s, &scene, message)).unwrap_or_default() }
         </>
+    }
+}
+
+/// A held message with the buttons that deliver and lose it. `gap` is the space above it in pixels.
+fn render_message(
+    s: &Session,
+    held: &HeldMessage,
+    gap: f32,
+    pointed: &UseStateHandle<Option<MessageInTransit>>,
+    on_decide: &Callback<Command>,
+) -> Html {
+    let message = held.message;
+    let route = message_route(s.run(), held.message.id);
+    let [from, to] = [message.from, message.to].map(|node| s.process_name(node));
+    let title = held
+        .obstacle
+        .clone()
+        .unwrap_or_else(|| format!("Deliver “{}”", s.run().display_message_label(message.id)));
+
+    let point = |at: Option<MessageInTransit>| {
+        let set = pointed.setter();
+        Callback::from(move |()| set.set(at))
+    };
+    let decide = |fate: MessageFate| {
+        let action = held.action(fate);
+        on_decide.reform(move |_: MouseEvent| Command::Action(action.clone()))
+    };
+
+    html! {
+        <li
+            key={format!("{}.{}", message.id, message.copy)}
+            style={format!("--gap:{gap}px")}
+            class={classes!(
+                hue_class(s.index().message_hue(message.id)),
+                held.obstacle.is_some().then_some("blocked")
+            )}
+            onpointerenter={point(Some(message)).reform(drop)}
+            onpointerleave={point(None).reform(drop)}
+            onfocusin={point(Some(message)).reform(drop)}
+            onfocusout={point(None).reform(drop)}
+        >
+            <button
+                aria-label={format!("Deliver {} {route}", held.label)}
+                {title}
+                onclick={decide(MessageFate::Receive)}
+            >
+                <b>{ &held.label }</b>
+                { " " }
+                <span>{ format!("{from} → {to}") }</span>
+            </button>
+            <button
+                aria-label={format!("Lose {} {route}", held.label)}
+                title="Lose this message"
+                onclick={decide(MessageFate::Lose)}
+            >
+                { "×" }
+            </button>
+        </li>
     }
 }

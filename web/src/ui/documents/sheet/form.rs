@@ -156,20 +156,8 @@ fn render_column_selects(
                   unset: &str,
                   current: Option<&String>,
                   set: fn(&mut RosterColumns, Option<String>)| {
-        let options: Vec<String> = std::iter::once(unset.into())
-            .chain(headers.iter().cloned())
-            .collect();
-        let index = current
-            .and_then(|current| headers.iter().position(|header| header == current))
-            .map_or(0, |i| i + 1);
-        let headers = headers.to_vec();
-        let header = move |n: usize| n.checked_sub(1).map(|i| headers[i].clone());
-        select_field(
-            label,
-            &options,
-            index,
-            &edit_callback(on_message, move |spec, n| set(&mut spec.columns, header(n))),
-        )
+        let on_change = set_column(headers, set, on_message);
+        column_select(label, unset, headers, current, &on_change)
     };
     html! {
         if !headers.is_empty() {
@@ -197,6 +185,34 @@ fn render_column_selects(
             </div>
         }
     }
+}
+
+/// A list of the class list's columns. Its first option, `unset`, stands for no column.
+fn column_select(
+    label: &'static str,
+    unset: &str,
+    headers: &[String],
+    current: Option<&String>,
+    on_change: &Callback<usize>,
+) -> Html {
+    let options: Vec<String> = std::iter::once(unset.into())
+        .chain(headers.iter().cloned())
+        .collect();
+    let index = current
+        .and_then(|current| headers.iter().position(|header| header == current))
+        .map_or(0, |i| i + 1);
+    select_field(label, &options, index, on_change)
+}
+
+/// Passes to `set` the column that was chosen in a [`column_select`].
+fn set_column(
+    headers: &[String],
+    set: fn(&mut RosterColumns, Option<String>),
+    on_message: &Callback<Msg>,
+) -> Callback<usize> {
+    let headers = headers.to_vec();
+    let header = move |n: usize| n.checked_sub(1).map(|i| headers[i].clone());
+    edit_callback(on_message, move |spec, n| set(&mut spec.columns, header(n)))
 }
 
 /// Chooses the column for a part of the name. Without one, the name ends there.

@@ -31,10 +31,10 @@ pub(crate) fn NewRunDialog(props: &ControlProps) -> Html {
     let lab = LABS[*lab_index];
     let example_index = use_state(|| 0);
     let example = lab.script_profile().examples.first();
-    let text = example.filter(|_| *example_index == 0).map_or_else(
-        || format!("lab {}\ntitle My run\n", lab.spec().id),
-        |text| text.to_string(),
-    );
+    let text = match example {
+        Some(example) if *example_index == 0 => example.to_string(),
+        _ => format!("lab {}\ntitle My run\n", lab.spec().id),
+    };
     let submit =
         Callback::from(move |()| Ok(vec![Command::Script(ScriptCommand::Start(text.clone()))]));
     html! {

@@ -15,42 +15,6 @@ pub(super) fn render_chip_table(
     rows: &[ChipRow],
     on_command: &Callback<Command>,
 ) -> Html {
-    let chip = |chip: &Chip| {
-        let class = classes!("chip", chip.style.into_str(), hue_class(chip.hue));
-        html! {
-            <>
-                <span {class}>{ text_with_why_link(&chip.text, chip.why, on_command) }</span>
-                { " " }
-            </>
-        }
-    };
-    let row = |row: &ChipRow| {
-        let cell = |(column, chips): (usize, &Vec<Chip>)| match column {
-            // The keys n and p select events too.
-            0 => {
-                let onclick = row
-                    .event
-                    .map(|id| on_command.reform(move |e| select_command(id, &e)));
-                html! {
-                    <th scope="row" class={onclick.as_ref().map(|_| "selectable")} {onclick}>
-                        { for chips.iter().map(chip) }
-                    </th>
-                }
-            }
-            _ => {
-                html! {
-                    <td class={(chips.len() > 1).then_some("wrapping")}>
-                        { for chips.iter().map(chip) }
-                    </td>
-                }
-            }
-        };
-        html! {
-            <tr class={row.is_current.then_some("current")}>
-                { for row.cells.iter().enumerate().map(cell) }
-            </tr>
-        }
-    };
     let heading = |text: &String| {
         if text.is_empty() {
             html! {
@@ -74,8 +38,46 @@ pub(super) fn render_chip_table(
                 <thead>
                     <tr>{ for columns.iter().map(heading) }</tr>
                 </thead>
-                <tbody>{ for rows.iter().map(row) }</tbody>
+                <tbody>{ for rows.iter().map(|row| render_row(row, on_command)) }</tbody>
             </table>
         }
+    }
+}
+
+fn render_row(row: &ChipRow, on_command: &Callback<Command>) -> Html {
+    let cell = |(column, chips): (usize, &Vec<Chip>)| match column {
+        0 => render_row_heading(row, chips, on_command),
+        _ => html! {
+            <td class={(chips.len() > 1).then_some("wrapping")}>
+                { for chips.iter().map(|chip| render_chip(chip, on_command)) }
+            </td>
+        },
+    };
+    html! {
+        <tr class={row.is_current.then_some("current")}>
+            { for row.cells.iter().enumerate().map(cell) }
+        </tr>
+    }
+}
+
+/// A click on the heading selects the row's event. The keys n and p select events too.
+fn render_row_heading(row: &ChipRow, chips: &[Chip], on_command: &Callback<Command>) -> Html {
+    let onclick = row
+        .event
+        .map(|id| on_command.reform(move |e| select_command(id, &e)));
+    html! {
+        <th scope="row" class={onclick.as_ref().map(|_| "selectable")} {onclick}>
+            { for chips.iter().map(|chip| render_chip(chip, on_command)) }
+        </th>
+    }
+}
+
+fn render_chip(chip: &Chip, on_command: &Callback<Command>) -> Html {
+    let class = classes!("chip", chip.style.into_str(), hue_class(chip.hue));
+    html! {
+        <>
+            <span {class}>{ text_with_why_link(&chip.text, chip.why, on_command) }</span>
+            { " " }
+        </>
     }
 }
