@@ -173,21 +173,8 @@ pub(crate) fn install_api(
         session: Rc::clone(session),
         on_change: Rc::new(on_change),
     };
-    api.add_mutator("load", |session, scenario| {
-        let text = to_json_text(&scenario)?;
-        let scenario = if scenario.is_string() && may_be_script(BUILT_IN, &text) {
-            lightcone_script::compile(BUILT_IN, &text, None)
-                .map_err(|e| js_error(&e))?
-                .scenario
-        } else {
-            lightcone_labs::parse(&text).map_err(|e| js_error(&e))?
-        };
-        let next = Session::new(BUILT_IN, scenario);
-        let label = format!("open {}", next.title());
-        session.replace(next, label);
-        session.playback.pause();
-        Ok(())
-    });
+
+    api.add_mutator("load", load_scenario);
     api.add_method("loadPython", |_| Ok(super::python::load().into()));
     api.add_mutator("act", |session, action| {
         session
@@ -195,6 +182,7 @@ pub(crate) fn install_api(
             .map_err(|e| js_error(&e))
     });
     add_seek_methods(&api);
+
     api.add_getter("frame", frame_with_panels);
     api.add_getter("trace", |session| {
         let list = Array::new();
@@ -215,15 +203,36 @@ pub(crate) fn install_api(
             .as_f64()
             .filter(is_id)
             .and_then(|id| locate_event(id as u32));
-        Ok(found.map_or(JsValue::NULL, |(x, y)| {
-            let point = Object::new();
-            set_property(&point, "x", x);
-            set_property(&point, "y", y);
-            point.into()
-        }))
+        Ok(found.map_or(JsValue::NULL, point_object))
     });
+
     set_property(&api.object, "version", env!("CARGO_PKG_VERSION"));
     UNPUBLISHED_API.set(Some(api.object));
+}
+
+/// Replaces the run with a script or a scenario in JSON, and pauses it.
+fn load_scenario(session: &mut Session, scenario: JsValue) -> Result<(), JsValue> {
+    let text = to_json_text(&scenario)?;
+    let scenario = if scenario.is_string() && may_be_script(BUILT_IN, &text) {
+        lightcone_script::compile(BUILT_IN, &text, None)
+            .map_err(|e| js_error(&e))?
+            .scenario
+    } else {
+        lightcone_labs::parse(&text).map_err(|e| js_error(&e))?
+    };
+
+    let next = Session::new(BUILT_IN, scenario);
+    let label = format!("open {}", next.title());
+    session.replace(next, label);
+    session.playback.pause();
+    Ok(())
+}
+
+fn point_object((x, y): (f64, f64)) -> JsValue {
+    let point = Object::new();
+    set_property(&point, "x", x);
+    set_property(&point, "y", y);
+    point.into()
 }
 
 /// Lets index.html publish the object and tell the scripts that wait for it. Only the first call

@@ -74,45 +74,21 @@ impl Component for App {
         let on_command = ctx
             .link()
             .callback(move |command| Message::FromControl(command, shown.clone()));
+
         if page.experiment.is_open {
-            return html! {
-                <div
-                    key="experiment"
-                    class="experiment"
-                    ondragover={|e: DragEvent| e.prevent_default()}
-                    ondrop={open_files::drop_handler(page)}
-                >
-                    { experiment::view(page, &on_command) }
-                    { self.dialogs_view(&on_command) }
-                    { notice_view(page, &on_command) }
-                </div>
-            };
+            return self.experiment_view(&on_command);
         }
         if let Some(file) = page.imported_file() {
             return self.imported_view(&file, &on_command);
         }
         let model = page.store.model();
         if page.on_start_screen {
-            return html! {
-                <div
-                    class="page start"
-                    ondragover={|e: DragEvent| e.prevent_default()}
-                    ondrop={open_files::drop_handler(page)}
-                >
-                    <StartScreen
-                        work={page.work.clone()}
-                        items={page.work.items(None)}
-                        theme={page.theme}
-                        on_command={&on_command}
-                    />
-                    { self.dialogs_view(&on_command) }
-                    { notice_view(page, &on_command) }
-                </div>
-            };
+            return self.start_view(&on_command);
         }
         if page.mode == PageMode::Presentation {
             return presentation::view(page, &self.browser.diagram, &on_command);
         }
+
         let lanes = page.store.read().run().names().len();
         let style = format!(
             "--diagram:{:.0}px;{}",
@@ -173,5 +149,43 @@ impl Component for App {
 fn script_panel(model: &Model, view: ScriptView, on_command: &Callback<Command>) -> Html {
     html! {
         <ScriptPanel model={model.clone()} view={Rc::new(view)} {on_command} />
+    }
+}
+
+impl App {
+    fn experiment_view(&self, on_command: &Callback<Command>) -> Html {
+        let page = &self.page;
+        html! {
+            <div
+                key="experiment"
+                class="experiment"
+                ondragover={|e: DragEvent| e.prevent_default()}
+                ondrop={open_files::drop_handler(page)}
+            >
+                { experiment::view(page, on_command) }
+                { self.dialogs_view(on_command) }
+                { notice_view(page, on_command) }
+            </div>
+        }
+    }
+
+    fn start_view(&self, on_command: &Callback<Command>) -> Html {
+        let page = &self.page;
+        html! {
+            <div
+                class="page start"
+                ondragover={|e: DragEvent| e.prevent_default()}
+                ondrop={open_files::drop_handler(page)}
+            >
+                <StartScreen
+                    work={page.work.clone()}
+                    items={page.work.items(None)}
+                    theme={page.theme}
+                    {on_command}
+                />
+                { self.dialogs_view(on_command) }
+                { notice_view(page, on_command) }
+            </div>
+        }
     }
 }

@@ -12,7 +12,7 @@ mod search;
 mod tooltip;
 mod wheel;
 
-pub(crate) use canvas::Diagram;
+pub(crate) use canvas::{Diagram, PINCH_DISTANCE_MIN_PX};
 pub(crate) use cut::CutBar;
 pub(crate) use drawing::DrawingBar;
 pub(crate) use legend::{Legend, SymbolIcon};

@@ -84,6 +84,7 @@ fn render_script(page: &Page, on_command: &Callback<Command>) -> Html {
             on_command_of_editor.emit(ExperimentCommand::Type(text).into());
         }
     };
+
     let item = |label: &str, text: &str| {
         menu_item(
             label,
@@ -106,6 +107,7 @@ fn render_script(page: &Page, on_command: &Callback<Command>) -> Html {
             lab.script_profile().experiments.first()?,
         ))
     });
+
     html! {
         <section class="script" aria-label="Script">
             <header>

@@ -35,17 +35,17 @@ pub(crate) fn Dropdown(props: &Props) -> Html {
     });
     let wrapper = use_node_ref();
     let menu = use_node_ref();
+
     let onclick = {
         let wrapper = wrapper.clone();
         let menu = menu.clone();
         move |_: MouseEvent| {
-            wrapper
-                .cast()
-                .zip(menu.cast())
-                .into_iter()
-                .for_each(|(button, menu)| place(&menu, &button))
+            if let (Some(button), Some(menu)) = (wrapper.cast(), menu.cast()) {
+                place(&menu, &button);
+            }
         }
     };
+
     let onfocusout = {
         let wrapper = wrapper.clone();
         let menu = menu.clone();
@@ -53,23 +53,25 @@ pub(crate) fn Dropdown(props: &Props) -> Html {
             let next = e
                 .related_target()
                 .and_then(|target| target.dyn_into::<Node>().ok());
-            if next.is_some()
+            let has_focus_left = next.is_some()
                 && wrapper
                     .get()
-                    .is_some_and(|wrapper| !wrapper.contains(next.as_ref()))
-            {
-                menu.cast::<HtmlElement>().iter().for_each(hide);
+                    .is_some_and(|wrapper| !wrapper.contains(next.as_ref()));
+            if has_focus_left && let Some(menu) = menu.cast::<HtmlElement>() {
+                hide(&menu);
             }
         }
     };
+
     let onkeydown = {
         let menu = menu.clone();
         move |e: KeyboardEvent| {
-            menu.cast::<HtmlElement>()
-                .iter()
-                .for_each(|menu| handle_key(menu, &e))
+            if let Some(menu) = menu.cast::<HtmlElement>() {
+                handle_key(&menu, &e);
+            }
         }
     };
+
     html! {
         <div class={classes!("menu", props.class.clone())} ref={wrapper} {onfocusout} {onkeydown}>
             <button

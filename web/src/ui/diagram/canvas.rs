@@ -30,6 +30,9 @@ use web_sys::{
 use yew::html::Scope;
 use yew::prelude::*;
 
+/// Two fingers count as at least this far apart, so that the zoom factor stays bounded.
+pub(crate) const PINCH_DISTANCE_MIN_PX: f32 = 20.0;
+
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
@@ -43,6 +46,23 @@ pub(crate) struct Props {
     pub on_command: Callback<Command>,
 }
 
+/// How a pointer moves the cut.
+#[derive(Clone, Copy)]
+enum CutDrag {
+    /// It holds the cut's handle on this lane.
+    Handle(NodeId),
+    /// It went down elsewhere on the plot, and places the whole cut.
+    WholeCut,
+}
+
+/// The head of a message in flight, held by a pointer.
+#[derive(Clone, Copy)]
+struct ArrowheadDrag {
+    arrow: InFlightArrow,
+    /// The new position along the time axis, once the pointer has moved.
+    moved_to: Option<f32>,
+}
+
 /// A pressed finger or mouse button.
 #[derive(Clone, Copy)]
 struct ActivePointer {
@@ -50,8 +70,7 @@ struct ActivePointer {
     start: Point,
     last: Point,
     has_moved: bool,
-    /// `Some` while it moves the cut, with the lane if it holds a handle.
-    cut_drag: Option<Option<NodeId>>,
+    cut_drag: Option<CutDrag>,
     /// Whether it has drawn the cut across a lane.
     has_crossed_lane: bool,
     /// The lane whose name it drags.
@@ -70,8 +89,7 @@ pub(crate) struct Diagram {
     hovered_message: Option<(u32, u16)>,
     /// The lane under the pointer, whose ring is shown.
     hovered_lane: Option<NodeId>,
-    /// The dragged arrowhead and its new position.
-    arrowhead_drag: Option<(InFlightArrow, Option<f32>)>,
+    arrowhead_drag: Option<ArrowheadDrag>,
     /// The dragged lane and the pointer's position.
     lane_drag: Option<(NodeId, Point)>,
     /// The arrow being drawn between lanes.
@@ -110,13 +128,14 @@ impl Component for Diagram {
             }
             Msg::PointerMove(e) => {
                 self.on_pointer_move(ctx, &e);
+
                 let at = position_on_canvas(&e);
                 let lane = drag_request::start_lane_at(&painted(ctx), at);
-                let previous_lane = std::mem::replace(&mut self.hovered_lane, lane);
-                return self.update_hovered_message(ctx, at)
-                    || lane != previous_lane
-                    || self.lane_drag.is_some()
-                    || self.arrow_drag.is_some();
+                let has_lane_changed = lane != self.hovered_lane;
+                self.hovered_lane = lane;
+                let has_message_changed = self.update_hovered_message(ctx, at);
+                let has_preview = self.lane_drag.is_some() || self.arrow_drag.is_some();
+                return has_message_changed || has_lane_changed || has_preview;
             }
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::PointerLeave => {
@@ -165,30 +184,23 @@ impl Component for Diagram {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let session = ctx.props().model.get();
-        let label = format!(
-            "Space-time diagram: {}, {} so far, at {} milliseconds. The event table has the same \
-             information as text.",
-            pluralize(
-                session.frame().processes.len() as u64,
-                "process",
-                "processes"
-            ),
-            pluralize(session.frame().position, "event", "events"),
-            lightcone_base::json::millis_text(session.playback.now_us()),
-        );
+        let label = accessible_label(&session);
         let link = ctx.link();
+
         let vertical_class =
             (session.lane_settings.orientation() == Orientation::Down).then_some("down");
         let cutting = session.cut.is_some().then_some("cutting");
         let graspable = (self.hovered_message.is_some() || self.arrowhead_drag.is_some())
             .then_some("graspable");
+
         let model = ctx.props().model.clone();
-        let pressed = link.callback(move |e: KeyboardEvent| {
+        let onkeydown = link.callback(move |e: KeyboardEvent| {
             if cut_command_for_key(&model.get(), &e).is_some() {
                 e.prevent_default();
             }
             Msg::Key(e)
         });
+
         let mut buttons = None;
         if ctx.props().has_lane_actions {
             buttons = lane_buttons::render(
@@ -202,6 +214,7 @@ impl Component for Diagram {
             session.lists_held_messages().then_some("holding"),
             buttons.is_some().then_some("with-buttons")
         );
+
         html! {
             <div {class}>
                 <canvas
@@ -219,7 +232,7 @@ impl Component for Diagram {
                     onwheel={wheel_callback(link)}
                     oncontextmenu={context_menu_callback(link)}
                     ondblclick={link.callback(Msg::DoubleClick)}
-                    onkeydown={pressed}
+                    {onkeydown}
                     onblur={link.callback(|_| Msg::Blur)}
                 />
                 { self.render_overlay(ctx, &session) }
@@ -237,6 +250,20 @@ impl Component for Diagram {
             </div>
         }
     }
+}
+
+fn accessible_label(session: &Session) -> String {
+    format!(
+        "Space-time diagram: {}, {} so far, at {} milliseconds. The event table has the same \
+         information as text.",
+        pluralize(
+            session.frame().processes.len() as u64,
+            "process",
+            "processes"
+        ),
+        pluralize(session.frame().position, "event", "events"),
+        lightcone_base::json::millis_text(session.playback.now_us()),
+    )
 }
 
 fn painted(ctx: &Context<Diagram>) -> Ref<'_, Scene> {
@@ -363,6 +390,36 @@ fn cut_command_for_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
     })
 }
 
+/// How a press at `at` moves the cut. `None` if there is no cut, or the press is outside the plot.
+fn cut_drag_at(s: &Session, scene: &Scene, at: Point) -> Option<CutDrag> {
+    let is_on_plot = scene.plot.is_some_and(|plot| plot.contains(at));
+    if s.cut.is_none() || !is_on_plot {
+        return None;
+    }
+    Some(
+        scene
+            .handle_at(at)
+            .map_or(CutDrag::WholeCut, CutDrag::Handle),
+    )
+}
+
+/// The zoom for a finger that has moved from `before` to `at`, while another rests at `other`.
+fn pinch_command(scene: &Scene, before: Point, at: Point, other: Point) -> SessionCommand {
+    // Only distances along the time axis count.
+    let (before, _) = scene.along(before);
+    let (at, _) = scene.along(at);
+    let (other, _) = scene.along(other);
+
+    let old_distance = (before - other).abs().max(PINCH_DISTANCE_MIN_PX);
+    let new_distance = (at - other).abs().max(PINCH_DISTANCE_MIN_PX);
+    let middle = (at + other) / 2.0;
+    let (left, width) = scene.plot_span();
+    SessionCommand::Zoom {
+        factor: f64::from(old_distance / new_distance),
+        centre: f64::from((middle - left) / width),
+    }
+}
+
 impl Diagram {
     /// Starts a drag and clears the hover.
     fn begin_drag(ctx: &Context<Self>) {
@@ -394,9 +451,10 @@ impl Diagram {
             let s = ctx.props().model.get();
             let scene = painted(ctx);
             match pointer.cut_drag {
-                Some(Some(node)) => vec![move_cut_on_lane(&s, &scene, node, at)],
-                // Dragging across lanes draws the cut freehand.
-                _ => {
+                Some(CutDrag::Handle(node)) => vec![move_cut_on_lane(&s, &scene, node, at)],
+                // The cut is straight until the pointer crosses a lane. From then on it is drawn
+                // freehand.
+                Some(CutDrag::WholeCut) | None => {
                     let freehand = if pointer.has_moved {
                         move_cut_on_crossed_lanes(&s, &scene, before, at)
                     } else {
@@ -424,47 +482,52 @@ impl Diagram {
         if let Some(canvas) = ctx.props().canvas.cast::<HtmlCanvasElement>() {
             let _ = canvas.set_pointer_capture(e.pointer_id());
         }
-        let cut_drag = {
-            let s = ctx.props().model.get();
-            let scene = painted(ctx);
-            let on_plot =
-                self.pointers.is_empty() && scene.plot.is_some_and(|plot| plot.contains(at));
-            (s.cut.is_some() && on_plot).then(|| scene.handle_at(at))
+        let is_first_pointer = self.pointers.is_empty();
+        let is_touch = e.pointer_type() == "touch";
+
+        // Note what is under the pointer. Its movement decides later which gesture this is.
+        let cut_drag = if is_first_pointer {
+            cut_drag_at(&ctx.props().model.get(), &painted(ctx), at)
+        } else {
+            None
         };
-        let lane = painted(ctx).name_at(at).map(|name| name.node);
-        let start_lane = if lane.is_none() && self.pointers.is_empty() {
+        let name_lane = painted(ctx).name_at(at).map(|name| name.node);
+        let can_drag_arrow = is_first_pointer && name_lane.is_none();
+        let start_lane = if can_drag_arrow {
             drag_request::start_lane_at(&painted(ctx), at)
         } else {
             None
         };
-        let id = e.pointer_id();
-        let velocity = PointerVelocity::default();
         self.pointers.push(ActivePointer {
-            id,
+            id: e.pointer_id(),
             start: at,
             last: at,
             has_moved: false,
             cut_drag,
             has_crossed_lane: false,
-            name_lane: lane,
+            name_lane,
             start_lane,
-            velocity,
+            velocity: PointerVelocity::default(),
         });
+
+        // The cut follows a press at once, and no other gesture starts.
         if cut_drag.is_some() {
             self.drag_cut(ctx, e.pointer_id(), at, at);
             return;
         }
-        let arrows = Self::in_flight_arrows(ctx);
-        let found = retime::arrowhead_at(
-            &arrows,
-            self.hovered_message,
-            at,
-            e.pointer_type() == "touch",
-        );
-        self.arrowhead_drag = found
-            .filter(|_| self.pointers.len() == 1 && lane.is_none())
-            .map(|arrow| (arrow, None));
-        if e.pointer_type() == "touch" {
+
+        self.arrowhead_drag = None;
+        if can_drag_arrow {
+            let arrows = Self::in_flight_arrows(ctx);
+            if let Some(arrow) = retime::arrowhead_at(&arrows, self.hovered_message, at, is_touch) {
+                self.arrowhead_drag = Some(ArrowheadDrag {
+                    arrow,
+                    moved_to: None,
+                });
+            }
+        }
+
+        if is_touch {
             let link = ctx.link().clone();
             let client = client_position(e);
             self.long_press_timer = Some(Timeout::new(LONG_PRESS_MS, move || {
@@ -475,84 +538,66 @@ impl Diagram {
 
     fn on_pointer_move(&mut self, ctx: &Context<Self>, e: &PointerEvent) {
         let at = position_on_canvas(e);
-        let on_command = &ctx.props().on_command;
         ctx.props().scene.set_pointer_position(Some(at));
-        let others: Vec<ActivePointer> = self
-            .pointers
-            .iter()
-            .filter(|d| d.id != e.pointer_id())
-            .copied()
-            .collect();
         let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else {
-            let event = painted(ctx).event_at(at);
-            update_lane_name_tooltip(ctx.props(), e, at);
-            let before = ctx.props().model.get().selection.hover();
-            if event != before {
-                on_command.emit(SessionCommand::Hover(event).into());
-            }
+            Self::hover_at(ctx, e, at);
             return;
         };
+
+        // A press becomes a drag once the pointer has moved far enough from its start.
         let before = std::mem::replace(&mut pointer.last, at);
         pointer.velocity.record_move(before, at, e.time_stamp());
-        if !pointer.has_moved
-            && (at.0 - pointer.start.0)
-                .abs()
-                .max((at.1 - pointer.start.1).abs())
-                < DRAG_THRESHOLD_PX
-        {
+        let distance = (at.0 - pointer.start.0)
+            .abs()
+            .max((at.1 - pointer.start.1).abs());
+        if !pointer.has_moved && distance < DRAG_THRESHOLD_PX {
             return;
         }
         pointer.has_moved = true;
         self.long_press_timer = None;
-        if pointer.cut_drag.is_none() && others.is_empty() && self.try_drag_arrow(ctx, e, at) {
-            return;
+
+        // A single pointer drags what it went down on.
+        let pointer = *pointer;
+        let other = self.pointers.iter().find(|d| d.id != pointer.id).copied();
+        if other.is_none() {
+            if pointer.cut_drag.is_some() {
+                self.drag_cut(ctx, pointer.id, before, at);
+                return;
+            }
+            if self.try_drag_arrow(ctx, e, at) {
+                return;
+            }
+            if let Some(node) = pointer.name_lane {
+                self.lane_drag = Some((node, at));
+                Self::begin_drag(ctx);
+                return;
+            }
         }
-        let Some(pointer) = self
-            .pointers
-            .iter()
-            .find(|d| d.id == e.pointer_id())
-            .copied()
-        else {
-            return;
-        };
-        if pointer.cut_drag.is_some() && others.is_empty() {
-            self.drag_cut(ctx, e.pointer_id(), before, at);
-            return;
-        }
-        if let Some(node) = pointer.name_lane
-            && others.is_empty()
-        {
-            self.lane_drag = Some((node, at));
-            Self::begin_drag(ctx);
-            return;
-        }
+
+        // Otherwise one pointer pans and two zoom, which ends the drag of a lane or a new arrow.
         self.lane_drag = None;
         self.arrow_drag = None;
-        self.pointers
-            .iter_mut()
-            .for_each(|pointer| pointer.start_lane = None);
-        match others.first() {
-            None => on_command.emit(ctx.props().scene.pan_command(before, at)),
-            Some(other) => {
-                let (left, width) = painted(ctx).plot_span();
-                let along = |p: Point| painted(ctx).along(p).0;
-                let before = along(before);
-                let at = along(at);
-                let other = along(other.last);
-                let old_distance = (before - other).abs().max(20.0);
-                let new_distance = (at - other).abs().max(20.0);
-                let middle = (at + other) / 2.0;
-                on_command.emit(
-                    SessionCommand::Zoom {
-                        factor: f64::from(old_distance / new_distance),
-                        centre: f64::from((middle - left) / width),
-                    }
-                    .into(),
-                );
-            }
+        for pointer in &mut self.pointers {
+            pointer.start_lane = None;
+        }
+        let command = match other {
+            None => ctx.props().scene.pan_command(before, at),
+            Some(other) => pinch_command(&painted(ctx), before, at, other.last).into(),
+        };
+        emit(ctx, command);
+    }
+
+    /// Handles the movement of a pointer that is not pressed.
+    fn hover_at(ctx: &Context<Self>, e: &PointerEvent, at: Point) {
+        let event = painted(ctx).event_at(at);
+        update_lane_name_tooltip(ctx.props(), e, at);
+        let before = ctx.props().model.get().selection.hover();
+        if event != before {
+            emit(ctx, SessionCommand::Hover(event));
         }
     }
 
+    /// Ends a gesture. Returns whether the overlay must be rendered again.
     fn on_pointer_up(&mut self, ctx: &Context<Self>, e: &PointerEvent) -> bool {
         self.long_press_timer = None;
         ctx.props().scene.end_drag();
@@ -560,20 +605,25 @@ impl Diagram {
             return false;
         };
         let pointer = self.pointers.remove(i);
-        if let Some((arrow, Some(along))) = self.arrowhead_drag.take() {
-            if e.type_() == "pointerup" {
+        // This also handles `pointercancel`, which drops nothing and is not a click.
+        let is_released = e.type_() == "pointerup";
+
+        if let Some(ArrowheadDrag {
+            arrow,
+            moved_to: Some(along),
+        }) = self.arrowhead_drag.take()
+        {
+            if is_released {
                 let command = {
                     let s = ctx.props().model.get();
-                    retime::retime_command(
-                        &s,
-                        &arrow,
-                        retime::arrival_time_at(&s, painted(ctx).plot_span(), along),
-                    )
+                    let arrival = retime::arrival_time_at(&s, painted(ctx).plot_span(), along);
+                    retime::retime_command(&s, &arrow, arrival)
                 };
                 emit(ctx, command);
             }
             return true;
         }
+
         let ends_on = painted(ctx).lane_at(pointer.last);
         if pointer.has_moved
             && pointer.cut_drag.is_none()
@@ -588,10 +638,11 @@ impl Diagram {
             );
             return true;
         }
+
         if let Some(line) = self.arrow_drag.take() {
             let client = client_position(e);
-            let is_drop = e.type_() == "pointerup"
-                && !(e.pointer_type() == "touch" && pointer.velocity.is_flick(e.time_stamp()));
+            let is_flick = e.pointer_type() == "touch" && pointer.velocity.is_flick(e.time_stamp());
+            let is_drop = is_released && !is_flick;
             let command =
                 drag_request::drop_command(&ctx.props().model.get(), &painted(ctx), &line, client);
             if let Some(command) = command
@@ -601,19 +652,18 @@ impl Diagram {
             }
             return true;
         }
+
         if let Some((node, at)) = self.lane_drag.take() {
-            if e.type_() == "pointerup" {
+            if is_released {
                 let command =
                     lane_reorder::drop_command(&ctx.props().model.get(), &painted(ctx), node, at);
                 emit(ctx, command);
             }
             return true;
         }
-        if !pointer.has_moved
-            && pointer.cut_drag.is_none()
-            && self.pointers.is_empty()
-            && e.type_() == "pointerup"
-        {
+
+        let is_click = !pointer.has_moved && pointer.cut_drag.is_none() && self.pointers.is_empty();
+        if is_click && is_released {
             Self::on_click(ctx, e, &pointer);
         }
         false
@@ -631,28 +681,26 @@ impl Diagram {
             emit(ctx, command.unwrap_or(menu));
             return;
         }
+
+        // An event takes precedence over whatever else is at the same place.
         let event = painted(ctx).event_at(pointer.start);
-        let fold = painted(ctx).gap_at(pointer.start);
-        if fold.is_some() && event.is_none() {
-            emit(ctx, ViewCommand::ToggleGap(fold));
+        if let Some(id) = event {
+            emit(ctx, select_command(id, e));
             return;
         }
-        let message = if event.is_none() {
-            Self::message_at(ctx, pointer.start)
-        } else {
-            None
-        };
+
+        let gap = painted(ctx).gap_at(pointer.start);
+        if gap.is_some() {
+            emit(ctx, ViewCommand::ToggleGap(gap));
+            return;
+        }
+
+        let message = Self::message_at(ctx, pointer.start);
         let ring = drag_request::ring_at(&ctx.props().model.get(), &painted(ctx), pointer.start);
-        let node = ring.filter(|_| event.is_none()).map(MenuTarget::Node);
-        emit(
-            ctx,
-            match message.or(node) {
-                Some(target) => Command::open_menu(target, client),
-                None => event.map_or(Command::Session(SessionCommand::Select(None)), |id| {
-                    select_command(id, e)
-                }),
-            },
-        );
+        match message.or(ring.map(MenuTarget::Node)) {
+            Some(target) => emit(ctx, Command::open_menu(target, client)),
+            None => emit(ctx, SessionCommand::Select(None)),
+        }
     }
 
     /// Handles a drag that started on a lane and may become a message. False for any other drag.
@@ -667,6 +715,7 @@ impl Diagram {
             line.pointer = at;
             return true;
         }
+
         let s = ctx.props().model.get();
         let scene = painted(ctx);
         let Some(gesture) =
@@ -679,6 +728,7 @@ impl Diagram {
             emit(ctx, ctx.props().scene.pan_command(pointer.start, at));
             return true;
         }
+
         self.arrow_drag = Some(drag_request::begin_arrow(
             &s,
             &scene,
@@ -754,8 +804,8 @@ impl Diagram {
         }
         pointer.has_moved = true;
         self.long_press_timer = None;
-        if let Some((_, moved_to)) = &mut self.arrowhead_drag {
-            *moved_to = Some(to);
+        if let Some(drag) = &mut self.arrowhead_drag {
+            drag.moved_to = Some(to);
         }
         Self::begin_drag(ctx);
         Self::stop_time(ctx);
@@ -770,11 +820,15 @@ impl Diagram {
         } else {
             Vec::new()
         };
+
         let lane = self
             .lane_drag
             .map(|(node, at)| lane_reorder::render_drop_preview(s, &scene, node, at));
         let (moved, focus_ring) = match self.arrowhead_drag {
-            Some((arrow, Some(along))) => (
+            Some(ArrowheadDrag {
+                arrow,
+                moved_to: Some(along),
+            }) => (
                 retime::render_remaining_path(s, &scene, &arrow, Some(along)),
                 None,
             ),
@@ -793,9 +847,11 @@ impl Diagram {
             }
         };
         let (mark, announcement) = focus_ring.unwrap_or_default();
+
         let line = self
             .arrow_drag
             .map(|line| drag_request::render_arrow_preview(s, &scene, &line));
+
         html! {
             <>
                 { Self::render_lane_name_overlay(ctx, &scene) }
@@ -850,15 +906,43 @@ impl Diagram {
             emit(ctx, command);
             return true;
         }
+
         if e.ctrl_key() || e.meta_key() || e.alt_key() {
             return false;
         }
+
         let cut = cut_command_for_key(&ctx.props().model.get(), e);
         if let Some(command) = cut {
             e.prevent_default();
             emit(ctx, command);
             return false;
         }
+
+        let targets = Self::focus_targets(ctx);
+        let index = targets.iter().position(|t| Some(*t) == self.keyboard_focus);
+        match e.key().as_str() {
+            "ArrowDown" => {
+                let next = index.map_or(0, |i| (i + 1) % targets.len());
+                self.keyboard_focus = Some(targets[next]);
+            }
+            "ArrowUp" => {
+                let last = targets.len() - 1;
+                let previous = index.map_or(last, |i| (i + last) % targets.len());
+                self.keyboard_focus = Some(targets[previous]);
+            }
+            "F10" if !e.shift_key() => return false,
+            "Enter" | "ContextMenu" | "F10" => {
+                self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0]))
+            }
+            _ => return false,
+        }
+        e.prevent_default();
+        e.stop_propagation();
+        true
+    }
+
+    /// The lanes and messages that the keyboard can reach, in the order that Down visits them.
+    fn focus_targets(ctx: &Context<Self>) -> Vec<MenuTarget> {
         let lanes = ctx.props().model.get().lanes();
         let is_drawn = |node: &NodeId| {
             painted(ctx)
@@ -878,29 +962,8 @@ impl Diagram {
                 .iter()
                 .map(|h| MenuTarget::Message(h.message, h.copy)),
         );
-        let index = targets.iter().position(|t| Some(*t) == self.keyboard_focus);
-        match e.key().as_str() {
-            "ArrowDown" => {
-                self.keyboard_focus = Some(targets[index.map_or(0, |i| (i + 1) % targets.len())])
-            }
-            "ArrowUp" => {
-                self.keyboard_focus = Some(
-                    targets[index.map_or(targets.len() - 1, |i| {
-                        (i + targets.len() - 1) % targets.len()
-                    })],
-                )
-            }
-            "F10" if !e.shift_key() => return false,
-            "Enter" | "ContextMenu" | "F10" => {
-                self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0]))
-            }
-            _ => return false,
-        }
-        e.prevent_default();
-        e.stop_propagation();
-        true
+        targets
     }
-
     fn open_menu_for(&self, ctx: &Context<Self>, target: MenuTarget) {
         let Some(canvas) = ctx.props().canvas.cast::<HtmlCanvasElement>() else {
             return;

@@ -12,6 +12,9 @@ const OFFSET_PX: f32 = 16.0;
 /// Maximum width in pixels; must match static/style.css.
 const WIDTH_MAX_PX: f32 = 260.0;
 
+/// The tooltip opens upwards for an event below this fraction of the canvas's height.
+const OPENS_ABOVE_FRACTION: f32 = 0.55;
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
@@ -25,6 +28,7 @@ pub(crate) struct Props {
 pub(crate) fn EventTooltip(props: &Props) -> Html {
     let s = props.model.get();
     let scene = props.scene.painted.borrow();
+
     let (run, index, hover) = match (s.comparison(), props.for_compared_run) {
         (None, true) => return html! {},
         (Some(compare), true) => (&compare.run, &compare.index, compare.hover),
@@ -35,6 +39,7 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     let (Some(hitbox), Some(canvas)) = (hitbox, props.canvas.cast::<HtmlCanvasElement>()) else {
         return html! {};
     };
+
     let record = run.trace().record(hitbox.id);
     let (x, y) = scene.position_of(hitbox.id).unwrap_or(hitbox.at);
     let shares_mark = |id| scene.position_of(id) == Some((x, y));
@@ -43,35 +48,23 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     } else {
         None
     };
+
+    // Open to the right of the event and below it, unless the canvas has too little room there.
     let opens_left = x + OFFSET_PX + WIDTH_MAX_PX > scene.width;
     let left = if opens_left {
         (x - OFFSET_PX).max(WIDTH_MAX_PX + 4.0)
     } else {
         x + OFFSET_PX
     };
-    let side = if y > scene.height * 0.55 {
-        "above"
+    let (side, top) = if y > scene.height * OPENS_ABOVE_FRACTION {
+        ("above", y - OFFSET_PX)
     } else {
-        "below"
+        ("below", y + OFFSET_PX)
     };
-    let corner = |element: &web_sys::Element| {
-        let rect = element.get_bounding_client_rect();
-        (rect.left(), rect.top())
-    };
-    let card = canvas
-        .closest(".card")
-        .ok()
-        .flatten()
-        .map_or((0.0, 0.0), |card| corner(&card));
-    let (own_left, own_top) = corner(&canvas);
-    let offset = (own_left - card.0, own_top - card.1);
-    let left = left + offset.0 as f32;
-    let top = offset.1 as f32
-        + if side == "above" {
-            y - OFFSET_PX
-        } else {
-            y + OFFSET_PX
-        };
+    let (canvas_left, canvas_top) = position_in_card(&canvas);
+    let left = left + canvas_left;
+    let top = canvas_top + top;
+
     html! {
         <div
             class={classes!("tip", side, opens_left.then_some("before"))}
@@ -91,4 +84,19 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
             }
         </div>
     }
+}
+
+/// The canvas's top left corner relative to the card that contains it.
+fn position_in_card(canvas: &HtmlCanvasElement) -> (f32, f32) {
+    let corner = |element: &web_sys::Element| {
+        let rect = element.get_bounding_client_rect();
+        (rect.left(), rect.top())
+    };
+    let (card_left, card_top) = canvas
+        .closest(".card")
+        .ok()
+        .flatten()
+        .map_or((0.0, 0.0), |card| corner(&card));
+    let (own_left, own_top) = corner(canvas);
+    ((own_left - card_left) as f32, (own_top - card_top) as f32)
 }

@@ -87,6 +87,7 @@ fn render_options(props: &Props) -> Html {
         .offered()
         .map(|kind| (kind, kind_title(kind)))
         .collect();
+
     let on_run_choice = on_select.reform(move |e: Event| ExerciseId {
         uses_open_run: is_checked(&e),
         ..current
@@ -106,6 +107,7 @@ fn render_options(props: &Props) -> Html {
     let on_kind = on_select.reform(move |kind| ExerciseId { kind, ..current });
     let on_level = on_select.reform(move |level| ExerciseId { level, ..current });
     let on_edition = on_select.reform(move |edition| ExerciseId { edition, ..current });
+
     html! {
         <>
             { choice_row("Question type", &kinds, current.kind, on_kind) }

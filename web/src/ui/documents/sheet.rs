@@ -264,6 +264,7 @@ impl Component for SheetDialog {
                 }
             </>
         };
+
         let has_tests = self
             .spec
             .tasks

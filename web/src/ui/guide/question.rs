@@ -23,6 +23,7 @@ pub(crate) fn QuestionForm(props: &Props) -> Html {
     let (Some(question), Some(answer)) = (&step.question, &player.correct_answer) else {
         return html! {};
     };
+
     let is_finished = progress.status.is_resolved();
     let submit = {
         let draft = draft.clone();
@@ -31,8 +32,9 @@ pub(crate) fn QuestionForm(props: &Props) -> Html {
             GuideCommand::Answer((*draft).clone())
         })
     };
+
     let values = (*draft).clone();
-    let complete =
+    let is_complete =
         values.len() == answer.correct_input().len() && values.iter().all(|v| !v.trim().is_empty());
     html! {
         <form
@@ -45,7 +47,7 @@ pub(crate) fn QuestionForm(props: &Props) -> Html {
                 { render_answer_fields(answer, &values, &draft, &props.on_command) }
             }
             if !is_finished && !matches!(answer, Answer::Choice(..)) {
-                <button class="primary" type="submit" disabled={!complete}>{ "Check" }</button>
+                <button class="primary" type="submit" disabled={!is_complete}>{ "Check" }</button>
             }
             <div role="status">
                 { render_verdict(progress, answer) }

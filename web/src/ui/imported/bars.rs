@@ -54,6 +54,7 @@ pub(crate) fn render_title_bar(
     let has_log_diagram = has_diagram && file.is_log();
     let is_searching = has_log_diagram && (page.screen.is_search_open || viewer.view.has_search());
     let has_picker = file.is_log() && viewer.log.executions.len() > 1;
+
     let heading = html! {
         <>
             <h2 class={if has_picker { "sr" } else { "file-name" }}>{ file.title() }</h2>
@@ -62,6 +63,7 @@ pub(crate) fn render_title_bar(
             }
         </>
     };
+
     let sections = file
         .sections()
         .into_iter()
@@ -77,26 +79,26 @@ pub(crate) fn render_title_bar(
             { layout_items(&page.layout, &slots, on_command) }
         </>
     };
+    let collapsed_count = if file.is_log() {
+        viewer.view.collapsed.len()
+    } else {
+        0
+    };
+
     let menus = html! {
         <>
             if is_searching {
                 { log_viewer::render_search(&viewer.view, page.screen.is_search_open, on_command) }
             }
             if has_diagram {
-                { view_menu_frame(
-                    if file.is_log() {
-                        viewer.view.collapsed.len()
-                    } else {
-                        0
-                    },
-                    view_items,
-                ) }
+                { view_menu_frame(collapsed_count, view_items) }
             }
             if !file.is_format_form_open() {
                 { tools_menu(file, on_command) }
             }
         </>
     };
+
     let description = html! {
         <>
             if has_diagram {

@@ -1,7 +1,7 @@
 //! The canvas of a log or history, which turns pointer events into gestures.
 
 use crate::ui::controls::{DRAG_THRESHOLD_PX, capture_pointer, pointer_position};
-use crate::ui::diagram::{SceneRef, WHEEL_LINE_PX};
+use crate::ui::diagram::{PINCH_DISTANCE_MIN_PX, SceneRef, WHEEL_LINE_PX};
 use lightcone_diagram::scene::Point;
 use lightcone_trace::NodeId;
 use web_sys::{PointerEvent, WheelEvent};
@@ -51,16 +51,20 @@ fn drag_gesture(pointers: &mut [ActivePointer], e: &PointerEvent) -> Option<Gest
         .position(|pointer| pointer.id == e.pointer_id())?;
     let before = std::mem::replace(&mut pointers[n].position, at);
     pointers[n].travelled_px += (at.0 - before.0).abs() + (at.1 - before.1).abs();
+
     if let Some(host) = pointers[n].cut_handle {
         return Some(Gesture::MoveCut(u32::from(host), at.0));
     }
     if pointers[n].travelled_px < DRAG_THRESHOLD_PX {
         return None;
     }
+
     match pointers.iter().find(|pointer| pointer.id != e.pointer_id()) {
         Some(other) => {
-            let new_distance = (at.0 - other.position.0).abs().max(20.0);
-            let old_distance = (before.0 - other.position.0).abs().max(20.0);
+            let new_distance = (at.0 - other.position.0).abs().max(PINCH_DISTANCE_MIN_PX);
+            let old_distance = (before.0 - other.position.0)
+                .abs()
+                .max(PINCH_DISTANCE_MIN_PX);
             Some(Gesture::Pinch(
                 new_distance / old_distance,
                 (at.0 + other.position.0) / 2.0,
@@ -68,6 +72,11 @@ fn drag_gesture(pointers: &mut [ActivePointer], e: &PointerEvent) -> Option<Gest
         }
         None => Some(Gesture::Pan(before.0 - at.0, before.1 - at.1)),
     }
+}
+
+fn take_pointer(pointers: &mut Vec<ActivePointer>, id: i32) -> Option<ActivePointer> {
+    let index = pointers.iter().position(|pointer| pointer.id == id)?;
+    Some(pointers.remove(index))
 }
 
 fn wheel_gesture(e: &WheelEvent) -> Gesture {
@@ -88,6 +97,7 @@ fn wheel_gesture(e: &WheelEvent) -> Gesture {
 pub(crate) fn FileCanvas(props: &Props) -> Html {
     let pointers = use_mut_ref(Vec::<ActivePointer>::new);
     let hovered = use_mut_ref(|| None::<u32>);
+
     let onpointerdown = {
         let pointers = pointers.clone();
         let scene = props.scene.clone();
@@ -104,6 +114,7 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
             }
         })
     };
+
     let onpointermove = {
         let pointers = pointers.clone();
         let scene = props.scene.clone();
@@ -111,9 +122,9 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
         Callback::from(move |e: PointerEvent| {
             if !pointers.borrow().is_empty() {
                 let gesture = drag_gesture(&mut pointers.borrow_mut(), &e);
-                gesture
-                    .into_iter()
-                    .for_each(|gesture| on_gesture.emit(gesture));
+                if let Some(gesture) = gesture {
+                    on_gesture.emit(gesture);
+                }
                 return;
             }
             let event = scene.painted.borrow().event_at(pointer_position(&e));
@@ -122,23 +133,18 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
             }
         })
     };
+
     let onpointerup = {
         let on_gesture = props.on_gesture.clone();
         Callback::from(move |e: PointerEvent| {
-            let pointer = {
-                let mut pointers = pointers.borrow_mut();
-                let n = pointers
-                    .iter()
-                    .position(|pointer| pointer.id == e.pointer_id());
-                n.map(|n| pointers.remove(n))
-            };
-            if pointer.is_some_and(|pointer| pointer.travelled_px < DRAG_THRESHOLD_PX)
-                && e.type_() == "pointerup"
-            {
+            let pointer = take_pointer(&mut pointers.borrow_mut(), e.pointer_id());
+            let is_click = pointer.is_some_and(|pointer| pointer.travelled_px < DRAG_THRESHOLD_PX);
+            if is_click && e.type_() == "pointerup" {
                 on_gesture.emit(Gesture::Click(pointer_position(&e)));
             }
         })
     };
+
     let onwheel = props.on_gesture.reform(|e: WheelEvent| {
         e.prevent_default();
         wheel_gesture(&e)

@@ -172,7 +172,48 @@ fn render_event_comparison(
 ) -> Html {
     let events = [a, b].map(|n| &execution.events[n as usize]);
     let is_inferred = execution.clocks == ClockKind::Inferred && events[0].host != events[1].host;
-    let (symbol, name, sentence) = match execution.relation(a, b) {
+    let RelationText {
+        symbol,
+        name,
+        sentence,
+    } = relation_text(execution.relation(a, b), is_inferred);
+    let entries = (0..)
+        .zip(&execution.hosts)
+        .map(|(host, name)| (name, events.map(|event| event.entry(host))))
+        .filter(|(_, entries)| *entries != [0, 0]);
+    html! {
+        <>
+            <h3 class="relation">
+                <span>{ symbol }</span>
+                <small>{ name }</small>
+            </h3>
+            <p class="facts">
+                { "a: " }
+                { event_link(execution, a, on_command) }
+                <br />
+                { "b: " }
+                { event_link(execution, b, on_command) }
+            </p>
+            <p class="why">{ sentence }</p>
+            if has_vector_clocks(execution) {
+                { compare_clocks(["a", "b"], entries) }
+            } else if let [Some(a), Some(b)] = [a, b].map(|n| logged_clock(execution, n)) {
+                <p class="note">{ format!("Clocks: {a} and {b}") }</p>
+            }
+        </>
+    }
+}
+
+/// How the inspector words the relation of the events a and b.
+struct RelationText {
+    symbol: &'static str,
+    name: &'static str,
+    sentence: &'static str,
+}
+
+/// `is_inferred` says that the relation rests on arrows that were guessed from the log.
+fn relation_text(relation: Relation, is_inferred: bool) -> RelationText {
+    let (symbol, name, sentence) = match relation {
         Relation::Before if is_inferred => (
             "a → b ?",
             "inferred",
@@ -216,29 +257,9 @@ fn render_event_comparison(
              tell you more.",
         ),
     };
-    let entries = (0..)
-        .zip(&execution.hosts)
-        .map(|(host, name)| (name, events.map(|event| event.entry(host))))
-        .filter(|(_, entries)| *entries != [0, 0]);
-    html! {
-        <>
-            <h3 class="relation">
-                <span>{ symbol }</span>
-                <small>{ name }</small>
-            </h3>
-            <p class="facts">
-                { "a: " }
-                { event_link(execution, a, on_command) }
-                <br />
-                { "b: " }
-                { event_link(execution, b, on_command) }
-            </p>
-            <p class="why">{ sentence }</p>
-            if has_vector_clocks(execution) {
-                { compare_clocks(["a", "b"], entries) }
-            } else if let [Some(a), Some(b)] = [a, b].map(|n| logged_clock(execution, n)) {
-                <p class="note">{ format!("Clocks: {a} and {b}") }</p>
-            }
-        </>
+    RelationText {
+        symbol,
+        name,
+        sentence,
     }
 }

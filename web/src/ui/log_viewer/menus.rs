@@ -8,6 +8,7 @@ use crate::ui::diagram::{SearchBox, render_hits};
 use crate::ui::screen::{fold, zoom_row};
 use lightcone_base::format::pluralize;
 use lightcone_diagram::LogGeometry;
+use lightcone_log_import::Execution;
 use lightcone_model::command::Command;
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState};
@@ -95,19 +96,7 @@ pub(crate) fn view_items(viewer: &LogViewerState, on_command: &Callback<Command>
             send(&on_log, LogCommand::Collapse(host)),
         )
     };
-    let clocks = [
-        (ClockLabels::None, "None"),
-        (ClockLabels::Lamport, "Lamport"),
-        (ClockLabels::Vector, "Vector"),
-        (ClockLabels::Both, "Both"),
-    ];
-    let clocks = clocks
-        .into_iter()
-        .filter(|(labels, _)| LogGeometry::can_show(execution, *labels));
-    let clocks: Vec<_> = [(None, "Auto")]
-        .into_iter()
-        .chain(clocks.map(|(labels, name)| (Some(labels), name)))
-        .collect();
+    let clocks = clock_choices(execution);
     let band_option = |word: &String| select_option(word, *word == execution.band_word, word);
     html! {
         <>
@@ -151,6 +140,22 @@ pub(crate) fn view_items(viewer: &LogViewerState, on_command: &Callback<Command>
             { fold("Lanes", (0..).zip(&execution.hosts).map(lane).collect()) }
         </>
     }
+}
+
+/// "Auto", and the clock labels that the execution can show.
+fn clock_choices(execution: &Execution) -> Vec<(Option<ClockLabels>, &'static str)> {
+    let mut choices = vec![(None, "Auto")];
+    for (labels, name) in [
+        (ClockLabels::None, "None"),
+        (ClockLabels::Lamport, "Lamport"),
+        (ClockLabels::Vector, "Vector"),
+        (ClockLabels::Both, "Both"),
+    ] {
+        if LogGeometry::can_show(execution, labels) {
+            choices.push((Some(labels), name));
+        }
+    }
+    choices
 }
 
 pub(crate) fn tool_items(file: &ImportedFile, on_command: &Callback<Command>) -> Html {

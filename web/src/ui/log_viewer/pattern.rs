@@ -71,6 +71,7 @@ fn lane_at_pointer(e: &PointerEvent) -> usize {
 #[component]
 fn PatternEditor(props: &Props) -> Html {
     let from = use_state(|| None::<usize>);
+
     let y = |lane: usize| lane * LANE_HEIGHT_PX + LANE_HEIGHT_PX / 2;
     let line = |lane: usize| {
         html! {
@@ -88,26 +89,24 @@ fn PatternEditor(props: &Props) -> Html {
             </>
         }
     };
+
     let onpointerdown = set_state(&from, |e| Some(lane_at_pointer(&e)));
     let onpointerup = {
         let from = from.clone();
         let on_change = props.on_change.clone();
         let arrows = props.arrows.clone();
         Callback::from(move |e: PointerEvent| {
-            if let Some(start) =
-                from.filter(|start| *start != lane_at_pointer(&e) && arrows.len() < ARROWS_MAX)
+            let end = lane_at_pointer(&e);
+            if let Some(start) = *from
+                && start != end
+                && arrows.len() < ARROWS_MAX
             {
-                on_change.emit(
-                    arrows
-                        .iter()
-                        .copied()
-                        .chain([(start, lane_at_pointer(&e))])
-                        .collect(),
-                );
+                on_change.emit(arrows.iter().copied().chain([(start, end)]).collect());
             }
             from.set(None);
         })
     };
+
     html! {
         <svg
             class="log-drawing"

@@ -65,6 +65,7 @@ pub(crate) fn ReadingView(Props { file, on_command }: &Props) -> Html {
     let chosen = use_state(|| LinePart::Process);
     let area = use_node_ref();
     let part = *chosen;
+
     let part_button = |other: LinePart| {
         let onclick = Callback::from(chosen.setter()).reform(move |_| other);
         html! {
@@ -78,6 +79,7 @@ pub(crate) fn ReadingView(Props { file, on_command }: &Props) -> Html {
             <button onclick={send(on_command, command)}>{ text }</button>
         }
     };
+
     let lines = match &viewer.reading {
         Some(reading) if !reading.preview.is_empty() => {
             render_preview(file, &reading.preview, part, on_command)
@@ -87,11 +89,12 @@ pub(crate) fn ReadingView(Props { file, on_command }: &Props) -> Html {
     let onkeydown = {
         let area = area.clone();
         move |e: KeyboardEvent| {
-            area.cast()
-                .iter()
-                .for_each(|area| move_between_words(area, &e))
+            if let Some(area) = area.cast() {
+                move_between_words(&area, &e);
+            }
         }
     };
+
     html! {
         <>
             <div class="reading-bar">

@@ -37,7 +37,7 @@ pub(super) struct Props {
 pub(super) fn MemoryTraceToolbar(props: &Props) -> Html {
     let viewer = props.viewer.get();
     let on_command = &props.on_command;
-    let empty = viewer.accesses.is_empty();
+    let is_empty = viewer.accesses.is_empty();
     let on_file = Callback::from({
         let on_command = on_command.clone();
         move |e: Event| {
@@ -47,8 +47,7 @@ pub(super) fn MemoryTraceToolbar(props: &Props) -> Html {
             }
         }
     });
-    let command =
-        |command: MemoryTraceCommand| on_command.reform(move |_: MouseEvent| command.clone());
+
     html! {
         <div class="head">
             <div class="sources">
@@ -70,7 +69,7 @@ pub(super) fn MemoryTraceToolbar(props: &Props) -> Html {
                     { "Decimal addresses" }
                 </label>
                 <TraceGeneratorForm on_command={on_command.clone()} />
-                if !empty {
+                if !is_empty {
                     <p class="what">
                         <b>{ &viewer.name }</b>
                         { format!(
@@ -81,55 +80,70 @@ pub(super) fn MemoryTraceToolbar(props: &Props) -> Html {
                     </p>
                 }
             </div>
-            if empty && !viewer.is_busy() {
-                <p class="says">
-                    { "A trace has one line per access: the processor, r or w, and a hexadecimal \
-                     address, such as " }
-                    <code>{ "0 w 7fff3a40" }</code>
-                    { " or " }
-                    <code>{ "P0 r 0x7fff3a40 # a comment" }</code>
-                    { ". Dinero's labels 0, 1 and 2 work too. You can also open one file per \
-                     processor, without the processor column; their accesses are interleaved." }
-                    { format!(
-                        " The limit is {} accesses, and nothing is uploaded. Or start with a \
-                         pattern:",
-                        with_thousands(ACCESSES_MAX as u64)
-                    ) }
-                </p>
+            if is_empty && !viewer.is_busy() {
+                { format_help() }
             }
             <div
                 class="shape"
             >
                 { render_cache_config(viewer.cache_config, on_command) }
             </div>
-            if !empty && !viewer.is_busy() {
-                <div class="out">
-                    <button
-                        onclick={command(MemoryTraceCommand::Simulate)}
-                        title="Open the first accesses as a scenario, with bus messages and a diagram"
-                    >
-                        { "Simulate the start of the trace" }
-                    </button>
-                    <button
-                        onclick={command(MemoryTraceCommand::CopyCounters)}
-                        title="Copy as JSON, in the command line's format"
-                    >
-                        { "Copy counters" }
-                    </button>
-                    <button
-                        onclick={command(MemoryTraceCommand::Save)}
-                        title="Save with one line per access: cpu r|w address"
-                    >
-                        { "Save trace" }
-                    </button>
-                    <button
-                        onclick={command(MemoryTraceCommand::SaveTable)}
-                        title="Save each access as CSV, with its bus transaction, resulting states and supplier"
-                    >
-                        { "Save table" }
-                    </button>
-                </div>
+            if !is_empty && !viewer.is_busy() {
+                { trace_buttons(on_command) }
             }
+        </div>
+    }
+}
+
+fn format_help() -> Html {
+    html! {
+        <p class="says">
+            { "A trace has one line per access: the processor, r or w, and a hexadecimal \
+             address, such as " }
+            <code>{ "0 w 7fff3a40" }</code>
+            { " or " }
+            <code>{ "P0 r 0x7fff3a40 # a comment" }</code>
+            { ". Dinero's labels 0, 1 and 2 work too. You can also open one file per \
+             processor, without the processor column; their accesses are interleaved." }
+            { format!(
+                " The limit is {} accesses, and nothing is uploaded. Or start with a \
+                 pattern:",
+                with_thousands(ACCESSES_MAX as u64)
+            ) }
+        </p>
+    }
+}
+
+/// What can be done with a trace that is open.
+fn trace_buttons(on_command: &Callback<MemoryTraceCommand>) -> Html {
+    let command =
+        |command: MemoryTraceCommand| on_command.reform(move |_: MouseEvent| command.clone());
+    html! {
+        <div class="out">
+            <button
+                onclick={command(MemoryTraceCommand::Simulate)}
+                title="Open the first accesses as a scenario, with bus messages and a diagram"
+            >
+                { "Simulate the start of the trace" }
+            </button>
+            <button
+                onclick={command(MemoryTraceCommand::CopyCounters)}
+                title="Copy as JSON, in the command line's format"
+            >
+                { "Copy counters" }
+            </button>
+            <button
+                onclick={command(MemoryTraceCommand::Save)}
+                title="Save with one line per access: cpu r|w address"
+            >
+                { "Save trace" }
+            </button>
+            <button
+                onclick={command(MemoryTraceCommand::SaveTable)}
+                title="Save each access as CSV, with its bus transaction, resulting states and supplier"
+            >
+                { "Save table" }
+            </button>
         </div>
     }
 }
@@ -211,15 +225,15 @@ fn render_cache_config(config: CacheConfig, on_command: &Callback<MemoryTraceCom
                 config.size,
                 1..=SIZE_BYTES_MAX,
                 "bytes",
-                number(|s, v| s.size = v),
+                number(|s, v| s.size = value),
             ) }
-            { number_field("Ways", config.ways, 1..=LINES_MAX, "", number(|s, v| s.ways = v)) }
+            { number_field("Ways", config.ways, 1..=LINES_MAX, "", number(|s, v| s.ways = value)) }
             { number_field(
                 "Line",
                 config.line,
                 1..=SIZE_BYTES_MAX,
                 "bytes",
-                number(|s, v| s.line = v),
+                number(|s, v| s.line = value),
             ) }
             <label class="row">
                 <span>{ "Protocol" }</span>
@@ -262,6 +276,7 @@ struct TraceGeneratorFormProps {
 #[component]
 fn TraceGeneratorForm(props: &TraceGeneratorFormProps) -> Html {
     let generator = use_state(|| DEFAULT_GENERATOR);
+
     let change = |set: fn(&mut TraceGenerator, u64)| {
         let generator = generator.clone();
         Callback::from(move |value| {
@@ -289,10 +304,12 @@ fn TraceGeneratorForm(props: &TraceGeneratorFormProps) -> Html {
             MemoryTraceCommand::Generate(generator)
         })
     };
+
     let description = SharingPattern::ALL
         .iter()
         .find(|(p, ..)| *p == generator.pattern)
         .map_or("", |(.., description)| description);
+
     html! {
         <Dropdown text="Generate a trace">
             <label class="row">
@@ -309,14 +326,14 @@ fn TraceGeneratorForm(props: &TraceGeneratorFormProps) -> Html {
                 generator.count as u64,
                 1..=ACCESSES_MAX as u64,
                 "",
-                change(|m, v| m.count = v as usize),
+                change(|next, value| next.count = value as usize),
             ) }
             { number_field(
                 "Processors",
                 generator.processors as u64,
                 1..=PROCESSORS_MAX as u64,
                 "",
-                change(|m, v| m.processors = v as usize),
+                change(|next, value| next.processors = value as usize),
             ) }
             if generator.pattern == SharingPattern::Mixed {
                 { number_field(
@@ -324,23 +341,23 @@ fn TraceGeneratorForm(props: &TraceGeneratorFormProps) -> Html {
                     generator.write_percent,
                     0..=100,
                     "%",
-                    change(|m, v| m.write_percent = v),
+                    change(|next, value| next.write_percent = value),
                 ) }
                 { number_field(
                     "Shared",
                     generator.shared_percent,
                     0..=100,
                     "%",
-                    change(|m, v| m.shared_percent = v),
+                    change(|next, value| next.shared_percent = value),
                 ) }
                 { number_field(
                     "Words",
                     generator.words,
                     1..=WORDS_MAX,
                     "",
-                    change(|m, v| m.words = v),
+                    change(|next, value| next.words = value),
                 ) }
-                { number_field("Seed", generator.seed, 0..=1 << 53, "", change(|m, v| m.seed = v)) }
+                { number_field("Seed", generator.seed, 0..=1 << 53, "", change(|next, value| next.seed = value)) }
             }
             <button
                 class="make"

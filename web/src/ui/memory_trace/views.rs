@@ -4,7 +4,7 @@ use super::overview::cause_class;
 use crate::ui::controls::FittedDrawing;
 use crate::ui::controls::segmented_buttons;
 use lightcone_base::format::{capitalised, with_thousands};
-use lightcone_coherence::{CachedLine, Counters, DineroEscape, LineState};
+use lightcone_coherence::{CachedLine, Counters, DineroEscape};
 use lightcone_figures::draw_cache_cards;
 use lightcone_memory_trace::{AccessDetails, TraceAnalysis};
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
@@ -38,31 +38,6 @@ fn render_access(step: &AccessDetails, number: usize) -> Html {
     let access = step.access;
     let name = processor_name(access.processor);
     let has_line = access.escape != Some(DineroEscape::Flush);
-    let transactions: Vec<&str> = [step.asked, step.then]
-        .into_iter()
-        .flatten()
-        .map(|t| t.name())
-        .collect();
-    let bus = if transactions.is_empty() {
-        "no bus transaction".into()
-    } else {
-        transactions.join(", ")
-    };
-    let from = step
-        .from
-        .map(|cache| format!("line supplied by {}", processor_name(cache)));
-    let change = |(p, from, to): &(usize, LineState, LineState)| {
-        format!("{} {} → {}", processor_name(*p), from.letter(), to.letter())
-    };
-    let changes: Vec<String> = step.changes.iter().map(change).collect();
-    let evicted = step.evicted.map(|(line, state)| {
-        let write_back = if state.is_dirty() {
-            "written back"
-        } else {
-            "clean, so no write-back"
-        };
-        format!("{line:#x} evicted: {}, {write_back}", state.letter())
-    });
     let cause = step.course.cause();
     html! {
         <div class="access" aria-live="polite">
@@ -82,18 +57,48 @@ fn render_access(step: &AccessDetails, number: usize) -> Html {
                 } else if has_line {
                     <span class="outcome">{ "hit" }</span>
                 }
-                { std::iter::once(bus)
-                    .chain(changes)
-                    .chain(from)
-                    .chain(evicted)
-                    .collect::<Vec<_>>()
-                    .join(" · ") }
+                { describe_effects(step) }
             </p>
             if let Some(cause) = cause {
                 <p class="says">{ cause.description() }</p>
             }
         </div>
     }
+}
+
+/// What an access did, such as "no bus transaction · C1 E → M".
+fn describe_effects(step: &AccessDetails) -> String {
+    let transactions: Vec<&str> = [step.asked, step.then]
+        .into_iter()
+        .flatten()
+        .map(|t| t.name())
+        .collect();
+    let bus = if transactions.is_empty() {
+        "no bus transaction".into()
+    } else {
+        transactions.join(", ")
+    };
+    let mut parts = vec![bus];
+
+    for (processor, from, to) in &step.changes {
+        let name = processor_name(*processor);
+        parts.push(format!("{name} {} → {}", from.letter(), to.letter()));
+    }
+    if let Some(cache) = step.from {
+        parts.push(format!("line supplied by {}", processor_name(cache)));
+    }
+    if let Some((line, state)) = step.evicted {
+        let write_back = if state.is_dirty() {
+            "written back"
+        } else {
+            "clean, so no write-back"
+        };
+        parts.push(format!(
+            "{line:#x} evicted: {}, {write_back}",
+            state.letter()
+        ));
+    }
+    parts.join(" · ")
 }
 
 /// The affected set of each cache; set 0 before the first access.
@@ -173,7 +178,10 @@ pub(super) fn render_counters(
         analysis.counters_at_cursor()
     };
     let mut sum = Counters::default();
-    all.iter().for_each(|c| sum.add(c));
+    for counters in all.iter() {
+        sum.add(counters);
+    }
+
     let protocol = viewer.cache_config.family;
     let named = sum.named_values_for(protocol);
     let row = |(i, label): (usize, &&str)| {

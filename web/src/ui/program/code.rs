@@ -60,6 +60,8 @@ pub(super) struct Props {
 pub(super) fn CodeEditor(props: &Props) -> Html {
     let parent = use_node_ref();
     let failed = use_state(|| false);
+
+    // Download and open the editor once its parent is mounted.
     use_effect_with(parent.clone(), {
         let editor = props.editor.clone();
         let text = props.text.clone();
@@ -83,10 +85,17 @@ pub(super) fn CodeEditor(props: &Props) -> Html {
     });
     let editor = &*props.editor;
     let text = &props.text;
+
     use_effect_with(editor.clone(), |editor| {
         let editor = editor.clone();
-        move || editor.iter().for_each(Editor::destroy)
+        move || {
+            if let Some(editor) = editor {
+                editor.destroy();
+            }
+        }
     });
+
+    // The editor is not Yew's, so effects pass on the text, the marks and the original.
     use_effect_with(
         (editor.clone(), text.clone(), props.error.clone()),
         |(editor, text, error)| {
@@ -106,20 +115,20 @@ pub(super) fn CodeEditor(props: &Props) -> Html {
             props.is_selected,
         ),
         |(editor, _, handler, is_selected)| {
+            let Some(editor) = editor else { return };
             let marks = handler
                 .as_deref()
                 .map(HandlerMarks::new)
                 .unwrap_or_default();
-            editor
-                .iter()
-                .for_each(|editor| editor.mark_handler(&to_json(&marks), *is_selected));
+            editor.mark_handler(&to_json(&marks), *is_selected);
         },
     );
     use_effect_with((editor.clone(), props.original), |(editor, original)| {
-        editor
-            .iter()
-            .for_each(|editor| editor.compare_with(*original));
+        if let Some(editor) = editor {
+            editor.compare_with(*original);
+        }
     });
+
     html! {
         <>
             if *failed {

@@ -20,12 +20,15 @@ pub(super) struct Props {
 pub(super) fn GuideStep(props: &Props) -> Html {
     let session = props.model.get();
     let step = props.step;
-    let violation = session.run().violations().into_iter().next();
-    let has_ended = session.playback.view_us() >= session.run().scenario().until_us as f64;
-    let unchecked = session.run().unchecked_rules().into_iter().next();
-    let is_complete = has_ended
-        && (session.run().interruption().is_none()
-            || session.run().now_us() >= session.run().scenario().until_us);
+
+    // The step is passed if playback and simulation have both reached the end, and all rules hold.
+    let run = session.run();
+    let until_us = run.scenario().until_us;
+    let violation = run.violations().into_iter().next();
+    let has_ended = session.playback.view_us() >= until_us as f64;
+    let unchecked = run.unchecked_rules().into_iter().next();
+    let is_simulated = run.interruption().is_none() || run.now_us() >= until_us;
+    let is_complete = has_ended && is_simulated;
     let passed = is_complete && violation.is_none() && unchecked.is_none() && !props.has_error;
     let status = match violation {
         _ if props.has_error => "Fix the error that is marked in the code.".into(),
@@ -36,6 +39,7 @@ pub(super) fn GuideStep(props: &Props) -> Html {
         None if step == STEPS => "✓ All rules hold. You have built Ricart–Agrawala.".into(),
         None => "✓ All rules hold.".to_string(),
     };
+
     let go_to_step = |step: usize| {
         let text = props.text.clone();
         props

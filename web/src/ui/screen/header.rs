@@ -54,6 +54,7 @@ pub(crate) fn Header(
     } else {
         s.lab().spec()
     };
+
     let subject = html! {
         <>
             { lab_menu(lab.title, (!is_algorithm).then_some(lab.id), Html::default(), on_command) }
@@ -69,6 +70,7 @@ pub(crate) fn Header(
             }
         </>
     };
+
     let buttons = html! {
         <>
             if lightcone_model::guide::find_name(s.lab().spec().id).is_some() {
@@ -92,6 +94,7 @@ pub(crate) fn Header(
             }
         </>
     };
+
     let menu_items = html! {
         <>
             if is_narrow {
@@ -102,6 +105,7 @@ pub(crate) fn Header(
             { run_menu_items(&s, on_command) }
         </>
     };
+
     HeaderParts {
         subject,
         buttons,

@@ -116,28 +116,15 @@ fn render_pane(
 ) -> Html {
     let s = model.get();
     let panel = s.panels().iter().find(|panel| panel.title() == title);
+    let is_table = panel.is_some_and(|panel| !is_picture(panel)) || title == CLOCK_TABLE_VIEW;
     let owned_title = title.to_string();
-    let is_table = panel.is_some_and(|panel| !is_picture(panel));
     let table =
         move |s: &Session| match s.panels().iter().find(|panel| panel.title() == owned_title) {
             Some(panel) => table_of(panel),
             None => clock_table(s),
         };
-    let has_timers = || {
-        s.frame()
-            .processes
-            .iter()
-            .any(|process| !process.timers.is_empty())
-    };
-    let hint = match title {
-        CLUSTER_VIEW if s.lab().spec().phases.is_some() && has_timers() => "Rings: timers",
-        RELATION_VIEW if crate::platform::matches_media("(pointer: coarse)") => {
-            "Press and hold a second event"
-        }
-        RELATION_VIEW => "Shift-click a second event",
-        _ => "",
-    };
-    let is_table = is_table || title == CLOCK_TABLE_VIEW;
+    let hint = pane_hint(&s, title);
+
     let model = model.clone();
     let header = html! {
         <>
@@ -160,6 +147,24 @@ fn render_pane(
         is_table,
     }
     .render(title, header, content)
+}
+
+/// A few words beside a view's title.
+fn pane_hint(s: &Session, title: &str) -> &'static str {
+    let has_timers = || {
+        s.frame()
+            .processes
+            .iter()
+            .any(|process| !process.timers.is_empty())
+    };
+    match title {
+        CLUSTER_VIEW if s.lab().spec().phases.is_some() && has_timers() => "Rings: timers",
+        RELATION_VIEW if crate::platform::matches_media("(pointer: coarse)") => {
+            "Press and hold a second event"
+        }
+        RELATION_VIEW => "Shift-click a second event",
+        _ => "",
+    }
 }
 
 fn enlarge_button(

@@ -44,6 +44,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
         s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
     let has_clock_menu = has_clocks && !platform::is_narrow_screen();
     let title = s.run().scenario().replacements().apply(&s.title());
+
     let heading = html! {
         <>
             <h2 class={classes!((!is_embedded).then_some("sr"))}>{ title.clone() }</h2>
@@ -66,6 +67,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
             }
         </>
     };
+
     let menus = html! {
         <>
             if has_menus {
@@ -115,6 +117,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
             }
         </>
     };
+
     let description = html! {
         if props.shows_description && !is_embedded {
             { description(&s, on_command) }

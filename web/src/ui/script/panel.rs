@@ -6,6 +6,7 @@ use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::controllers::experiment::ExperimentCommand;
 use lightcone_model::script::{ScriptCommand, ScriptView};
+use lightcone_script::ScriptError;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -29,7 +30,6 @@ pub(crate) fn ScriptPanel(
     let set_help = shows_help.setter();
     let is_help_shown = *shows_help;
     let on_help = Callback::from(move |is_shown| set_help.set(is_shown));
-    let as_experiment = ExperimentCommand::Open(Some(view.text.clone()));
     html! {
         <section class="script" aria-label="Script">
             <header>
@@ -58,32 +58,7 @@ pub(crate) fn ScriptPanel(
             >
                 <div id="script-status" role="status">
                     if let Some(error) = &view.error {
-                        <p class="script-error">
-                            <b>{ format!("Line {}, column {}: ", error.line, error.column) }</b>
-                            { &error.message }
-                            { ". " }
-                            if lightcone_script::experiment::is_experiment(&view.text) {
-                                <button class="link inline" onclick={send(on_command, as_experiment)}>
-                                    { "Open as an experiment" }
-                                </button>
-                                { " · " }
-                            } else if let Some(correction) = &view.correction {
-                                <button
-                                    class="link inline"
-                                    onclick={send(on_command, ScriptCommand::Edit(correction.text.clone()))}
-                                >
-                                    { format!("Change to “{}”", correction.line) }
-                                </button>
-                                { " · " }
-                            }
-                            <button
-                                class="link inline"
-                                title="Go back to the last text without an error"
-                                onclick={send(on_command, ScriptCommand::DiscardDraft)}
-                            >
-                                { "Discard this edit" }
-                            </button>
-                        </p>
+                        { render_error(view, error, on_command) }
                     }
                     { for view.notes.iter().map(|note| html! { <p>{ note }</p> }) }
                 </div>
@@ -108,5 +83,38 @@ pub(crate) fn ScriptPanel(
                 </div>
             }
         </section>
+    }
+}
+
+/// The error in a script, with the ways to get rid of it.
+fn render_error(view: &ScriptView, error: &ScriptError, on_command: &Callback<Command>) -> Html {
+    let as_experiment = ExperimentCommand::Open(Some(view.text.clone()));
+    html! {
+        <p class="script-error">
+            <b>{ format!("Line {}, column {}: ", error.line, error.column) }</b>
+            { &error.message }
+            { ". " }
+            if lightcone_script::experiment::is_experiment(&view.text) {
+                <button class="link inline" onclick={send(on_command, as_experiment)}>
+                    { "Open as an experiment" }
+                </button>
+                { " · " }
+            } else if let Some(correction) = &view.correction {
+                <button
+                    class="link inline"
+                    onclick={send(on_command, ScriptCommand::Edit(correction.text.clone()))}
+                >
+                    { format!("Change to “{}”", correction.line) }
+                </button>
+                { " · " }
+            }
+            <button
+                class="link inline"
+                title="Go back to the last text without an error"
+                onclick={send(on_command, ScriptCommand::DiscardDraft)}
+            >
+                { "Discard this edit" }
+            </button>
+        </p>
     }
 }

@@ -104,35 +104,51 @@ impl DrawGesture {
     }
 
     pub(super) fn outcome(&self, s: &Session) -> GestureOutcome {
+        if self.is_click() {
+            self.click_outcome(s)
+        } else {
+            self.drag_outcome(s)
+        }
+    }
+
+    /// A drag edits the run. If it does not stand for an edit, it pans.
+    fn drag_outcome(&self, s: &Session) -> GestureOutcome {
+        let Some(edit) = self.draw_command(s) else {
+            let (start, _) = self.scene.along(self.start);
+            let (current, _) = self.scene.along(self.current);
+            let (_, plot_length) = self.scene.plot_span();
+            let pan = SessionCommand::Pan(((start - current) / plot_length).into());
+            return GestureOutcome {
+                command: Some(Command::Session(pan)),
+                label: None,
+            };
+        };
+
+        let label = match &edit {
+            DrawCommand::AddMessage { from, text, .. } => Some(MessageLabel {
+                send_point: *from,
+                at: midpoint(self.start, self.current),
+                text: text.clone(),
+            }),
+            _ => None,
+        };
+        GestureOutcome {
+            command: Some(Command::Draw(edit)),
+            label,
+        }
+    }
+
+    /// A click selects an event, adds one on a lane, or opens the label of an arrow.
+    fn click_outcome(&self, s: &Session) -> GestureOutcome {
         let command = |command| GestureOutcome {
             command: Some(command),
             label: None,
         };
-        if !self.is_click() {
-            let Some(edit) = self.draw_command(s) else {
-                let delta = self.scene.along(self.start).0 - self.scene.along(self.current).0;
-                return command(Command::Session(SessionCommand::Pan(
-                    (delta / self.scene.plot_span().1).into(),
-                )));
-            };
-            let label = match &edit {
-                DrawCommand::AddMessage { from, text, .. } => Some(MessageLabel {
-                    send_point: *from,
-                    at: midpoint(self.start, self.current),
-                    text: text.clone(),
-                }),
-                _ => None,
-            };
-            return GestureOutcome {
-                label,
-                ..command(Command::Draw(edit))
-            };
-        }
-        let lane = if self
+        let is_on_plot = self
             .scene
             .plot
-            .is_some_and(|plot| plot.contains(self.start))
-        {
+            .is_some_and(|plot| plot.contains(self.start));
+        let lane = if is_on_plot {
             self.scene.lane_at(self.start)
         } else {
             None
@@ -141,6 +157,7 @@ impl DrawGesture {
             .scene
             .arrow_at(self.start)
             .filter(|arrow| arrow.origin < s.run().trace().len());
+
         match (self.pressed_event(s), lane, arrow) {
             (None, Some(node), _) => command(Command::Draw(DrawCommand::AddLocalEvent(
                 self.lane_point(s, node, self.start),

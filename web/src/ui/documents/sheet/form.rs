@@ -59,6 +59,7 @@ pub(super) fn render_form(
     let add = edit_callback(on_message, move |spec, _| {
         spec.tasks.push(new_task(&session.get(), spec.tasks.len()))
     });
+
     let roster = spec.roster().ok();
     let count = roster
         .as_ref()
@@ -72,6 +73,7 @@ pub(super) fn render_form(
             .iter()
             .flat_map(|roster| roster.summary.iter().chain(&roster.warnings)),
     );
+
     let duplex = edit_callback(on_message, |spec, duplex| spec.duplex = duplex)
         .reform(|e: Event| is_checked(&e));
     html! {
