@@ -37,9 +37,8 @@ struct LastFocus {
 
 thread_local! {
     static LAST_FOCUS: RefCell<Option<LastFocus>> = const { RefCell::new(None) };
-    /// `IS_POINTER_DOWN`: a pointer is pressed. `FOCUSED_BY_POINTER`: the focus came from a
-    /// pointer.
     static IS_POINTER_DOWN: Cell<bool> = const { Cell::new(false) };
+    /// Whether the focus came from a pointer, not from the keyboard.
     static FOCUSED_BY_POINTER: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -59,7 +58,8 @@ fn track_pointer_focus() {
             IS_POINTER_DOWN.set(true);
             FOCUSED_BY_POINTER.set(true);
         } else {
-            // The click comes next. On a menu's entry, it moves the focus to the menu's button.
+            // Count the pointer as pressed until after the click, which comes next. A click on a
+            // menu's entry moves the focus to the menu's button.
             Timeout::new(0, || IS_POINTER_DOWN.set(false)).forget();
         }
     });
@@ -91,15 +91,17 @@ pub(crate) fn install_focus_recovery() {
             .and_then(|target| target.dyn_into::<Element>().ok());
         LAST_FOCUS.set(element.as_ref().map(capture_focus));
     });
+
     let on_key = Closure::<dyn FnMut(KeyboardEvent)>::new(|e: KeyboardEvent| {
         if let (Some(element), "Enter" | " " | "Escape") = (focused_element(), e.key().as_str()) {
             LAST_FOCUS.set(Some(capture_focus(&element)));
-            CHECK_DELAYS_MS
-                .into_iter()
-                .for_each(|ms| drop(Timeout::new(ms, recover_lost_focus).forget()));
+            for delay_ms in CHECK_DELAYS_MS {
+                Timeout::new(delay_ms, recover_lost_focus).forget();
+            }
         }
     });
-    // Capture, so that the element still exists. Space activates on keyup.
+    // Listen in the capture phase, while the element still exists. Space activates a button on
+    // `keyup`.
     for name in ["keydown", "keyup"] {
         let _ = window().add_event_listener_with_callback_and_bool(
             name,
@@ -130,22 +132,24 @@ fn focused_element() -> Option<Element> {
 
 /// If the focus was lost, gives it to the nearest neighbour.
 fn recover_lost_focus() {
-    let last_focus = if focused_element().is_none() {
-        LAST_FOCUS.with_borrow(Clone::clone)
-    } else {
-        None
-    };
-    let Some(LastFocus { ancestry, centre }) = last_focus else {
+    if focused_element().is_some() {
+        return;
+    }
+    let Some(LastFocus { ancestry, centre }) = LAST_FOCUS.with_borrow(Clone::clone) else {
         return;
     };
+
     let previous = &ancestry[0];
     if is_visible(previous) && previous.matches(FOCUSABLE_SELECTOR).unwrap_or(false) {
-        // A field was blurred on purpose; a button was only moved within its list.
+        // The element is still there. A field was blurred on purpose, but a button has only moved
+        // within its list, and gets the focus back.
         if !previous.matches("select, input").unwrap_or(true) {
             focus_without_scrolling(previous.unchecked_ref::<HtmlElement>());
         }
         return;
     }
+
+    // The element is gone. Search its ancestors from the inside out, and fall back to the diagram.
     let distance = |element: &Element| {
         let (x, y) = centre_of(element);
         (x - centre.0).hypot(y - centre.1)
@@ -273,13 +277,19 @@ fn arrow_key_target(e: &KeyboardEvent) -> Option<Element> {
     let has_modifier = e.shift_key() || e.alt_key() || e.ctrl_key() || e.meta_key();
     let focused = focused_element()?;
     let target = key_target(e);
-    let controls = match focused.closest(MENU_SELECTOR).ok()? {
-        _ if has_modifier || target.is_text_input || e.default_prevented() => return None,
-        Some(menu) if is_vertical => visible_elements(&menu, MENU_ENTRY_SELECTOR),
+    if has_modifier || target.is_text_input || e.default_prevented() {
+        return None;
+    }
+
+    let controls = if is_vertical && let Some(menu) = focused.closest(MENU_SELECTOR).ok()? {
+        visible_elements(&menu, MENU_ENTRY_SELECTOR)
+    } else if target.is_keyboard_focused_button {
+        group_buttons(&focused.closest(GROUP_SELECTOR).ok()??)
+    } else {
         // After a click, the arrow keys still move through time.
-        _ if !target.is_keyboard_focused_button => return None,
-        _ => group_buttons(&focused.closest(GROUP_SELECTOR).ok()??),
+        return None;
     };
+
     let next = match controls.iter().position(|control| *control == focused) {
         Some(index) if is_forward => (index + 1) % controls.len(),
         Some(index) => index.checked_sub(1).unwrap_or(controls.len() - 1),

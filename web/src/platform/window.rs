@@ -108,7 +108,8 @@ impl FrameScheduler {
 
     /// Requests a frame unless one is pending.
     pub(crate) fn request_frame(&self) {
-        if !self.is_pending.replace(true) {
+        if !self.is_pending.get() {
+            self.is_pending.set(true);
             let _ = window().request_animation_frame(self.closure.as_ref().unchecked_ref());
         }
     }
@@ -272,7 +273,9 @@ impl ResizeWatcher {
             return;
         }
         observer.disconnect();
-        element.iter().for_each(|element| observer.observe(element));
+        if let Some(element) = &element {
+            observer.observe(element);
+        }
         self.observed.replace(element);
     }
 }

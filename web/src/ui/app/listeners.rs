@@ -26,7 +26,8 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     };
     let on_resize = sender(|| Message::Resized);
     platform::add_window_listener("resize", move |_: Event| on_resize());
-    // These come first, so that the code editor reports its text before the run is saved.
+
+    // These listeners come first, so that the code editor reports its text before the run is saved.
     for name in ["popstate", "pagehide", "visibilitychange"] {
         platform::add_window_listener(name, |_: Event| {
             platform::dispatch_window_event("lightcone-leaving")
@@ -35,7 +36,7 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     let on_navigation = sender(|| Message::Navigated);
     platform::add_window_listener("popstate", move |_: Event| on_navigation());
     install_page_hide_listener(link.clone());
-    // A phone may discard a hidden tab without another event.
+    // Hiding the tab counts as leaving, because a phone may discard it without another event.
     let on_visibility = sender(|| {
         if platform::is_tab_hidden() {
             Message::Leaving
@@ -44,6 +45,7 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
         }
     });
     platform::add_window_listener("visibilitychange", move |_: Event| on_visibility());
+
     let retry = sender(|| Message::Command(Command::RetryDownload));
     platform::add_window_listener("lightcone-site-complete", move |_: Event| retry());
     platform::when_fonts_are_ready(sender(|| Message::Resized));
@@ -51,6 +53,7 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
         Message::Command(Command::Program(ProgramCommand::Resume))
     }));
     Interval::new(HIDDEN_TAB_INTERVAL_MS, sender(|| Message::HiddenTabTick)).forget();
+
     platform::install_focus_groups();
     install_key_listener(link.clone());
     install_paste_listener(link.callback(|message: Message| message));
@@ -63,7 +66,8 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     );
 }
 
-/// Yew may postpone a message with a timer, which a closing tab never fires.
+/// Saves the run at once when the page is left. Yew may postpone a message with a timer, which a
+/// closing tab never fires.
 fn install_page_hide_listener(link: Scope<App>) {
     platform::add_window_listener("pagehide", move |_: Event| {
         let focused = platform::document().active_element();
@@ -123,13 +127,17 @@ fn install_print_listeners(page: &Page, link: Scope<App>) {
     let prepared_html = Rc::clone(&page.documents.html_to_print);
     // The browser does not wait after this event, so a component would render too late.
     platform::add_window_listener("beforeprint", move |_: Event| {
-        let figure = || match link
-            .get_component()
-            .and_then(|app| app.page.imported_file())
-        {
-            _ if !platform::load_all_parts_now() => CANNOT_PRINT_HTML.into(),
-            Some(file) => file.printable_html(),
-            None => printable_figure_html(&store.read(), &platform::base_url()),
+        let figure = || {
+            let file = link
+                .get_component()
+                .and_then(|app| app.page.imported_file());
+            if !platform::load_all_parts_now() {
+                return CANNOT_PRINT_HTML.into();
+            }
+            match file {
+                Some(file) => file.printable_html(),
+                None => printable_figure_html(&store.read(), &platform::base_url()),
+            }
         };
         platform::set_print_html(&prepared_html.take().unwrap_or_else(figure));
     });

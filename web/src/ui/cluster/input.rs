@@ -59,11 +59,11 @@ pub(crate) struct Cluster {
     size: Point,
     /// Positions set by the user, as fractions of `size`.
     user_positions: Vec<Option<Point>>,
-    /// The lab and number of processes that `put` belongs to.
-    positions_key: (&'static str, usize),
+    /// The lab and number of processes that `user_positions` belongs to.
+    positions_key: PositionsKey,
     drag: Option<NodeDrag>,
     partition_line: Option<(Point, Point)>,
-    /// The last press was not a click.
+    /// Set if the last press was a drag or a long press, so that the click after it is ignored.
     suppress_click: bool,
     long_press_timer: Option<Timeout>,
     /// The message in the tab order. Arrow keys reach the others.
@@ -86,8 +86,17 @@ pub(crate) enum Msg {
 }
 
 /// The user's positions hold as long as the lab and its number of processes stay the same.
-fn positions_key(s: &Session) -> (&'static str, usize) {
-    (s.lab().spec().id, s.frame().processes.len())
+#[derive(Default, PartialEq)]
+struct PositionsKey {
+    lab_id: &'static str,
+    process_count: usize,
+}
+
+fn positions_key(s: &Session) -> PositionsKey {
+    PositionsKey {
+        lab_id: s.lab().spec().id,
+        process_count: s.frame().processes.len(),
+    }
 }
 
 impl Component for Cluster {
@@ -124,7 +133,8 @@ impl Component for Cluster {
             Msg::PointerMove(e) => return self.on_pointer_move(&e),
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::Click(e) => {
-                if !std::mem::take(&mut self.suppress_click) {
+                let is_suppressed = std::mem::take(&mut self.suppress_click);
+                if !is_suppressed {
                     self.open_menu_at(ctx, self.pointer_position(&e), client_position(&e), true);
                 }
                 return false;
@@ -189,28 +199,34 @@ impl Component for Cluster {
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         let s = ctx.props().model.get();
+
+        // The size is known only after a render, so a new size needs another one.
         let width = self.svg.cast::<Element>().map_or(0, |e| e.client_width()) as f32;
         let size = picture(&s).size_in((width, self.pane_height()));
         if size != self.size {
             self.size = size;
             ctx.link().send_message(Msg::Redraw);
         }
+
         let boxes = self.node_boxes(&s);
         let markers = if width > 0.0 {
             message_markers(&s)
         } else {
             Vec::new()
         };
-        if self
-            .tab_stop
-            .is_some_and(|tab_stop| markers.iter().all(|t| flight_key(&t.flight) != tab_stop))
+
+        // If the message that had the focus has arrived, the picture takes the focus.
+        if let Some(tab_stop) = self.tab_stop
+            && markers
+                .iter()
+                .all(|marker| flight_key(&marker.flight) != tab_stop)
         {
             self.tab_stop = None;
-            // The message that had the focus has arrived.
             if platform::nothing_has_focus() && !platform::is_tab_hidden() {
                 platform::focus_element(self.svg.cast::<Element>().as_ref());
             }
         }
+
         let is_static = width <= 0.0 || platform::matches_media("(prefers-reduced-motion: reduce)");
         let arcs = if width > 0.0 {
             TimerArc::all(&s.frame().processes)
@@ -289,11 +305,12 @@ impl Cluster {
                 link.callback(move |e| Msg::NodeKey(i, e)),
             )
         };
+
         let markers = message_markers(s);
-        let tab_stop = self.tab_stop.or(markers
-            .iter()
-            .find(|t| !t.flight.link)
-            .map(|t| flight_key(&t.flight)));
+        let first_message = markers.iter().find(|marker| !marker.flight.link);
+        let tab_stop = self
+            .tab_stop
+            .or(first_message.map(|marker| flight_key(&marker.flight)));
         let message = |marker: &MessageMarker| {
             let key = flight_key(&marker.flight);
             render_message(
@@ -305,7 +322,8 @@ impl Cluster {
                 link.callback(move |e| Msg::MessageKey(key, e)),
             )
         };
-        // Each rim is drawn whole, and the animation shortens it.
+
+        // Each timer's outline is drawn whole, and the animation shortens it.
         let timers = TimerArc::all(processes)
             .into_iter()
             .map(|arc| render_shapes(&arc.draw(&boxes[arc.process], 0.0)));
@@ -332,6 +350,7 @@ impl Cluster {
         }
         self.suppress_click = false;
         self.note = None;
+
         let at = self.pointer_position(e);
         let svg = self.svg.cast::<Element>();
         let s = ctx.props().model.get();
@@ -340,6 +359,7 @@ impl Cluster {
             ctx.props()
                 .animation
                 .marker_at(at, s.playback.view_us(), MESSAGE_HIT_RADIUS_PX);
+
         if e.shift_key() {
             self.partition_line = Some((at, at));
         } else if let Some(node) = node
@@ -355,13 +375,14 @@ impl Cluster {
                 has_moved: false,
             });
         }
-        if self.partition_line.is_some() || self.drag.is_some() {
-            let _ = svg.map(|svg| svg.set_pointer_capture(e.pointer_id()));
+
+        let is_dragging = self.partition_line.is_some() || self.drag.is_some();
+        if is_dragging && let Some(svg) = svg {
+            let _ = svg.set_pointer_capture(e.pointer_id());
         }
-        if e.pointer_type() == "touch"
-            && self.partition_line.is_none()
-            && (node.is_some() || message.is_some())
-        {
+
+        let has_menu = node.is_some() || message.is_some();
+        if e.pointer_type() == "touch" && self.partition_line.is_none() && has_menu {
             let link = ctx.link().clone();
             let client = client_position(e);
             self.long_press_timer = Some(Timeout::new(LONG_PRESS_MS, move || {
@@ -377,6 +398,7 @@ impl Cluster {
             *end = at;
             return true;
         }
+
         let Some(drag) = self
             .drag
             .as_mut()
@@ -388,6 +410,7 @@ impl Cluster {
             return false;
         }
         drag.has_moved = true;
+
         self.long_press_timer = None;
         let node = drag.node;
         let to = (at.0 + drag.grab_offset.0, at.1 + drag.grab_offset.1);
@@ -397,7 +420,7 @@ impl Cluster {
 
     fn set_node_position(&mut self, node: usize, to: Point) {
         self.user_positions
-            .resize(self.positions_key.1.max(node + 1), None);
+            .resize(self.positions_key.process_count.max(node + 1), None);
         let fraction = |v: f32, total: f32| (v / total.max(1.0)).clamp(0.0, 1.0);
         self.user_positions[node] =
             Some((fraction(to.0, self.size.0), fraction(to.1, self.size.1)));
@@ -413,16 +436,15 @@ impl Cluster {
             }
             return true;
         }
+
         let Some(drag) = self.drag.take() else {
             return false;
         };
         self.suppress_click = drag.has_moved;
         if drag.has_moved {
             let boxes = self.node_boxes(&ctx.props().model.get());
-            self.set_node_position(
-                drag.node,
-                nearest_free_position(&boxes, drag.node, self.size),
-            );
+            let free_position = nearest_free_position(&boxes, drag.node, self.size);
+            self.set_node_position(drag.node, free_position);
         }
         drag.has_moved
     }
@@ -437,19 +459,24 @@ impl Cluster {
                 .as_ref()
                 .map_or(0, |g| usize::from(g[i]))
         };
+
+        // The old group g becomes the groups 2g and 2g + 1, one on each side of the line.
         let groups: Vec<usize> = (self.node_boxes(&s).iter().enumerate())
             .map(|(i, node_box)| {
                 2 * old_group(i) + usize::from(is_left_of_line(node_box.centre, a, b))
             })
             .collect();
-        if groups
-            .iter()
-            .all(|&g| groups.iter().filter(|&&o| o / 2 == g / 2).all(|&o| o == g))
-        {
+        let is_split = |group: usize| {
+            groups
+                .iter()
+                .any(|&other| other / 2 == group / 2 && other != group)
+        };
+        if !groups.iter().any(|&group| is_split(group)) {
             self.note =
                 Some("No partition was created: all processes are on the same side of the line.");
             return;
         }
+
         drop(s);
         ctx.props()
             .on_command
@@ -470,17 +497,21 @@ impl Cluster {
                 .animation
                 .marker_at(at, s.playback.view_us(), MESSAGE_HIT_RADIUS_PX);
         let boxes = self.node_boxes(&s);
+
+        // A message lies above a process, and a process above a link.
         let node = process_at(&s, &boxes, at).map(|i| MenuTarget::Node(i as u16));
-        let target = message
-            .and_then(|t| Some(MenuTarget::Message(t.flight.message?, t.flight.copy)))
+        let mut target = message
+            .and_then(|marker| {
+                Some(MenuTarget::Message(
+                    marker.flight.message?,
+                    marker.flight.copy,
+                ))
+            })
             .or(node);
-        let target = target.or_else(|| {
-            if is_plain_click {
-                self.link_at(&s, &boxes, at)
-            } else {
-                None
-            }
-        });
+        if target.is_none() && is_plain_click {
+            target = self.link_at(&s, &boxes, at);
+        }
+
         drop(s);
         if let Some(target) = target {
             ctx.props()
@@ -506,12 +537,13 @@ impl Cluster {
         let (a, b) = drawn
             .min_by(|x, y| distance_to(x).total_cmp(&distance_to(y)))
             .filter(|pair| distance_to(pair) <= LINK_HIT_DISTANCE_PX)?;
-        let (a, b) = if is_left_of_line(at, boxes[a].centre, boxes[b].centre) {
+
+        let (from, to) = if is_left_of_line(at, boxes[a].centre, boxes[b].centre) {
             (b, a)
         } else {
             (a, b)
         };
-        Some(MenuTarget::Link(a as u16, b as u16))
+        Some(MenuTarget::Link(from as u16, to as u16))
     }
 
     fn on_node_key(&mut self, ctx: &Context<Self>, node: usize, e: &KeyboardEvent) -> bool {
@@ -527,6 +559,7 @@ impl Cluster {
         };
         e.prevent_default();
         e.stop_propagation();
+
         let at = self.node_boxes(&ctx.props().model.get())[node].centre;
         self.set_node_position(node, (at.0 + delta.0, at.1 + delta.1));
         true
@@ -546,25 +579,26 @@ impl Cluster {
         };
         e.prevent_default();
         e.stop_propagation();
+
         let all: Vec<FlightKey> = message_markers(&ctx.props().model.get())
             .iter()
-            .filter(|t| !t.flight.link)
-            .map(|t| flight_key(&t.flight))
+            .filter(|marker| !marker.flight.link)
+            .map(|marker| flight_key(&marker.flight))
             .collect();
         let Some(i) = all.iter().position(|k| *k == key) else {
             return false;
         };
-        let next = all[(i + if forward { 1 } else { all.len() - 1 }) % all.len()];
+        let offset = if forward { 1 } else { all.len() - 1 };
+        let next = all[(i + offset) % all.len()];
         self.tab_stop = Some(next);
+
         let message = next
             .message
             .map_or(String::new(), |message| message.to_string());
         let selector = format!("[data-message='{message}'][data-copy='{}']", next.copy);
         let svg = self.svg.cast::<Element>();
-        platform::focus_element(
-            svg.and_then(|svg| svg.query_selector(&selector).ok().flatten())
-                .as_ref(),
-        );
+        let element = svg.and_then(|svg| svg.query_selector(&selector).ok().flatten());
+        platform::focus_element(element.as_ref());
         true
     }
 
@@ -572,11 +606,13 @@ impl Cluster {
     fn open_menu_on_key(&self, ctx: &Context<Self>, target: MenuTarget, e: &KeyboardEvent) {
         let is_menu_key = matches!(e.key().as_str(), "Enter" | " " | "ContextMenu")
             || (e.key() == "F10" && e.shift_key());
-        if !is_menu_key || e.ctrl_key() || e.meta_key() || e.alt_key() {
+        let has_modifier = e.ctrl_key() || e.meta_key() || e.alt_key();
+        if !is_menu_key || has_modifier {
             return;
         }
         e.prevent_default();
         e.stop_propagation();
+
         let rect = e
             .target_dyn_into::<Element>()
             .map(|e| e.get_bounding_client_rect());

@@ -25,13 +25,26 @@ pub(crate) struct FlightKey {
     pub origin: u32,
 }
 
+/// A message's marker, with the ends of the line along which it moves.
+struct MovingMarker {
+    marker: MessageMarker,
+    from: Point,
+    to: Point,
+}
+
+impl MovingMarker {
+    fn position(&self, now_us: f64) -> Point {
+        lerp(self.from, self.to, self.marker.progress(now_us))
+    }
+}
+
 #[derive(Default)]
 struct AnimationState {
     messages_element: NodeRef,
     timers_element: NodeRef,
     boxes: RefCell<Vec<NodeBox>>,
     timer_arcs: RefCell<Vec<TimerArc>>,
-    markers: RefCell<Vec<(MessageMarker, (Point, Point))>>,
+    markers: RefCell<Vec<MovingMarker>>,
     cluster_scope: RefCell<Option<html::Scope<Cluster>>>,
     /// No animation: the cluster is hidden or the user prefers reduced motion.
     is_static: Cell<bool>,
@@ -69,7 +82,7 @@ pub(super) fn visible_flights(s: &Session) -> impl Iterator<Item = &InFlightFram
         .filter(move |f| s.detail.hidden_kinds().is_empty() || shows(f))
 }
 
-/// Tokens for the first [`MESSAGES_SHOWN_MAX`] visible flights.
+/// Markers for the first [`MESSAGES_SHOWN_MAX`] visible flights.
 pub(super) fn message_markers(s: &Session) -> Vec<MessageMarker> {
     let marker = |flight| MessageMarker::new(s.run(), s.index(), flight);
     visible_flights(s)
@@ -79,7 +92,7 @@ pub(super) fn message_markers(s: &Session) -> Vec<MessageMarker> {
 }
 
 impl MessageAnimation {
-    /// The parent element of the tokens.
+    /// The parent element of the markers.
     pub(super) fn messages_element(&self) -> NodeRef {
         self.0.messages_element.clone()
     }
@@ -89,7 +102,7 @@ impl MessageAnimation {
         self.0.timers_element.clone()
     }
 
-    /// Records the rendered tokens with their paths, and positions them.
+    /// Records the rendered markers with their paths, and positions them.
     pub(super) fn set_rendered(
         &self,
         boxes: Vec<NodeBox>,
@@ -99,8 +112,11 @@ impl MessageAnimation {
         now_us: f64,
     ) {
         *self.0.timer_arcs.borrow_mut() = arcs;
-        let paths = Vec::from_iter(markers.iter().map(|marker| marker.path(&boxes)));
-        *self.0.markers.borrow_mut() = markers.into_iter().zip(paths).collect();
+        let moving = markers.into_iter().map(|marker| {
+            let (from, to) = marker.path(&boxes);
+            MovingMarker { marker, from, to }
+        });
+        *self.0.markers.borrow_mut() = moving.collect();
         *self.0.boxes.borrow_mut() = boxes;
         self.0.is_static.set(is_static);
         self.update_positions(now_us);
@@ -111,66 +127,64 @@ impl MessageAnimation {
         *self.0.cluster_scope.borrow_mut() = Some(scope);
     }
 
-    /// The nearest token within `reach`.
+    /// The nearest marker within `reach`.
     pub(super) fn marker_at(&self, p: Point, now_us: f64, reach: f32) -> Option<MessageMarker> {
         let markers = self.0.markers.borrow();
-        let distance_to = |(t, (a, b)): &(MessageMarker, (Point, Point))| {
-            distance(p, lerp(*a, *b, t.progress(now_us)))
-        };
-        let near = markers
+        markers
             .iter()
-            .filter(|(t, _)| !t.flight.link)
-            .map(|s| (distance_to(s), s))
-            .filter(|(d, _)| *d <= reach);
-        near.min_by(|a, b| a.0.total_cmp(&b.0))
-            .map(|(_, (t, _))| t.clone())
+            .filter(|moving| !moving.marker.flight.link)
+            .map(|moving| (distance(p, moving.position(now_us)), &moving.marker))
+            .filter(|(distance, _)| *distance <= reach)
+            .min_by(|(a, _), (b, _)| a.total_cmp(b))
+            .map(|(_, marker)| marker.clone())
     }
 
-    /// Updates the tokens for an animation frame.
+    /// Updates the markers for an animation frame.
     pub(crate) fn on_animation_frame(&self, s: &Session) {
         if self.0.is_static.get() {
             return;
         }
-        let same = {
-            let markers = self.0.markers.borrow();
-            let now = visible_flights(s)
-                .take(MESSAGES_SHOWN_MAX)
-                .map(|f| (flight_key(f), f.arrive_us));
-            let arcs = TimerArc::all(&s.frame().processes);
-            let owners = |arcs: &[TimerArc]| arcs.iter().map(|arc| arc.process).collect::<Vec<_>>();
-            let same = owners(&arcs) == owners(&self.0.timer_arcs.borrow());
-            // A restarted timer reuses its element.
-            *self.0.timer_arcs.borrow_mut() = if same { arcs } else { Vec::new() };
-            same && now.eq(markers
-                .iter()
-                .map(|(t, _)| (flight_key(&t.flight), t.flight.arrive_us)))
-        };
-        if same {
+
+        // A restarted timer reuses its element, so only the processes with timers must be the same.
+        let arcs = TimerArc::all(&s.frame().processes);
+        let owners = |arcs: &[TimerArc]| arcs.iter().map(|arc| arc.process).collect::<Vec<_>>();
+        let has_same_timers = owners(&arcs) == owners(&self.0.timer_arcs.borrow());
+        *self.0.timer_arcs.borrow_mut() = if has_same_timers { arcs } else { Vec::new() };
+
+        if has_same_timers && self.has_same_flights(s) {
             self.update_positions(s.playback.view_us());
         } else if let Some(scope) = &*self.0.cluster_scope.borrow() {
             scope.send_message(super::input::Msg::Redraw);
         }
     }
 
+    /// Whether the rendered markers are those of the flights at the cursor.
+    fn has_same_flights(&self, s: &Session) -> bool {
+        let identity = |flight: &InFlightFrame| (flight_key(flight), flight.arrive_us);
+        let markers = self.0.markers.borrow();
+        let rendered = markers.iter().map(|moving| identity(&moving.marker.flight));
+        visible_flights(s)
+            .take(MESSAGES_SHOWN_MAX)
+            .map(identity)
+            .eq(rendered)
+    }
+
     fn update_positions(&self, now_us: f64) {
         let state = &self.0;
-        for (element, (marker, (a, b))) in
-            children(&state.messages_element).zip(&*state.markers.borrow())
-        {
-            let (x, y) = lerp(*a, *b, marker.progress(now_us));
+        for (element, moving) in children(&state.messages_element).zip(&*state.markers.borrow()) {
+            let (x, y) = moving.position(now_us);
             let transform = format!("translate({} {})", format_number(x), format_number(y));
             update_attribute(&element, "transform", &transform);
         }
+
         for (element, arc) in children(&state.timers_element).zip(&*state.timer_arcs.borrow()) {
-            // Most frames shorten a timer by less than a pixel.
+            // Round to whole pixels, so that most frames leave the attribute as it is.
             let length = arc
                 .remaining_px(&state.boxes.borrow()[arc.process], now_us)
                 .round();
-            update_attribute(
-                &element,
-                "stroke-dasharray",
-                &format!("{} 9999", format_number(length)),
-            );
+            // One dash for the remaining time, and a gap that is longer than any outline.
+            let dashes = format!("{} 9999", format_number(length));
+            update_attribute(&element, "stroke-dasharray", &dashes);
         }
     }
 }
@@ -182,7 +196,8 @@ fn children(parent: &NodeRef) -> impl Iterator<Item = Element> {
     std::iter::successors(first, Element::next_element_sibling)
 }
 
-/// Even the same value would make the browser compute styles and paint again.
+/// Sets an attribute only if it changes. Setting the same value would make the browser compute
+/// styles and paint again.
 fn update_attribute(element: &Element, name: &str, value: &str) {
     if element.get_attribute(name).as_deref() != Some(value) {
         let _ = element.set_attribute(name, value);

@@ -45,10 +45,12 @@ pub(crate) fn use_whole_rows(area: &NodeRef, current: Option<usize>) -> Callback
     let area = area.clone();
     use_effect(move || {
         if let Some(area) = area.cast::<HtmlElement>() {
-            // A shrunken table keeps its size when its text gets shorter, although it could grow again.
+            // Fit again when the text gets shorter too. A shrunken table would keep its size,
+            // although it could grow again.
             let text_len = area.text_content().map(|text| text.len());
+            let last_len = previous_len.replace(text_len);
+            let has_less_text = text_len < last_len;
             let state = || Some((current, size, area.scroll_width(), area.scroll_height()));
-            let has_less_text = text_len < previous_len.replace(text_len);
             if *followed.borrow() != state() || has_less_text {
                 shrink_to_fit(&area);
                 scroll_to_current_row(&area);
@@ -95,12 +97,11 @@ fn shrink_to_fit(area: &HtmlElement) {
             return;
         }
     }
-    // It scrolls anyway, so it may as well be easy to read.
+    // No scale fits. The table has to scroll anyway, so show it at its full size.
     set_style(area, "--scale", "1");
 }
 
 fn scroll_to_current_row(area: &HtmlElement) {
-    let set_length = |name, px: f64| set_style(area, name, &format!("{px}px"));
     let Some(current) = CURRENT_ROWS.iter().find_map(|row| bounds_of(area, row)) else {
         return;
     };
@@ -113,10 +114,12 @@ fn scroll_to_current_row(area: &HtmlElement) {
         .map(|(row, _)| row.top() - top)
         .filter(|distance| *distance >= needed - TOLERANCE_PX)
         .fold(current.top() - top, f64::min);
+
     if needed > TOLERANCE_PX || distance < 0.0 || area.scroll_top() > 0 {
         let target = area.scroll_top() + distance.round() as i32;
+        // Add room below the table if the area could not otherwise scroll that far.
         let spare = target + area.client_height() - area.scroll_height();
-        set_length("--spare", spare.max(0).into());
+        set_style(area, "--spare", &format!("{}px", f64::from(spare.max(0))));
         area.set_scroll_top(target);
     }
 }
@@ -126,12 +129,14 @@ fn hide_cut_rows(area: &Element) {
     let (top, bottom) = visible_range(area);
     let is_below = |row: &DomRect| row.bottom() > bottom + TOLERANCE_PX;
     let is_whole = |row: &DomRect| row.top() >= top - TOLERANCE_PX && !is_below(row);
-    // Part of a row is better than nothing.
+
+    // Hide cut rows only if a whole row remains, because part of a row is better than nothing.
     let has_whole_row = rows.iter().any(|(row, _)| is_whole(row));
     for (row, element) in &rows {
         let is_cut = !is_whole(row) && row.bottom() > top && row.top() < bottom;
         let _ = element.toggle_attribute_with_force("data-cut", is_cut && has_whole_row);
     }
+
     let has_more = rows.iter().any(|(row, _)| is_below(row));
     let _ = area.toggle_attribute_with_force("data-more", has_more);
 }

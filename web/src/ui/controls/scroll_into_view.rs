@@ -18,9 +18,9 @@ impl PendingScrolls {
     }
 
     pub(crate) fn after_render(&mut self) {
-        self.0
-            .drain(..)
-            .for_each(|(selector, block)| scroll_into_view(selector, block));
+        for (selector, block) in self.0.drain(..) {
+            scroll_into_view(selector, block);
+        }
     }
 }
 

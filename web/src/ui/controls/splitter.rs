@@ -18,11 +18,18 @@ pub(crate) struct Props {
     pub on_command: Callback<Command>,
 }
 
+/// The pointer's coordinate and the area's size when a drag began, in pixels.
+#[derive(Clone, Copy)]
+struct DragStart {
+    pointer: f64,
+    size: f64,
+}
+
 #[component]
 pub(crate) fn Splitter(props: &Props) -> Html {
     let Props { edge, size, .. } = *props;
-    // Pointer position and area size at the start of the drag.
-    let drag_start = use_mut_ref(|| None::<(f64, f64)>);
+
+    let drag_start = use_mut_ref(|| None::<DragStart>);
     let coordinate = move |e: &PointerEvent| {
         f64::from(if edge == SplitterEdge::Below {
             e.client_y()
@@ -36,28 +43,32 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             capture_pointer(&e);
             e.prevent_default();
             let size = measure_bottom_panel(&e, edge).unwrap_or(f64::from(size));
-            *drag_start.borrow_mut() = Some((coordinate(&e), size));
+            *drag_start.borrow_mut() = Some(DragStart {
+                pointer: coordinate(&e),
+                size,
+            });
         })
     };
     let on_pointer_move = {
         let drag_start = drag_start.clone();
         let on_command = props.on_command.clone();
         Callback::from(move |e: PointerEvent| {
-            if let Some((start, before)) = *drag_start.borrow() {
-                on_command.emit(
-                    LayoutCommand::MoveSplitter(edge, before - (coordinate(&e) - start)).into(),
-                );
+            if let Some(start) = *drag_start.borrow() {
+                // The area lies right of or below the splitter, so a larger coordinate shrinks it.
+                let size = start.size - (coordinate(&e) - start.pointer);
+                on_command.emit(LayoutCommand::MoveSplitter(edge, size).into());
             }
         })
     };
     let on_pointer_up = Callback::from(move |_: PointerEvent| *drag_start.borrow_mut() = None);
+
     let on_key = {
         let on_command = props.on_command.clone();
         Callback::from(move |e: KeyboardEvent| {
             let direction = match (e.key().as_str(), edge == SplitterEdge::Below) {
                 ("ArrowLeft", false) | ("ArrowUp", true) => -1.0,
                 ("ArrowRight", false) | ("ArrowDown", true) => 1.0,
-                // Minimum and maximum size.
+                // Home gives the minimum size, and End the maximum.
                 ("Home", _) => f64::INFINITY,
                 ("End", _) => f64::NEG_INFINITY,
                 _ => return,
@@ -71,7 +82,8 @@ pub(crate) fn Splitter(props: &Props) -> Html {
         })
     };
     let on_reset = send(&props.on_command, LayoutCommand::ResetSplitter(edge));
-    let (class, name, direction) = match edge {
+
+    let (class, name, orientation) = match edge {
         SplitterEdge::Right => ("right-edge", "Width of the right column", "vertical"),
         SplitterEdge::Below => (
             "below-edge",
@@ -86,7 +98,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             role="separator"
             tabindex="0"
             aria-label={name}
-            aria-orientation={direction}
+            aria-orientation={orientation}
             aria-valuemin={range.min.to_string()}
             aria-valuemax={range.max.to_string()}
             aria-valuenow={size.to_string()}

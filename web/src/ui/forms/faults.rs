@@ -19,14 +19,17 @@ const NUMBER_KEYS: usize = 9;
 #[component]
 pub(super) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
-    let items = |options: Vec<FaultOption>, if_none: &'static str| match options.is_empty() {
-        true => html! {
-            <p class="says">{ if_none }</p>
-        },
-        false => options
-            .into_iter()
-            .map(|o| menu_item(&o.label, &o.note, o.command, on_command))
-            .collect(),
+    let items = |options: Vec<FaultOption>, if_none: &'static str| {
+        if options.is_empty() {
+            html! {
+                <p class="says">{ if_none }</p>
+            }
+        } else {
+            options
+                .into_iter()
+                .map(|o| menu_item(&o.label, &o.note, o.command, on_command))
+                .collect()
+        }
     };
     let network = &s.frame().network;
     let custom = Command::Screen(ScreenCommand::Expand(Section::Network, true));

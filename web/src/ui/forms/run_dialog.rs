@@ -39,10 +39,12 @@ fn FormDialog(props: &FormDialogProps) -> Html {
     let onsubmit = move |e: SubmitEvent| {
         e.prevent_default();
         match submit.emit(()) {
-            Ok(commands) => [Command::RunDialog(None)]
-                .into_iter()
-                .chain(commands)
-                .for_each(|command| on_command.emit(command)),
+            Ok(commands) => {
+                on_command.emit(Command::RunDialog(None));
+                for command in commands {
+                    on_command.emit(command);
+                }
+            }
             Err(error) => set_error.set(Some(compare_settings::describe_error(lab.spec(), &error))),
         }
     };

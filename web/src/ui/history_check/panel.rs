@@ -84,9 +84,9 @@ fn key_handler(file: &ImportedFile, on_command: &Callback<Command>) -> Callback<
             _ => return,
         };
         e.prevent_default();
-        command
-            .into_iter()
-            .for_each(|command| on_command.emit(command));
+        if let Some(command) = command {
+            on_command.emit(command);
+        }
     })
 }
 

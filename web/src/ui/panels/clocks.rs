@@ -142,9 +142,12 @@ fn render_clock_row(
 /// A clock, with the entries that differ from `before` in bold.
 fn render_clock(clock: &[u32], before: &[u32]) -> Html {
     // A table has hundreds of clocks, and one text is much faster to compare than a tree.
-    let entry = |(i, value): (usize, &u32)| match before.get(i) == Some(value) {
-        true => value.to_string(),
-        false => format!("<b>{value}</b>"),
+    let entry = |(i, value): (usize, &u32)| {
+        if before.get(i) == Some(value) {
+            value.to_string()
+        } else {
+            format!("<b>{value}</b>")
+        }
     };
     let mut html = Vec::from_iter(clock.iter().enumerate().map(entry)).join(", ");
     if clock.len() > 1 {

@@ -134,12 +134,12 @@ fn leads_with_facts(s: &Session, id: RecordId) -> bool {
     s.selection.selected()[0] == Some(id) && has_clocks && s.explanation(id).is_none()
 }
 
-/// The facts take a pass over the whole run, and playback does not wait for that.
+/// Shows nothing during playback, because finding the facts takes a pass over the whole run.
 fn render_facts(s: &Session, id: RecordId) -> Html {
-    let Some(facts) = (!s.playback.is_playing())
-        .then(|| event_facts(s, id))
-        .flatten()
-    else {
+    if s.playback.is_playing() {
+        return html! {};
+    }
+    let Some(facts) = event_facts(s, id) else {
         return html! {};
     };
     html! {

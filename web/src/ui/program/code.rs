@@ -95,7 +95,7 @@ pub(super) fn CodeEditor(props: &Props) -> Html {
         }
     });
 
-    // The editor is not Yew's, so effects pass on the text, the marks and the original.
+    // Yew does not render the editor, so effects pass on the text, the marks and the original.
     use_effect_with(
         (editor.clone(), text.clone(), props.error.clone()),
         |(editor, text, error)| {

@@ -27,7 +27,7 @@ pub(crate) struct Props {
     pub on_command: Callback<Command>,
 }
 
-/// A heading and its cards, each with what a search looks through.
+/// A heading and its cards.
 type Group<'a> = (&'a str, Vec<SearchableCard>);
 /// The text that a search looks in, and the card.
 type SearchableCard = (String, GalleryCardProps);
@@ -46,9 +46,9 @@ pub(crate) fn Gallery(props: &Props) -> Html {
     });
     let mut groups = card_groups(props, *has_python);
     for (heading, cards) in &mut groups {
-        cards.iter_mut().for_each(|(text, card)| {
-            card.is_hidden = !gallery_search::matches(&query, &[heading, text])
-        });
+        for (text, card) in cards {
+            card.is_hidden = !gallery_search::matches(&query, &[heading, text]);
+        }
     }
     let is_empty = groups
         .iter()

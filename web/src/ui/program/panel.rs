@@ -122,8 +122,11 @@ pub(crate) fn ProgramPanel(
     let shown_tests = if *help { None } else { tests.clone() };
 
     let opened = editor.clone();
-    let go_to =
-        Callback::from(move |line| opened.iter().for_each(|editor| editor.go_to_line(line)));
+    let go_to = Callback::from(move |line| {
+        if let Some(editor) = &*opened {
+            editor.go_to_line(line);
+        }
+    });
     html! {
         <section class="program" aria-label="Program">
             { render_top_bar(&text, &help, on_command) }

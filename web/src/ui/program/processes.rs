@@ -76,6 +76,11 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
     let json = rows_to_json(&rows);
     let error = json.clone().err();
     let on_command = props.on_command.clone();
+    let submit = move |_| {
+        if let Ok(json) = &json {
+            on_command.emit(ProgramCommand::SetProcesses(json.clone()));
+        }
+    };
     html! {
         <details class="program-processes" open=true>
             <summary>{ "Processes: name, class and arguments" }</summary>
@@ -90,11 +95,7 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
                 <button
                     class="primary"
                     disabled={error.is_some()}
-                    onclick={move |_| {
-                        json.iter().for_each(|json| {
-                            on_command.emit(ProgramCommand::SetProcesses(json.clone()))
-                        })
-                    }}
+                    onclick={submit}
                 >
                     { "Run these processes" }
                 </button>

@@ -45,7 +45,9 @@ pub(crate) fn VariablesView(ControlProps { model, on_command }: &ControlProps) -
     let onscroll = use_whole_rows(&area, Some(s.run().position() as usize));
     let size = use_size(&area);
     use_effect_with((area.clone(), moment, size), |(area, ..)| {
-        area.cast().iter().for_each(scroll_to_focus);
+        if let Some(area) = area.cast() {
+            scroll_to_focus(&area);
+        }
     });
     let set_target = Callback::from(target.setter());
     let is_known = |target: &&HistoryTarget| {
@@ -84,7 +86,7 @@ fn scroll_to_focus(area: &Element) {
         return;
     };
     let outer = area.get_bounding_client_rect();
-    // What does not fit shows its start.
+    // If the column is too wide to fit, scroll to its start.
     let distance = |to_start: f64, to_end: f64| to_end.max(0.0).ceil().min(to_start.floor()) as i32;
     if let Some(column) = bounds("th.focus").or_else(|| bounds("th.at-fault")) {
         let left = outer.left() + corner.width();

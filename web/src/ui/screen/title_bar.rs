@@ -166,12 +166,11 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
 }
 
 fn draw_button(s: &Session, on_command: &Callback<Command>) -> Html {
-    let title = match can_draw(s.run()) {
-        true => "Add, move and delete events and messages",
-        false => {
-            "Runs with faults or generated load cannot be drawn. Edit the script or start a new \
+    let title = if can_draw(s.run()) {
+        "Add, move and delete events and messages"
+    } else {
+        "Runs with faults or generated load cannot be drawn. Edit the script or start a new \
              run."
-        }
     };
     html! {
         <button

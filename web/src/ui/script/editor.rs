@@ -74,11 +74,10 @@ fn line_mark(text: &str, number: usize, column: Option<usize>) -> Html {
         .map(str::len)
         .sum();
     let line = text[start..].lines().next().unwrap_or_default();
-    let (head, tail) = line.split_at(
-        column
-            .and_then(|column| line.char_indices().nth(column - 1))
-            .map_or(line.len(), |(i, _)| i),
-    );
+    let word_start = column
+        .and_then(|column| line.char_indices().nth(column - 1))
+        .map_or(line.len(), |(i, _)| i);
+    let (head, tail) = line.split_at(word_start);
     let (word, rest) = tail.split_at(tail.find([' ', ',']).unwrap_or(tail.len()));
     html! {
         <div class="copy" aria-hidden="true">
@@ -102,20 +101,17 @@ impl ScriptEditor {
     fn complete(&mut self, props: &Props, area: &HtmlTextAreaElement, is_requested: bool) {
         let text = area.value();
         let (head, rest) = text.split_at(text.floor_char_boundary(caret(area)));
-        let is_wanted = is_requested
-            || !(head.is_empty()
-                || head.ends_with('\n')
-                || rest.starts_with(char::is_alphanumeric));
-        let at_caret = || {
+        let is_line_start = head.is_empty() || head.ends_with('\n');
+        let is_before_word = rest.starts_with(char::is_alphanumeric);
+        let is_offered = !is_line_start && !is_before_word;
+
+        self.completions = if is_requested || is_offered {
             Completions::at(
                 &text,
                 head.len(),
                 props.model.get().run().scenario(),
                 &props.view.history,
             )
-        };
-        self.completions = if is_wanted {
-            at_caret()
         } else {
             Completions::default()
         };
@@ -124,10 +120,13 @@ impl ScriptEditor {
     fn offer_common_commands(&mut self, props: &Props, area: &HtmlTextAreaElement) {
         let text = area.value();
         let (head, rest) = text.split_at(text.floor_char_boundary(caret(area)));
-        let is_line_empty = (head.is_empty() || head.ends_with('\n'))
-            && (rest.is_empty() || rest.starts_with('\n'));
-        // With an error, or in an experiment, the open run may be of another lab.
+        let is_line_start = head.is_empty() || head.ends_with('\n');
+        let is_line_end = rest.is_empty() || rest.starts_with('\n');
+
+        // Offer commands only if the text is the open run's script. With an error, or in an
+        // experiment, the open run may be of another lab.
         let session = props.model.get();
+        let is_line_empty = is_line_start && is_line_end;
         if is_line_empty && session.script_text().trim_end() == props.view.text.trim_end() {
             self.completions = Completions::for_empty_line(head.len(), session.run().scenario());
         }
@@ -139,8 +138,10 @@ impl ScriptEditor {
         let is_active = self.completions.is_active();
         let selected = self.completions.selected;
         ctx.link().batch_callback(move |e: KeyboardEvent| {
+            if e.is_composing() || e.shift_key() {
+                return None;
+            }
             let message = match e.key().as_str() {
-                _ if e.is_composing() || e.shift_key() => return None,
                 " " if e.ctrl_key() => Msg::Complete,
                 "Tab" if is_active => Msg::Accept(selected.unwrap_or(0)),
                 "Enter" => Msg::Accept(selected?),
@@ -163,10 +164,12 @@ impl ScriptEditor {
             .cast::<Element>()?
             .query_selector(selector)
             .ok()??;
+
         let container = container.or_else(|| element.parent_element())?;
         let outer = container.get_bounding_client_rect();
         let inner = element.get_bounding_client_rect();
-        // The notes stick to the bottom of the text, and would cover the element.
+        // Leave out the height of the status lines. They stick to the bottom of the text, and would
+        // cover the element.
         let status = container.query_selector("#script-status").ok()?;
         let bottom = outer.bottom() - f64::from(status.map_or(0, |status| status.client_height()));
         let distance = (inner.top() - outer.top()).min(0.0) + (inner.bottom() - bottom).max(0.0);
@@ -218,12 +221,14 @@ impl Component for ScriptEditor {
                     }
                 }
             }
-            Msg::CaretMoved
-                if !self.completions.items.is_empty() && self.completions.caret == caret(&area) => {
-            }
             Msg::CaretMoved => {
-                self.completions = Completions::default();
-                props.on_command.emit(ScriptCommand::Select(caret(&area)));
+                // Open completions stay if the caret is still where they were offered.
+                let keeps_completions =
+                    !self.completions.items.is_empty() && self.completions.caret == caret(&area);
+                if !keeps_completions {
+                    self.completions = Completions::default();
+                    props.on_command.emit(ScriptCommand::Select(caret(&area)));
+                }
             }
             Msg::Dismiss => self.completions = Completions::default(),
             Msg::Close => props.on_command.emit(ScriptCommand::Show { open: false }),
@@ -241,26 +246,31 @@ impl Component for ScriptEditor {
             return;
         };
         let before = self.shown.replace(Rc::clone(view));
-        if let Some(last) = self.pending.iter().position(|text| *text == view.text) {
-            self.pending.drain(..=last);
-        } else if before
+        let has_text_changed = before
             .as_ref()
-            .is_none_or(|before| before.text != view.text)
-        {
+            .is_none_or(|before| before.text != view.text);
+        let has_line_changed = before
+            .as_ref()
+            .is_some_and(|before| before.current_line != view.current_line);
+
+        if let Some(last) = self.pending.iter().position(|text| *text == view.text) {
+            // The page has caught up with an edit. The area has that text already, or a later one.
+            self.pending.drain(..=last);
+        } else if has_text_changed {
+            // The text was changed elsewhere, and replaces what was typed.
             self.pending.clear();
             area.set_value(&view.text);
             self.reveal(".marked", self.scroller.cast());
-        } else if before
-            .as_ref()
-            .is_some_and(|before| before.current_line != view.current_line)
-            && area.matches(":focus") == Ok(false)
-        {
+        } else if has_line_changed && area.matches(":focus") == Ok(false) {
             self.reveal(".marked", self.scroller.cast());
         }
+
         if view.focus_requests > before.map_or(0, |before| before.focus_requests) {
             focus_end(&area);
         }
-        // The browser scrolls to the caret before the copy has made the area grow.
+
+        // Undo the area's own scrolling: the browser scrolls to the caret before the copy has made
+        // the area grow.
         area.set_scroll_top(0);
         self.reveal("#completions:not([hidden])", self.scroller.cast());
         self.reveal("[aria-selected=true]", None);
@@ -275,12 +285,14 @@ impl Component for ScriptEditor {
             .as_ref()
             .map(|error| (error.line, Some(error.column)))
             .or(view.current_line.map(|line| (line, None)));
+
         let onkeyup = link.batch_callback(|e: KeyboardEvent| {
             ["Arrow", "Page", "Home", "End"]
                 .iter()
                 .any(|key| e.key().starts_with(key))
                 .then_some(Msg::CaretMoved)
         });
+
         let on_help = ctx.props().on_help.clone();
         let oninput = link.callback(move |e: InputEvent| {
             // By the time that Yew handles the message, more keys may have moved the caret.
@@ -294,6 +306,7 @@ impl Component for ScriptEditor {
                 is_typing: e.data().is_some_and(|data| !data.contains('\n')),
             }
         });
+
         html! {
             <div
                 class={classes!(
