@@ -203,8 +203,9 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
         .zip(&state.answers)
         .filter(|pair| is_right(*pair))
         .count();
-    let item =
-        |(i, question)| render_question(exercise, question, &state.answers[i], &state, answer(i));
+    let item = |(i, question): (usize, &Question)| {
+        render_question(exercise, question, &state.answers[i], &state, answer(i))
+    };
 
     html! {
         <form onsubmit={submit}>

@@ -225,15 +225,15 @@ fn render_cache_config(config: CacheConfig, on_command: &Callback<MemoryTraceCom
                 config.size,
                 1..=SIZE_BYTES_MAX,
                 "bytes",
-                number(|s, v| s.size = value),
+                number(|config, value| config.size = value),
             ) }
-            { number_field("Ways", config.ways, 1..=LINES_MAX, "", number(|s, v| s.ways = value)) }
+            { number_field("Ways", config.ways, 1..=LINES_MAX, "", number(|config, value| config.ways = value)) }
             { number_field(
                 "Line",
                 config.line,
                 1..=SIZE_BYTES_MAX,
                 "bytes",
-                number(|s, v| s.line = value),
+                number(|config, value| config.line = value),
             ) }
             <label class="row">
                 <span>{ "Protocol" }</span>

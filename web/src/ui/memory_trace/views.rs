@@ -4,7 +4,7 @@ use super::overview::cause_class;
 use crate::ui::controls::FittedDrawing;
 use crate::ui::controls::segmented_buttons;
 use lightcone_base::format::{capitalised, with_thousands};
-use lightcone_coherence::{CachedLine, Counters, DineroEscape};
+use lightcone_coherence::{CachedLine, Counters, DineroEscape, LineState};
 use lightcone_figures::draw_cache_cards;
 use lightcone_memory_trace::{AccessDetails, TraceAnalysis};
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
