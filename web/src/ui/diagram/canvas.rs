@@ -964,6 +964,7 @@ impl Diagram {
         );
         targets
     }
+
     fn open_menu_for(&self, ctx: &Context<Self>, target: MenuTarget) {
         let Some(canvas) = ctx.props().canvas.cast::<HtmlCanvasElement>() else {
             return;
