@@ -1,5 +1,13 @@
 //! A recorded run with a cursor: seek by snapshot and deterministic replay, apply actions, and
 //! fork.
+//!
+//! - A *position* is a number of records. The *head* is the state after the last record simulated
+//!   so far, and the *cursor* is the state that callers see, at or before the head.
+//! - A state has *unrecorded progress* if it has done work since its last record without writing
+//!   another, such as arming a timer. So two states at the same position can differ.
+//! - An action is either *timed* ([`ActionTime::At`]) or *anchored* ([`ActionTime::After`]). An
+//!   anchored action directly follows a given record, so it can fall in the middle of a step.
+//! - During a period of *holding*, no message arrives and no timer fires unless an action says so.
 
 mod builder;
 mod crash_points;
@@ -23,7 +31,7 @@ pub use play_out::{PlayedOut, WaitReason};
 use super::hash::TraceHasher;
 use super::record_store::RecordStore;
 use super::sim::settle::SettleState;
-use super::sim::{ActionPlan, RunShared, World};
+use super::sim::{ActionPlan, NO_TIME_LIMIT, RunShared, World};
 use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::{
     BrokenAssumption, Interrupt, Interruption, InterruptionKind, UncheckedRule,
@@ -41,6 +49,8 @@ const BATCH_RECORDS: u32 = if cfg!(test) { 90 } else { 65_536 };
 /// Above this count, every other snapshot is dropped and their spacing doubles, which bounds their
 /// memory.
 const SNAPSHOTS_MAX: usize = 256;
+/// A number of records that no run reaches.
+const NO_RECORD_LIMIT: u32 = u32::MAX;
 
 /// Why a liveness rule is among [`Run::unchecked_rules`] while the run is still going.
 pub const NOT_SETTLED: &str = "the run has not settled";
@@ -50,6 +60,7 @@ pub const NOT_SETTLED: &str = "the run has not settled";
 #[derive(Clone)]
 pub struct Run {
     scenario: Scenario,
+    /// The names that the scenario gives to events, from [`Scenario::event_names`].
     event_names: Rc<BTreeMap<(NodeId, u32), String>>,
     plan: ActionPlan,
     pub(crate) store: RecordStore,
@@ -57,14 +68,24 @@ pub struct Run {
     head: World,
     /// The state at the cursor; `None` if the cursor is at the head.
     cursor_world: Option<World>,
-    /// The position and time of the last seek by time. No event lies between the two.
-    sought: Option<(u32, u64)>,
+    /// Set if the last seek was by time and reached that time.
+    last_time_seek: Option<TimeSeek>,
+    /// Earlier states to replay from, oldest first. Never empty.
     snapshots: Vec<World>,
+    /// The number of records between snapshots.
     snapshot_interval: u32,
     applied_action_count: u32,
     /// The hash of the discarded records.
     discarded_hash: TraceHasher,
     interruption: Option<Interruption>,
+}
+
+/// Where a seek by time ended. No record lies between `position` and `at_us`.
+#[derive(Clone, Copy)]
+struct TimeSeek {
+    position: u32,
+    /// The time that was asked for, which may be later than the last record's.
+    at_us: u64,
 }
 
 /// A broken rule, for reports.
@@ -97,7 +118,7 @@ impl Run {
             discarded_hash: TraceHasher::new(),
             interruption: None,
             cursor_world: None,
-            sought: None,
+            last_time_seek: None,
             head,
             scenario,
         }
@@ -172,10 +193,12 @@ impl Run {
     }
 
     /// Takes only a few snapshots per `keep` records, which is enough for runs that never seek
-    /// backwards.
+    /// backwards. Does nothing if `keep` is `u32::MAX`, which means that all records are kept.
     pub fn space_out_snapshots(&mut self, keep: u32) {
-        if keep < u32::MAX {
-            self.snapshot_interval = self.snapshot_interval.max((keep / 16).next_power_of_two());
+        const SNAPSHOTS_PER_KEEP_MAX: u32 = 16;
+        if keep < NO_RECORD_LIMIT {
+            let interval = (keep / SNAPSHOTS_PER_KEEP_MAX).next_power_of_two();
+            self.snapshot_interval = self.snapshot_interval.max(interval);
         }
     }
 
@@ -200,11 +223,14 @@ impl Run {
 
     /// Moves the cursor to just after the first `position` records, clamped to the available range.
     pub fn seek(&mut self, position: u32) {
-        self.sought = None;
-        self.advance_head_to(u64::MAX, position);
+        self.last_time_seek = None;
+        self.advance_head_to(NO_TIME_LIMIT, position);
         let position = position
             .min(self.head.record_count)
             .max(self.first_position());
+
+        // The cursor must stop directly after the record. So the head can serve as the cursor only
+        // if it has done nothing since.
         if position == self.head.record_count && !self.head.unrecorded_progress {
             self.cursor_world = None;
             return;
@@ -212,13 +238,14 @@ impl Run {
 
         // States cannot run backwards, so replay from the nearest earlier one. That is the cursor
         // itself during playback, and otherwise a snapshot.
-        let usable = |w: &&World| {
-            w.record_count < position || (w.record_count == position && !w.unrecorded_progress)
+        let is_not_past_position = |world: &&World| {
+            world.record_count < position
+                || (world.record_count == position && !world.unrecorded_progress)
         };
         let cursor_position = self
             .cursor_world
             .as_ref()
-            .filter(usable)
+            .filter(is_not_past_position)
             .map_or(0, |w| w.record_count);
         let snapshot = self
             .snapshots
@@ -239,36 +266,47 @@ impl Run {
     /// `budget` new records, and returns false if that was not enough.
     pub fn seek_time(&mut self, at_us: u64, budget: u32) -> bool {
         let goal = self.head.record_count.saturating_add(budget);
-        let complete = self.head.now_us > at_us || !self.advance_head_to(at_us, goal);
+        let mut is_complete = true;
+        if self.head.now_us <= at_us {
+            // If the head reaches the goal, the budget is spent and more records may be due.
+            let has_spent_budget = self.advance_head_to(at_us, goal);
+            is_complete = !has_spent_budget;
+        }
+
         let position = self.store.trace.count_until(at_us);
-        let sought = complete.then_some((position, at_us));
+        let time_seek = is_complete.then_some(TimeSeek { position, at_us });
         if position == self.head.record_count && self.head.now_us <= at_us {
             self.cursor_world = None;
-            self.sought = sought;
-            return complete;
+            self.last_time_seek = time_seek;
+            return is_complete;
         }
 
         self.seek(position);
-        self.sought = sought;
-        // If that time was discarded, the cursor is already past it.
+        self.last_time_seek = time_seek;
+        // If the records up to `at_us` were discarded, the seek ended at a later position. Then
+        // leave the cursor there.
         if let Some(mut world) = self
             .cursor_world
             .take_if(|world| world.record_count == position)
         {
             // Apply events that write no record, such as an arrival at a paused process.
             let Run { plan, store, .. } = self;
-            let progressed = world.advance(&mut RunShared { plan, store }, at_us);
-            assert!(!progressed, "all records up to this time already exist");
+            let wrote_record = world.advance(&mut RunShared { plan, store }, at_us);
+            assert!(!wrote_record, "all records up to this time already exist");
             self.cursor_world = Some(world);
         }
-        complete
+        is_complete
     }
 
     /// Moves the cursor one record forward. Returns false if there are no more events.
     pub fn step(&mut self) -> bool {
         let before = self.position();
-        if self.cursor_world.is_none() && self.advance_head(u64::MAX) {
-            return true;
+        let is_at_head = self.cursor_world.is_none();
+        if is_at_head {
+            let wrote_record = self.advance_head(NO_TIME_LIMIT);
+            if wrote_record {
+                return true;
+            }
         }
         self.seek(before + 1);
         self.position() > before
@@ -283,9 +321,9 @@ impl Run {
                 .cursor_world
                 .take()
                 .unwrap_or_else(|| self.head.clone());
-            let progressed = self.advance_head(u64::MAX);
+            let wrote_record = self.advance_head(NO_TIME_LIMIT);
             self.cursor_world = Some(cursor_world);
-            if !progressed {
+            if !wrote_record {
                 return None;
             }
         }
@@ -322,8 +360,10 @@ impl Run {
         self.scenario.until_us = self.scenario.until_us.max(at_us);
 
         if let ActionTime::After(_) = when {
+            // A snapshot at this position would lack the action among its pending jobs.
             self.snapshots.retain(|s| s.record_count < position);
-            if !self.head.try_insert_action(index) {
+            let is_inserted = self.head.try_insert_action(index);
+            if !is_inserted {
                 // Replay with the new plan, so that the action precedes any unrecorded progress
                 // since the last record.
                 let start = self
@@ -360,18 +400,22 @@ impl Run {
         let performed_count = self.cursor().timed_actions_done;
         let planned = self.planned_action_indices();
         self.discard_future();
+
+        // The plan numbers its timed actions in execution order, including those already performed.
         let removed: Vec<usize> = (0..planned.len())
             .filter(|&n| indices.contains(&planned[n]))
             .map(|n| performed_count + n)
             .collect();
         self.plan.drop_timed(&removed);
         self.plan.drop_anchored_from(self.head.record_count);
+
         let mut index = 0;
         let position = self.head.record_count;
         self.scenario.acts.retain(|action| {
+            let is_removed = indices.contains(&index);
+            let has_stale_anchor = matches!(action.when, ActionTime::After(id) if id >= position);
             index += 1;
-            !indices.contains(&(index - 1))
-                && !matches!(action.when, ActionTime::After(id) if id >= position)
+            !is_removed && !has_stale_anchor
         });
     }
 
@@ -410,7 +454,9 @@ impl Run {
         // them.
         self.plan.drop_timed_after(now_us);
         self.plan.drop_anchored_from(position);
-        // Settling ends holding by itself. The scenario has to say so too.
+
+        // The settle action releases held messages and timers. End the scenario's periods of
+        // holding at the same time, so that the scenario still describes this run.
         let periods = self.scenario.setup.hold_periods_mut();
         periods.retain(|period| period.from_us <= now_us);
         if let Some(last) = periods.last_mut() {
@@ -420,9 +466,12 @@ impl Run {
             );
         }
         self.plan = std::mem::take(&mut self.plan).with_holding(periods);
+
         self.apply_action(Action::Settle, now_us);
-        while self.head.settling.is_in_progress() && self.advance_head(u64::MAX) {}
-        // Finish the instant of the verdict, as a replay would.
+        while self.head.settling.is_in_progress() && self.advance_head(NO_TIME_LIMIT) {}
+
+        // The scenario will last until the liveness check, and a replay of it includes every record
+        // of that instant. So simulate the rest of the instant here too.
         let end_us = self.head.now_us;
         while self.advance_head(end_us) {}
         self.scenario.until_us = self.scenario.until_us.max(self.head.now_us);
@@ -447,10 +496,10 @@ impl Run {
             return;
         }
         let mut ahead = self.fork();
-        ahead.advance_head_to(self.scenario.until_us, u32::MAX);
+        ahead.advance_head_to(self.scenario.until_us, NO_RECORD_LIMIT);
         while ahead.head.settling.is_in_progress()
             && ahead.interruption.is_none()
-            && ahead.advance_head(u64::MAX)
+            && ahead.advance_head(NO_TIME_LIMIT)
         {}
         if let SettleState::Done { checked_us, .. } = ahead.head.settling {
             self.extend(checked_us);
@@ -564,34 +613,35 @@ impl Run {
         self.cursor_world.as_ref().unwrap_or(&self.head)
     }
 
-    /// Makes one more record at the head.
+    /// Simulates one more record at the head. Returns false if there is none up to `limit_us`.
     fn advance_head(&mut self, limit_us: u64) -> bool {
         self.advance_head_to(limit_us, self.head.record_count.saturating_add(1))
     }
 
-    /// Simulates until there are `goal` records. Returns false if there are fewer up to `limit_us`.
+    /// Simulates until there are `goal` records. Returns false if there are fewer up to `limit_us`,
+    /// or if the protocol interrupts the run before then.
     fn advance_head_to(&mut self, limit_us: u64, goal: u32) -> bool {
-        let mut due = self.next_snapshot_position();
+        let mut snapshot_position = self.next_snapshot_position();
         let can_be_interrupted = self.store.machine.interrupt().is_some();
         while self.head.record_count < goal {
             let Run {
                 plan, store, head, ..
             } = self;
-            let progressed = if can_be_interrupted {
+            let wrote_record = if can_be_interrupted {
                 self.advance_interruptibly(limit_us)
             } else {
                 head.advance(&mut RunShared { plan, store }, limit_us)
             };
-            if !progressed {
+            if !wrote_record {
                 return false;
             }
 
-            if self.head.record_count >= due {
+            if self.head.record_count >= snapshot_position {
                 self.snapshots.push(self.head.clone());
                 if self.snapshots.len() > SNAPSHOTS_MAX {
                     self.halve_snapshots();
                 }
-                due = self.next_snapshot_position();
+                snapshot_position = self.next_snapshot_position();
             }
             if self.interruption.is_some() && self.head.record_count < goal {
                 return false;
@@ -600,7 +650,8 @@ impl Run {
         true
     }
 
-    /// Advances the head, and undoes that if the protocol could not complete the event.
+    /// Advances the head, and undoes that if the protocol could not complete the event. Returns
+    /// whether the head has a new record afterwards.
     fn advance_interruptibly(&mut self, limit_us: u64) -> bool {
         let before = self.head.record_count;
         let Run {
@@ -609,19 +660,19 @@ impl Run {
         if let Some(interrupt) = store.machine.interrupt() {
             interrupt.enable();
         }
-        let progressed = head.advance(&mut RunShared { plan, store }, limit_us);
+        let wrote_record = head.advance(&mut RunShared { plan, store }, limit_us);
         let raised = store.machine.interrupt().and_then(Interrupt::disable);
         let is_incomplete = raised
             .as_ref()
             .is_some_and(|raised| raised.kind != InterruptionKind::Yielded);
 
-        // A seek that ends before the next event says nothing about that event.
-        if progressed
-            || self
-                .interruption
-                .as_ref()
-                .is_some_and(|earlier| earlier.kind == InterruptionKind::Yielded)
-        {
+        // If the time limit came before the next event, that event was not tried again. So keep an
+        // earlier interruption, unless it was only a yield, which concerns no future event.
+        let had_yielded = self
+            .interruption
+            .as_ref()
+            .is_some_and(|earlier| earlier.kind == InterruptionKind::Yielded);
+        if wrote_record || had_yielded {
             self.interruption = raised;
         }
 
@@ -635,15 +686,18 @@ impl Run {
             self.head = self.replay(start, before);
             self.head.truncate_store(&mut self.store);
         }
-        progressed && !is_incomplete
+        wrote_record && !is_incomplete
     }
 
-    /// The record count at which the next snapshot is due. The interval must be a power of two.
+    /// The position at which the next snapshot is due: the first multiple of the interval after the
+    /// last snapshot.
     fn next_snapshot_position(&self) -> u32 {
-        (self.snapshots.last().map_or(0, |s| s.record_count) | (self.snapshot_interval - 1))
-            .saturating_add(1)
+        let last = self.snapshots.last().map_or(0, |s| s.record_count);
+        let interval_start = last - last % self.snapshot_interval;
+        interval_start.saturating_add(self.snapshot_interval)
     }
 
+    /// Doubles the interval, and keeps only the first snapshot in each new interval.
     fn halve_snapshots(&mut self) {
         self.snapshot_interval *= 2;
         let interval = self.snapshot_interval;
@@ -654,8 +708,8 @@ impl Run {
     fn replay(&mut self, mut world: World, position: u32) -> World {
         let Run { plan, store, .. } = self;
         while world.record_count < position {
-            let progressed = world.advance(&mut RunShared { plan, store }, u64::MAX);
-            assert!(progressed, "what was recorded can be replayed");
+            let wrote_record = world.advance(&mut RunShared { plan, store }, NO_TIME_LIMIT);
+            assert!(wrote_record, "what was recorded can be replayed");
         }
         world
     }
@@ -666,11 +720,19 @@ impl Run {
         let world = self.cursor();
         let at_us = at_us.max(world.now_us);
         let position = world.record_count;
-        if position > 0 && (world.is_mid_step() || self.next_us().is_some_and(|next| next <= at_us))
-        {
+        if position == 0 {
+            return ActionTime::At(at_us);
+        }
+
+        // A timed action runs after all other work up to its time. If some of that work lies after
+        // the cursor, anchor the action to the last record instead, so that it comes first.
+        if world.is_mid_step() {
             return ActionTime::After(position - 1);
         }
-        ActionTime::At(at_us)
+        match self.next_us() {
+            Some(next_us) if next_us <= at_us => ActionTime::After(position - 1),
+            _ => ActionTime::At(at_us),
+        }
     }
 
     /// Forgets the records after the cursor. Seeking forward simulates them again.
@@ -691,6 +753,6 @@ impl Run {
 pub fn run(scenario: Scenario) -> Run {
     let until_us = scenario.until_us;
     let mut run = Run::new(scenario);
-    run.seek_time(until_us, u32::MAX);
+    run.seek_time(until_us, NO_RECORD_LIMIT);
     run
 }

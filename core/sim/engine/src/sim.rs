@@ -38,12 +38,15 @@ use std::sync::Arc;
 /// Maximum number of records in a run, so that all ids fit easily into 32 bits.
 pub const RECORDS_MAX: u32 = 100_000_000;
 
+/// A `limit_us` that lets the simulation continue to the next record, however late it is.
+pub(crate) const NO_TIME_LIMIT: u64 = u64::MAX;
+
 /// Whether a program's record of this kind is only drawn or printed.
 pub(crate) fn is_annotation(kind: RecordKind) -> bool {
     matches!(kind, RecordKind::State | RecordKind::Local)
 }
 
-/// What a flight carries.
+/// What a [`Flight`] carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FlightKind {
     /// A protocol's message on a plain link.
@@ -121,6 +124,7 @@ enum ProcessInput {
 /// A unit of pending work at the current instant.
 #[derive(Clone, Debug)]
 enum Job {
+    /// Performs the action with this index in [`ActionPlan::actions`].
     Action(u32),
     Input(NodeId, ProcessInput),
     Step(StepInProgress),
@@ -186,8 +190,11 @@ pub(crate) struct ViolatedRule {
 /// The actions of a run, indexed by time or by anchor record.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ActionPlan {
+    /// Dropping an action from `timed` or `anchored` leaves it here, so that indices stay valid.
     actions: Vec<Arc<Action>>,
+    /// In execution order.
     timed: Vec<TimedAction>,
+    /// For each record, the actions that directly follow it, as indices into `actions`.
     anchored: BTreeMap<RecordId, Vec<u32>>,
     pub(crate) hold_changes: Vec<HoldChange>,
 }
@@ -269,6 +276,7 @@ pub(crate) struct World {
     booted_count: u16,
     pending_jobs: PendingJobs,
     queue: EventQueue,
+    /// Slots for the messages in transit. [`World::in_flight`] skips the free ones.
     flights: Vec<Flight>,
     free_flight_slots: Vec<u32>,
     pub(crate) processes: Vec<Process>,
@@ -276,8 +284,10 @@ pub(crate) struct World {
     /// Whether the lab has checks. Cached, like `has_bands`, because every record needs it.
     pub(crate) has_checks: bool,
     pub(crate) has_bands: bool,
+    /// The observer's vector clocks, one row for each process. See [`World::clock`].
     clocks: Vec<u32>,
     pub(crate) network: Network,
+    /// How many of the plan's timed actions were performed, which is also the next one's index.
     pub(crate) timed_actions_done: usize,
     hold_changes_done: usize,
     /// `Some` while messages and timers are held.

@@ -6,6 +6,7 @@
 
 use super::Run;
 use super::play_out::{PlayOut, PlayedOut, longest_setting_us, longest_wait_us};
+use crate::sim::NO_TIME_LIMIT;
 use crate::sim::World;
 use crate::sim::hold::HoldChange;
 use crate::sim::settle::SettleState;
@@ -161,8 +162,9 @@ impl ScenarioBuilder {
         } else {
             play_out.end(run, from_us)
         };
-        match run.sought {
-            Some((_, until_us)) if play_out.routine_delay_us.is_some() && !is_settling => {
+        match run.last_time_seek {
+            Some(seek) if play_out.routine_delay_us.is_some() && !is_settling => {
+                let until_us = seek.at_us;
                 self.kept_lookahead = Some(KeptLookahead { start, until_us });
             }
             _ => go_back(run, start),
@@ -232,7 +234,7 @@ fn go_back(run: &mut Run, start: World) {
 
 /// Simulates until liveness is checked. Returns 0 if the run does not get there.
 fn settled_us(run: &mut Run) -> u64 {
-    while run.head.settling.is_in_progress() && run.advance_head(u64::MAX) {}
+    while run.head.settling.is_in_progress() && run.advance_head(NO_TIME_LIMIT) {}
     match run.head.settling {
         SettleState::Done { checked_us, .. } => checked_us,
         _ => 0,

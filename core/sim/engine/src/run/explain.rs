@@ -81,19 +81,25 @@ impl Run {
     fn explain_pause_delay(&self, id: RecordId) -> Option<Explanation> {
         let trace = self.trace();
         let record = self.trace().record(id);
-        let late = record.kind == RecordKind::Receive
+        let is_late = record.kind == RecordKind::Receive
             && trace.message(record.message).due_us < record.at_us;
-        let resumes = |other| {
-            (trace.record(other).kind, trace.record(other).node)
-                == (RecordKind::Resume, record.node)
+        if !is_late {
+            return None;
+        }
+
+        // The pause is the cause if the process resumed earlier in the same instant.
+        let is_resume = |other| {
+            let other = trace.record(other);
+            other.kind == RecordKind::Resume && other.node == record.node
         };
-        (late && (trace.first_at(record.at_us)..id).any(resumes)).then(|| {
-            let name = &self.display_names()[usize::from(record.node)];
-            let until = format_ms(record.at_us);
-            let sentence =
-                format!("The message had to wait because {name} was paused until {until}.");
-            Explanation::new(id, sentence, &[Some(record.message)])
-        })
+        if !(trace.first_at(record.at_us)..id).any(is_resume) {
+            return None;
+        }
+
+        let name = &self.display_names()[usize::from(record.node)];
+        let until = format_ms(record.at_us);
+        let sentence = format!("The message had to wait because {name} was paused until {until}.");
+        Some(Explanation::new(id, sentence, &[Some(record.message)]))
     }
 
     fn explain_loss(&self, id: RecordId) -> Explanation {

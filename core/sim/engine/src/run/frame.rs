@@ -180,12 +180,13 @@ impl Run {
         self.store.machine.readings(state, self.idle_until_us())
     }
 
-    /// A cluster that is down has no events, but its outage continues.
+    /// The time at the cursor, or the later time that the last seek asked for, within the scenario.
+    /// A cluster that is down has no events to move the time, but its outage continues.
     fn idle_until_us(&self) -> u64 {
         let sought_us = self
-            .sought
-            .filter(|(position, _)| *position == self.position())
-            .map_or(0, |(_, us)| us);
+            .last_time_seek
+            .filter(|seek| seek.position == self.position())
+            .map_or(0, |seek| seek.at_us);
         sought_us.min(self.scenario.until_us).max(self.now_us())
     }
 

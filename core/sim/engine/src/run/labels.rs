@@ -27,7 +27,10 @@ impl Run {
     /// Whether a record is the expiry of a timer that is no timeout, such as the end of a disk
     /// write.
     pub fn is_plain_timer(&self, record: &Record) -> bool {
-        matches!(self.store.detail(record), Some(Detail::Timer(timer, _)) if !self.store.machine.is_timeout(*timer))
+        match self.store.detail(record) {
+            Some(Detail::Timer(timer, _)) => !self.store.machine.is_timeout(*timer),
+            _ => false,
+        }
     }
 
     /// The protocol's clock before and after a record, for display.

@@ -2,6 +2,12 @@
 //!
 //! The run is simulated ahead until it only repeats itself. What has stopped by then, such as
 //! an election or an expiry, is waited for. Of what goes on for ever, three retries are enough.
+//!
+//! - The *lookahead* is that simulation. Its *budget* is the number of records that it may write.
+//! - *Background* records are routine traffic, such as heartbeats. All others are *foreground*.
+//! - *News* is a request, a reply, or the first foreground record with its [`Signature`].
+//! - The *quiet time* is how long there must be no news before the run counts as repeating itself.
+//!   An event that still occurs towards the end of that time is *endless*.
 
 use super::Run;
 use lightcone_protocol::InterruptionKind;
@@ -10,18 +16,21 @@ use lightcone_spec::{Fields, LinkChange, Param, ParamType, TIME_US_MAX, Value};
 use lightcone_trace::{Action, ActionTime, MessageId, NodeId, PlannedAction, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// How many expiries of an endlessly repeating timer are waited for.
 const RETRIES: usize = 3;
 /// The shortest time without news after which a run only repeats itself. A protocol may count many
 /// ticks of a short timer.
 const QUIET_US_MIN: u64 = 3_000_000;
 /// How often the lookahead is extended for a run that keeps bringing news.
 const ROUNDS_MAX: usize = 12;
-/// The same while requests remain on a lossy network, if the load has to finish.
+/// How often the lookahead is extended on a lossy network while requests remain, if the load has
+/// to finish.
 const LOSSY_ROUNDS_MAX: usize = 300;
 /// How often a lab is asked whether only routine remains.
 const ROUTINE_CHECK_US: u64 = 10_000;
 /// A shorter timer is part of the work, like a bus phase or a consumer's processing.
 const NOTABLE_TIMEOUT_US_MIN: u64 = 100_000;
+/// A probability of 1, in parts per million.
 const CERTAIN_PPM: u32 = 1_000_000;
 /// Records that are simulated in advance, for a lab written in Rust and for a program.
 const RECORDS_MAX: u32 = 40_000;
@@ -37,6 +46,7 @@ struct Signature {
     label: String,
 }
 
+/// The settings of a lookahead.
 #[derive(Clone, Copy)]
 pub(super) struct PlayOut {
     /// The longest duration that a setting or an action so far has named.
@@ -50,13 +60,16 @@ pub(super) struct PlayOut {
     pub(super) routine_delay_us: Option<u64>,
 }
 
+/// The result of a lookahead.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PlayedOut {
+    /// The time by which the run has played out.
     pub at_us: u64,
     /// Whether a limit ended the lookahead while work remained.
     pub is_cut_short: bool,
     pub wait_reason: Option<WaitReason>,
+    /// Whether the lookahead found a request or a reply after its start.
     pub(super) has_requests: bool,
 }
 
@@ -66,6 +79,14 @@ pub struct PlayedOut {
 pub enum WaitReason {
     DelayedMessage { from: NodeId, to: NodeId },
     Timeout(NodeId),
+}
+
+/// How [`Lookahead::simulate`] ended.
+struct SimulationEnd {
+    /// The time from which only endless events happen.
+    endless_from_us: u64,
+    /// Whether a limit was reached before the run only repeated itself.
+    is_limited: bool,
 }
 
 struct Lookahead<'a> {
@@ -79,15 +100,16 @@ struct Lookahead<'a> {
     expired_timers: BTreeSet<&'static str>,
     /// The records since the start that are not in the background.
     foreground: Vec<RecordId>,
-    /// Those of them that are not in `occurrences` yet. Most never need a label if the lab says
-    /// when only routine remains.
+    /// The foreground records that are not in `occurrences` yet. Most never need a label if the lab
+    /// says when only routine remains.
     unlabelled: Vec<RecordId>,
+    /// The foreground records with each signature, oldest first. No list is empty.
     occurrences: BTreeMap<Signature, Vec<RecordId>>,
     /// The time without news that ends the lookahead, which is also how far the recent past goes
     /// back.
     quiet_us: u64,
     last_news_us: u64,
-    /// A request and its reply are never repetition.
+    /// The time of the latest request or reply. These always count as news, even if they repeat.
     last_request_or_reply_us: u64,
 }
 
@@ -127,17 +149,22 @@ impl Run {
 }
 
 impl PlayOut {
-    /// Leaves the run at some later time.
+    /// Finds when the run has played out after `from_us`. This may move the run's cursor forward.
     pub(super) fn end(self, run: &mut Run, from_us: u64) -> PlayedOut {
-        // Bands are only drawn. But a lookahead that ends at routine may become part of the run.
+        // Bands are only drawn, so skip them. The exception is a lookahead that ends at routine,
+        // because its records may become part of the run.
         if self.routine_delay_us.is_none() {
             run.head.has_bands = false;
         }
-        if !(1..CERTAIN_PPM).contains(&run.cursor().network.default_settings().loss_ppm) {
+        let loss_ppm = run.cursor().network.default_settings().loss_ppm;
+        let has_random_losses = (1..CERTAIN_PPM).contains(&loss_ppm);
+        if !has_random_losses {
             return self.look_ahead(run, from_us);
         }
+
         // Random losses bring news for ever. So the run has played out once nothing new would
-        // happen without another one.
+        // happen without another loss. Each round looks ahead in a copy without losses, and then
+        // moves the real run to the time that it found.
         let mut end = PlayedOut {
             at_us: from_us,
             ..PlayedOut::default()
@@ -179,6 +206,7 @@ impl PlayOut {
         end
     }
 
+    /// Returns whether `at_us` was reached within `budget` new records and without an interruption.
     fn seek(self, run: &mut Run, at_us: u64, budget: u32) -> bool {
         if self.may_yield {
             run.seek_time(at_us, budget) && run.interruption().is_none()
@@ -206,7 +234,10 @@ impl PlayOut {
             last_news_us: from_us,
             last_request_or_reply_us: from_us,
         };
-        let (endless_from_us, is_limited) = lookahead.simulate();
+        let SimulationEnd {
+            endless_from_us,
+            is_limited,
+        } = lookahead.simulate();
         let last_reply_us = lookahead.last_request_or_reply_us;
         let awaited = lookahead.last_awaited(endless_from_us).into_iter();
         // Endless upkeep also uses up a small budget, so only late replies prove that work remains.
@@ -230,15 +261,15 @@ impl PlayOut {
             .processes
             .iter()
             .flat_map(|process| process.armed_timers());
-        let count = |timer| {
+        let periods_needed = |timer| {
             if expired_timers.contains(run.store.machine.timer_name(timer)) {
                 RETRIES as u64 + 1
             } else {
                 2
             }
         };
-        let retries =
-            timers.map(|timer| count(timer.timer) * timer.due_us.saturating_sub(timer.armed_us));
+        let retries = timers
+            .map(|timer| periods_needed(timer.timer) * timer.due_us.saturating_sub(timer.armed_us));
         let flights = world
             .in_flight()
             .map(|flight| flight.arrive_us.saturating_sub(flight.sent_us));
@@ -256,16 +287,18 @@ impl Lookahead<'_> {
         }
     }
 
-    /// Simulates until the run only repeats itself. Returns a time after which only endless events
-    /// happen, and whether a limit was reached first.
-    fn simulate(&mut self) -> (u64, bool) {
+    /// Simulates until the run only repeats itself, or a limit is reached.
+    fn simulate(&mut self) -> SimulationEnd {
         let mut rounds = 0;
         loop {
             let horizon_us = self.last_news_us + self.quiet_us;
             if let Some(routine_from_us) = self.advance_to_routine(horizon_us) {
                 self.lengthen_quiet_time();
                 self.label_what_may_repeat(routine_from_us);
-                return (routine_from_us, false);
+                return SimulationEnd {
+                    endless_from_us: routine_from_us,
+                    is_limited: false,
+                };
             }
 
             let is_complete = self.advance(horizon_us);
@@ -273,7 +306,10 @@ impl Lookahead<'_> {
                 self.add_occurrence(id);
             }
             if !is_complete {
-                return (self.last_news_us.midpoint(self.run.now_us()), true);
+                return SimulationEnd {
+                    endless_from_us: self.last_news_us.midpoint(self.run.now_us()),
+                    is_limited: true,
+                };
             }
             self.lengthen_quiet_time();
 
@@ -284,7 +320,10 @@ impl Lookahead<'_> {
                 None => rounds == ROUNDS_MAX,
             };
             if is_quiet || is_limited {
-                return (horizon_us.saturating_sub(self.quiet_us / 2), !is_quiet);
+                return SimulationEnd {
+                    endless_from_us: horizon_us.saturating_sub(self.quiet_us / 2),
+                    is_limited: !is_quiet,
+                };
             }
         }
     }
@@ -294,7 +333,8 @@ impl Lookahead<'_> {
         self.quiet_us = self.quiet_us.max(needed_us);
     }
 
-    /// Returns false if the budget ends first.
+    /// Simulates up to `until_us` and classifies the new records. Returns false if the budget ends
+    /// first, or the run is interrupted.
     fn advance(&mut self, until_us: u64) -> bool {
         let next = self.run.position();
         let end = self
@@ -451,7 +491,8 @@ impl Lookahead<'_> {
         }
     }
 
-    /// A delayed message comes first, because it may be the cause of the timeouts.
+    /// Why the run takes until `end_us`. A delayed message is preferred to a timeout, because it
+    /// may be the cause of the timeouts.
     fn wait_reason(&self, end_us: u64) -> Option<WaitReason> {
         let trace = self.run.trace();
         let usual_delay = self.run.cursor().network.default_settings().delay;
@@ -488,19 +529,20 @@ impl Lookahead<'_> {
         let trace = self.run.trace();
         let start = trace.first_at(self.from_us.saturating_sub(self.quiet_us));
         let mut recent = start.max(self.first.saturating_sub(self.budget()))..self.first;
-        let mut open = Vec::from_iter(counts.keys().copied());
-        while !open.is_empty()
+        let mut below_retries = Vec::from_iter(counts.keys().copied());
+        while !below_retries.is_empty()
             && let Some(id) = recent.next_back()
         {
-            let same_origin = open.binary_search_by_key(&self.origin(id), |other| other.origin);
+            let same_origin =
+                below_retries.binary_search_by_key(&self.origin(id), |other| other.origin);
             if same_origin.is_ok()
                 && !self.is_background(id)
-                && let Ok(index) = open.binary_search(&&self.signature(id))
+                && let Ok(index) = below_retries.binary_search(&&self.signature(id))
             {
-                let count = counts.entry(open[index]).or_default();
+                let count = counts.entry(below_retries[index]).or_default();
                 *count += 1;
                 if *count == RETRIES {
-                    open.remove(index);
+                    below_retries.remove(index);
                 }
             }
         }
@@ -508,7 +550,7 @@ impl Lookahead<'_> {
 
     /// Of each set of equal events, the last one that is worth waiting for.
     fn last_awaited(&self, endless_from_us: u64) -> Vec<RecordId> {
-        // What has no label does not repeat for ever.
+        // Every record that could be endless was labelled, so wait for the last unlabelled one.
         let mut awaited = Vec::from_iter(self.unlabelled.last().copied());
         let mut past_counts = BTreeMap::new();
         for (signature, future) in &self.occurrences {
@@ -522,7 +564,8 @@ impl Lookahead<'_> {
         self.count_recent(&mut past_counts);
         for (signature, past_count) in past_counts {
             let future = &self.occurrences[signature];
-            // Each retry starts with a timeout. Its messages may go to a different process each time.
+            // Count retries by the timeouts that start them, because their messages may go to a
+            // different process each time.
             let (_, kind) = signature.origin;
             let is_retry = kind == RecordKind::Timeout.name();
             if is_retry && past_count < RETRIES {
@@ -539,11 +582,13 @@ impl Lookahead<'_> {
     }
 }
 
-/// A lease may expire without a timer of its own, when a periodic check finds it too old.
+/// The longest duration among the scenario's settings. Armed timers do not show every wait: a lease
+/// may expire without a timer, when a periodic check finds it too old.
 pub(super) fn longest_setting_us(scenario: &Scenario) -> u64 {
     longest_duration_us(&scenario.setup.fields, scenario.lab.spec().setup)
 }
 
+/// The longest duration that an action names: a request's argument or a workload's interval.
 pub(super) fn longest_wait_us(action: &Action) -> u64 {
     match action {
         Action::Request(request) => longest_duration_us(&request.args, request.operation.args),

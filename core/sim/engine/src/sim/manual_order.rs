@@ -69,7 +69,7 @@ impl World {
     /// Performs the settle action at `index` and runs until liveness is checked.
     pub(crate) fn run_settle_action(&mut self, shared: &mut RunShared<'_>, index: u32) {
         self.perform_action(shared, index);
-        while self.settling.is_in_progress() && self.advance(shared, u64::MAX) {}
+        while self.settling.is_in_progress() && self.advance(shared, super::NO_TIME_LIMIT) {}
     }
 
     /// Finishes the current instant: checks, pending effects and link-layer acknowledgements.
