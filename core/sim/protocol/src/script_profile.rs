@@ -20,9 +20,21 @@ pub struct ScriptProfile {
     /// Kinds of messages that never stop, besides the routine ones. A command does not wait for
     /// them, only for their effects.
     pub background_kinds: &'static [&'static str],
-    /// The courses' words for requests, each with the request that it stands for, as in
-    /// `("unlock $lock", "release $lock")`. The first that fits counts. `a|b` is either word, `a?`
-    /// may be missing, `$a` is any word, `$a+` is several, and `@a` is a process.
+    /// The courses' words for requests. Each entry is a pattern and the request that it stands for,
+    /// as in `("unlock $lock", "release $lock")`. The first that fits counts.
+    ///
+    /// | In a pattern | Matches |
+    /// | --- | --- |
+    /// | `a\|b` | Either word. |
+    /// | `a?` | The word, or nothing. Any other part can be made optional in the same way. |
+    /// | `$a` | Any word, except a filler word or one with a sentence's punctuation. |
+    /// | `$a+` | One or more words, which become one text. |
+    /// | `#a` | An integer, which may be negative. |
+    /// | `@a` | A process. |
+    /// | `$a=$b` | An assignment such as `x=1`. `$a` is its left side and `$b` its right side. |
+    ///
+    /// In the request, `$a`, `#a` and `@a` stand for what they matched, and `~` stands for the
+    /// client's usual server. The clients are assigned to the servers in turn.
     pub phrases: &'static [(&'static str, &'static str)],
     /// What the courses put before a process's number, each with the start of the lab's own ids.
     pub process_nouns: &'static [(&'static str, &'static str)],
@@ -37,7 +49,8 @@ pub struct ScriptProfile {
     /// The argument that says what those requests are about, with its label, as in
     /// `("resource_id", "Lock")`.
     pub subject: Option<(&'static str, &'static str)>,
-    /// Whether a clicked request waits for the previous one, because courses give them as a sequence.
+    /// Whether a clicked request waits for the previous one, because courses give them as a
+    /// sequence.
     pub has_sequential_requests: bool,
     /// Display names for the timers whose ids do not explain themselves.
     pub timer_names: &'static [(&'static str, &'static str)],

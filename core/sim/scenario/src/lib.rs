@@ -83,10 +83,12 @@ impl std::fmt::Debug for Scenario {
 
 type ParsedBuiltins = Rc<[(&'static BuiltinScenario, Scenario)]>;
 
-/// Keeps those of the latest lab, since the page compares a run with them after every change.
+/// A lab's built-in scenarios, parsed. The latest lab's are cached, since the page compares a run
+/// with them after every change.
 fn parsed_builtins(lab: &'static dyn Lab) -> ParsedBuiltins {
     thread_local! {
-        static LATEST: RefCell<Option<(&'static LabSpec, ParsedBuiltins)>> = const { RefCell::new(None) };
+        static LATEST: RefCell<Option<(&'static LabSpec, ParsedBuiltins)>> =
+            const { RefCell::new(None) };
     }
     let builtins = lab.spec().scenarios;
     // A program's scenario that failed to load is tried again.

@@ -1,6 +1,10 @@
 //! Turns the courses' words into the grammar's, such as `kill the leader` into `crash leader`.
 //!
 //! A phrase must account for every word. Whatever fits none is left for the grammar to refuse.
+//!
+//! A *phrase* is a pattern and the command that it means, in the notation of
+//! `ScriptProfile::phrases`. A command's *subject* is the process that performs it. A command is
+//! *exact* if the grammar accepts it without any rephrasing.
 
 mod pattern;
 
@@ -13,7 +17,8 @@ use pattern::rewrite;
 
 /// Longer commands are not sentences, and matching them would be slow.
 const WORDS_MAX: usize = 40;
-/// A longer word than `m2` may be a verb.
+/// The longest word after `and` or `before` that is taken for a name such as `m2`. A longer one may
+/// be a verb.
 const NAME_BYTES_MAX: usize = 2;
 
 pub(crate) const OPENING_WORDS: &str = "then|now|next|first|finally|later|let";
@@ -104,14 +109,15 @@ const COMMANDS: &[(&str, &str)] = &[
     ),
 ];
 
-/// What ends a fault that lasts for some time.
+/// Each fault with the command that ends it, for sentences such as `pause S1 for 2 s`.
 const REPAIRS: &[(&str, &str)] = &[
     ("crash @p", "restart @p"),
     ("pause @p", "resume @p"),
     ("partition @p+", "heal"),
 ];
 
-/// These come after the lab's own, since a consumer that receives from a queue makes a request.
+/// Phrases that deliver or lose a message. They are tried after the lab's phrases, because a lab
+/// may use the same words for a request, as when a consumer receives from a queue.
 const ARRIVALS: &[(&str, &str)] = &[
     (
         "@p receive|recv|rcv|received a|the? message|msg|it",
@@ -192,7 +198,8 @@ fn split_call(words: Vec<Word>) -> Vec<Word> {
         let mut start = word.span.start;
         for text in word.text.split(['(', ')', ',', '=']) {
             let mut piece = word.with_text(text);
-            // After a clean-up inside the word, its bytes are no longer those of the text.
+            // Narrow the span to this piece, unless a clean-up has changed the word's length. Then
+            // offsets in the word no longer match those in the script.
             if word.span.len() == word.text.len() {
                 piece.span = start..start + text.len();
             }
@@ -276,6 +283,7 @@ fn essentials(words: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     words
 }
 
+/// Rewrites the words with the first phrase that fits them.
 fn first_fit(
     phrases: &[(&str, &str)],
     words: &[Word],
@@ -314,15 +322,17 @@ fn request(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
         }
     }
 
-    // A program's own word means what the program says, whatever it means in the gallery.
+    // If the verb names one of a program's operations, do not let a phrase turn it into a different
+    // operation.
     let verb = rest.first()?;
-    let own = if vocabulary.is_program {
+    let named_operation = if vocabulary.is_program {
         vocabulary.operation(node, &verb.text)
     } else {
         None
     };
-    let is_taken = |name: &str| {
-        own.is_none_or(|own| own.name == name) && operations.clone().any(|known| known.name == name)
+    let is_accepted = |name: &str| {
+        named_operation.is_none_or(|named| named.name == name)
+            && operations.clone().any(|known| known.name == name)
     };
     let mut meant = vocabulary
         .profile
@@ -330,7 +340,7 @@ fn request(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Word>> {
         .iter()
         .filter_map(|phrase| rewrite(*phrase, &rest, vocabulary))
         .find(|meant| {
-            is_taken(&meant[0].text) || meant[0].is("timeout") || meant[0].is("receive")
+            is_accepted(&meant[0].text) || meant[0].is("timeout") || meant[0].is("receive")
         })?;
 
     // In a phrase's result, `~` stands for the server that this client usually uses.
@@ -364,7 +374,8 @@ fn request_without_subject(words: &[Word], vocabulary: &Vocabulary) -> Option<Ve
     if is_ambiguous { None } else { Some(first) }
 }
 
-/// In `transfer S2` and `send P2 m from P1`, the process after the verb is its object instead.
+/// Whether the second word is the subject, as in `read C1 x`. In `transfer S2` and
+/// `send P2 m from P1`, the process after the verb is its object instead.
 fn has_subject_after_verb(words: &[Word], vocabulary: &Vocabulary) -> bool {
     let [verb, second, rest @ ..] = words else {
         return false;
@@ -389,6 +400,7 @@ fn front_subject(words: &mut Vec<Word>, vocabulary: &Vocabulary) {
     if has_subject_after_verb(words, vocabulary) {
         words.swap(0, 1);
     } else if let Some(at) = words.windows(2).position(names_subject) {
+        // Drop the preposition. The subject takes its place, and moves from there to the front.
         words.remove(at);
         words[..=at].rotate_right(1);
     }
@@ -403,29 +415,30 @@ pub(crate) fn rephrase(typed: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     // Set a final `as NAME` aside. It is put back at the end.
     let mut words = essentials(typed, vocabulary);
     let has_name = matches!(&words[..], [_, _, .., keyword, _] if keyword.is("as"));
-    let name = words.split_off(words.len() - if has_name { 2 } else { 0 });
+    let name_word_count = if has_name { 2 } else { 0 };
+    let name = words.split_off(words.len() - name_word_count);
 
     let mut converted = without_units(words.clone());
-    let is_request = words.get(1).is_some_and(|verb| {
+    let is_program_request = words.get(1).is_some_and(|verb| {
         vocabulary.is_program && vocabulary.operation(None, &verb.text).is_some()
     });
     let is_keyword =
         find_meaning(&words[0].text, &VERBS).is_some() && !vocabulary.is_process(&words[0]);
-    let mut fronted = words.clone();
-    front_subject(&mut fronted, vocabulary);
+    let mut subject_first = words.clone();
+    front_subject(&mut subject_first, vocabulary);
 
     // Try each kind of phrase in turn. A program's operation is never read as a general command,
     // and a keyword is never read as a request.
     let mut phrased = None;
-    if !is_request {
+    if !is_program_request {
         phrased = first_fit(COMMANDS, &converted, vocabulary);
     }
     if phrased.is_none() && !is_keyword {
-        phrased = request(&fronted, vocabulary);
+        phrased = request(&subject_first, vocabulary);
     }
     if phrased.is_none() {
         phrased = first_fit(ARRIVALS, &words, vocabulary)
-            .or_else(|| first_fit(ARRIVALS, &fronted, vocabulary));
+            .or_else(|| first_fit(ARRIVALS, &subject_first, vocabulary));
     }
     if phrased.is_none() && !is_keyword {
         phrased = request_without_subject(&words, vocabulary);
@@ -434,7 +447,8 @@ pub(crate) fn rephrase(typed: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
     let meant = match phrased {
         Some(meant) => meant,
         None if is_any(&words[0], "partition|split") => {
-            // Without a bar, `S1 and S2` may be one side or two.
+            // Without a bar, `S1 and S2` may be one side or two. So drop `and` and the other filler
+            // words only if a bar separates the sides.
             let has_sides = words.iter().any(|word| word.text.contains('|'));
             converted.retain(|word| {
                 !(word.is_comma() || (has_sides && is_any(word, "and|into|the|network")))
@@ -443,7 +457,7 @@ pub(crate) fn rephrase(typed: &[Word], vocabulary: &Vocabulary) -> Vec<Word> {
             converted
         }
         None if is_keyword => converted,
-        None if vocabulary.operation(None, &words[0].text).is_some() => fronted,
+        None if vocabulary.operation(None, &words[0].text).is_some() => subject_first,
         None => words,
     };
     [meant, name].concat()
@@ -516,7 +530,8 @@ fn split_wait(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<Word>>>
         words.split_at(words.iter().rposition(|word| is_any(word, "after|for"))?);
     let mut wait = without_units(clause.to_vec());
     wait[0].text = "wait".into();
-    // Without a unit, the number could be an event's.
+    // In `after 3`, the number could refer to an event, so require a unit. There was one if
+    // `without_units` has changed the last word.
     let has_unit = wait.len() == 2 && wait[1].text != clause.last()?.text;
     if !has_unit || command.is_empty() || is_exact(words, vocabulary) {
         return None;
@@ -552,7 +567,8 @@ fn split_predicates(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<W
         {
             2
         }
-        // Without its final s, the word could be an argument of the first verb.
+        // Take the word for a second verb only if it ends in s, as `writes` does. Otherwise it
+        // could be an argument of the first verb.
         (_, [verb, ..])
             if words[at].is("and") && verb.text.len() > 1 && verb.text.ends_with('s') =>
         {
@@ -617,7 +633,7 @@ fn split_fault(words: &[Word], vocabulary: &Vocabulary) -> Option<Vec<Vec<Word>>
 /// Splits the commands of one instant: at `&` and `while`, at `and` if the line says that they are
 /// concurrent, and for each process of `crash S1 and S2`.
 pub(crate) fn split_instant(mut words: &[Word], vocabulary: &Vocabulary) -> Vec<Vec<Word>> {
-    // Trying the phrases takes far longer than reading a command.
+    // Trying the phrases takes far longer than reading a command, so return an exact one at once.
     if !words.iter().any(|word| is_any(word, "&|and")) && is_exact(words, vocabulary) {
         return vec![words.to_vec()];
     }

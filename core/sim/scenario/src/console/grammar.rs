@@ -2,6 +2,9 @@
 //!
 //! Each value goes through the reader that a scenario's JSON uses, so a line allows nothing that a
 //! file does not.
+//!
+//! A word has a *key* if it is written as `key=value`, and is *positional* otherwise. A command's
+//! *options* are the keys that [`COMMANDS`] lists for it.
 
 use super::commands::{ArgType, COMMANDS, CommandSpec, Keyword};
 use crate::words::{Fragment, Result, TextError, Word, join, to_json, with_names};
@@ -47,6 +50,7 @@ impl Word {
         value.map_err(|error| self.value_error(error.path.trim_start_matches('$'), error.what))
     }
 
+    /// An error at the word's value, which starts after `key=` if the word has a key.
     fn value_error(&self, path: &str, message: String) -> TextError {
         TextError {
             line: self.line,
@@ -56,7 +60,8 @@ impl Word {
         }
     }
 
-    /// Reads a value in the short form of its type.
+    /// Reads a value that may be shorter than its JSON: text without quotes, processes as `P1,P2`,
+    /// or a uniform delay as `5..20`.
     fn read_as<T>(
         &self,
         arg_type: ArgType,
@@ -77,7 +82,9 @@ impl Word {
 
 /// Words by the name of the argument that they give.
 #[derive(Default)]
-struct Arguments<'a>(BTreeMap<&'static str, &'a Word>);
+struct Arguments<'a> {
+    by_name: BTreeMap<&'static str, &'a Word>,
+}
 
 impl<'a> Arguments<'a> {
     /// Matches words to an operation's parameters, by key or by position.
@@ -91,12 +98,18 @@ impl<'a> Arguments<'a> {
             };
             let Some(param) = param else {
                 let names = join(operation.args.iter().map(|param| param.name), ", ");
-                let hint = match word.key {
-                    _ if names.is_empty() => "no arguments",
-                    Some(_) => "",
-                    None => "; put quotes around text that contains spaces",
+                let takes = if names.is_empty() {
+                    "no arguments"
+                } else {
+                    &names
                 };
-                return word.error(format!("{} takes {names}{hint}", operation.name));
+                // A surplus word without a key may be the rest of a text that lacks its quotes.
+                let hint = if word.key.is_none() && !names.is_empty() {
+                    "; put quotes around text that contains spaces"
+                } else {
+                    ""
+                };
+                return word.error(format!("{} takes {takes}{hint}", operation.name));
             };
             given.insert(param.name, word)?;
         }
@@ -104,7 +117,7 @@ impl<'a> Arguments<'a> {
     }
 
     fn insert(&mut self, name: &'static str, word: &'a Word) -> Result<()> {
-        match self.0.insert(name, word) {
+        match self.by_name.insert(name, word) {
             Some(_) => word.error(format!("{name} is given twice")),
             None => Ok(()),
         }
@@ -116,7 +129,7 @@ impl<'a> Arguments<'a> {
         arg_type: ArgType,
         read: impl FnOnce(&JsonValue<'_>) -> Result<T, InputError>,
     ) -> Result<Option<T>> {
-        self.0
+        self.by_name
             .get(name)
             .map(|word| word.read_as(arg_type, read))
             .transpose()
@@ -147,7 +160,8 @@ impl Parser<'_> {
         self.end.error(format!("the key \"{name}\" is missing"))
     }
 
-    /// Reads an argument that has no word of its own.
+    /// Reads an argument that is only a part of a word, or a default. An error is reported at the
+    /// end of the line, with `name` as its path.
     fn read_part<T>(
         &self,
         name: &str,
@@ -163,6 +177,7 @@ impl Parser<'_> {
         name.read_as(ArgType::Text, |doc| self.cx.read_operation(doc, &keys))
     }
 
+    /// Reads the given arguments of an operation. Fails if a required one is missing.
     fn fields(
         &self,
         operation: &Operation,
@@ -200,7 +215,10 @@ impl Parser<'_> {
         };
         let operation = self.operation(name, values)?;
         let given = Arguments::of(operation, values)?;
-        let operation = cx.narrow(operation, Some(node), |name| given.0.contains_key(name));
+        let operation = cx.narrow(operation, Some(node), |name| {
+            given.by_name.contains_key(name)
+        });
+        // The process is known already. Read it again to check that its role has this operation.
         process.read_as(ArgType::Text, |doc| cx.read_node(doc, operation.at))?;
         let args = self.fields(operation, &given, |param| param.default.is_none())?;
         let action = Action::Request(RequestAction {
@@ -209,7 +227,7 @@ impl Parser<'_> {
             args,
         });
         cx.validate(action)
-            .map_err(|invalid| match given.0.get(invalid.name) {
+            .map_err(|invalid| match given.by_name.get(invalid.name) {
                 Some(word) => word.value_error(&invalid.path, invalid.what),
                 None => self
                     .end
@@ -217,6 +235,7 @@ impl Parser<'_> {
             })
     }
 
+    /// Reads the words after a command's keyword.
     fn command(&self, command: &CommandSpec, words: &[Word]) -> Result<Action> {
         if command.keyword == Keyword::Partition {
             return self.partition(command, words);
@@ -226,43 +245,47 @@ impl Parser<'_> {
             return self.workload(command, positional[0], words);
         }
         let options = read_options(command, words, &[])?;
-        let node =
-            |i: usize| positional[i].read_as(ArgType::Text, |doc| self.cx.read_node(doc, &[]));
-        let timer = |i: usize| positional[i].read_as(ArgType::Text, |doc| self.cx.read_timer(doc));
-        let duration_us = |i: usize| positional[i].read(actions::read_duration_us);
-        let message = |change: Result<MessageChange>| -> Result<Action> {
-            Ok(Action::Message {
-                which: self.selector(positional[0])?,
-                surgery: change?,
-            })
-        };
-        Ok(match command.keyword {
-            Keyword::Crash => Action::Crash(node(0)?),
-            Keyword::Restart => Action::Restart(node(0)?),
-            Keyword::Pause => Action::Pause(node(0)?),
-            Keyword::Resume => Action::Resume(node(0)?),
-            Keyword::Heal => Action::Heal,
-            Keyword::Settle => Action::Settle,
-            Keyword::Link => Action::Link {
-                from: node(0)?,
-                to: node(1)?,
+        Ok(match (command.keyword, &positional[..]) {
+            (Keyword::Crash, [node]) => Action::Crash(self.node(node)?),
+            (Keyword::Restart, [node]) => Action::Restart(self.node(node)?),
+            (Keyword::Pause, [node]) => Action::Pause(self.node(node)?),
+            (Keyword::Resume, [node]) => Action::Resume(self.node(node)?),
+            (Keyword::Heal, []) => Action::Heal,
+            (Keyword::Settle, []) => Action::Settle,
+            (Keyword::Link, [from, to]) => Action::Link {
+                from: self.node(from)?,
+                to: self.node(to)?,
                 change: options.link_change()?,
             },
-            Keyword::Network => Action::Network(options.link_change()?),
-            Keyword::Drop => message(Ok(MessageChange::Drop))?,
-            Keyword::Duplicate => message(Ok(MessageChange::Duplicate))?,
-            Keyword::Deliver => message(duration_us(2).map(MessageChange::DeliverIn))?,
-            Keyword::Timeout => Action::Timeout {
-                node: node(0)?,
-                timer: timer(1)?,
+            (Keyword::Network, []) => Action::Network(options.link_change()?),
+            (Keyword::Drop, [message]) => Action::Message {
+                which: self.selector(message)?,
+                surgery: MessageChange::Drop,
             },
-            Keyword::Timer => Action::Timer {
-                node: node(0)?,
-                timer: timer(1)?,
-                due_in_us: duration_us(3)?,
+            (Keyword::Duplicate, [message]) => Action::Message {
+                which: self.selector(message)?,
+                surgery: MessageChange::Duplicate,
             },
-            Keyword::Partition | Keyword::Workload => unreachable!("these are read above"),
+            (Keyword::Deliver, [message, _in, delay]) => Action::Message {
+                which: self.selector(message)?,
+                surgery: MessageChange::DeliverIn(delay.read(actions::read_duration_us)?),
+            },
+            (Keyword::Timeout, [node, timer]) => Action::Timeout {
+                node: self.node(node)?,
+                timer: timer.read_as(ArgType::Text, |doc| self.cx.read_timer(doc))?,
+            },
+            (Keyword::Timer, [node, timer, _in, delay]) => Action::Timer {
+                node: self.node(node)?,
+                timer: timer.read_as(ArgType::Text, |doc| self.cx.read_timer(doc))?,
+                due_in_us: delay.read(actions::read_duration_us)?,
+            },
+            _ => unreachable!("each command has the arguments that COMMANDS lists"),
         })
+    }
+
+    /// Reads the name of a process of any role.
+    fn node(&self, word: &Word) -> Result<NodeId> {
+        word.read_as(ArgType::Text, |doc| self.cx.read_node(doc, &[]))
     }
 
     /// The words without a key, if there is exactly one for each positional argument.
@@ -298,6 +321,7 @@ impl Parser<'_> {
         })
     }
 
+    /// Reads the sides of a partition, as in `P1 P2 | P3`.
     fn partition(&self, command: &CommandSpec, words: &[Word]) -> Result<Action> {
         let usage = command.usage;
         if let Some(word) = words.iter().find(|word| word.key.is_some()) {
@@ -317,22 +341,36 @@ impl Parser<'_> {
         groups.collect::<Result<_>>().map(Action::Partition)
     }
 
+    /// Reads a `workload` command. Its `key=value` words are a mix of the command's own options,
+    /// such as `count`, and arguments for the operation called `name`.
     fn workload(&self, command: &CommandSpec, name: &Word, words: &[Word]) -> Result<Action> {
         let cx = self.cx;
-        let mut values = words.to_vec();
-        values.retain(|word| word.key.is_some() && command.option(word).is_none());
-        let operation = self.operation(name, &values);
-        let params = operation.as_ref().map_or(&[][..], |known| known.args);
+        let mut operation_words = words.to_vec();
+        operation_words.retain(|word| word.key.is_some() && command.option(word).is_none());
+
+        // An error in the options is reported before an unknown operation. So check the options
+        // first, as if an unknown operation had no parameters.
+        let operation_or_error = self.operation(name, &operation_words);
+        let params: &[Param] = match &operation_or_error {
+            Ok(operation) => operation.args,
+            Err(_) => &[],
+        };
         let options = read_options(command, words, params)?;
-        let operation = operation?;
-        // A released program may have an argument with this option's name.
-        let mut is_poisson = None;
+        let operation = operation_or_error?;
+
+        // Older programs may declare their own `arrivals` parameter. If so, pass the word to the
+        // operation instead of reading it as an option.
+        let mut is_poisson = false;
         if params.iter().any(|param| param.name == "arrivals") {
-            values.extend(options.0.get("arrivals").map(|word| (*word).clone()));
+            if let Some(&word) = options.by_name.get("arrivals") {
+                operation_words.push(word.clone());
+            }
         } else {
-            is_poisson = options.read("arrivals", ArgType::Text, actions::read_is_poisson)?;
+            is_poisson = options
+                .read("arrivals", ArgType::Text, actions::read_is_poisson)?
+                .unwrap_or(false);
         }
-        let given = Arguments::of(operation, &values)?;
+        let given = Arguments::of(operation, &operation_words)?;
 
         let read_nodes = |doc: &JsonValue<'_>| cx.read_workload_nodes(doc, operation);
         let nodes = match options.read("nodes", ArgType::Nodes, read_nodes)? {
@@ -345,13 +383,15 @@ impl Parser<'_> {
         let Some(count) = options.read("count", ArgType::Json, actions::read_count)? else {
             return self.missing("count");
         };
-        let every_us = match (options.0.get("every"), options.0.get("rate")) {
+        let every_us = match (options.by_name.get("every"), options.by_name.get("rate")) {
             (Some(every), None) => every.read_as(ArgType::Json, actions::read_interval_us)?,
             (None, Some(rate)) => rate.read_as(ArgType::Json, actions::read_rate_as_interval_us)?,
             _ => return self.end.error(actions::NEEDS_ONE_INTERVAL),
         };
+
+        // Unlike a single request, a workload may omit any argument.
         let mut args = self.fields(operation, &given, |_| false)?;
-        args.set_poisson_arrivals(is_poisson == Some(true));
+        args.set_poisson_arrivals(is_poisson);
         Ok(Action::Workload(Workload {
             operation,
             nodes,

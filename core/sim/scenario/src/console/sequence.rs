@@ -7,8 +7,10 @@ use lightcone_base::json::InputError;
 use lightcone_spec::{Operation, ParamType};
 use lightcone_trace::Action;
 
-/// Far more than anyone types.
+/// The most steps in a sequence. This is far more than anyone types.
 const STEPS_MAX: usize = 1_000;
+/// How much of a step an error quotes.
+const CITED_CHARS_MAX: usize = 40;
 
 /// Parses console lines separated by commas, semicolons or line breaks. Case does not matter in the
 /// names of processes and operations, an operation may be abbreviated or conjugated
@@ -22,7 +24,7 @@ pub fn parse_sequence(text: &str, cx: &ParseContext<'_>) -> Result<Vec<Action>, 
         } else {
             super::parse(line, cx).map_err(|error| error.what)
         };
-        let location = format!("step {number}, “{}”", shorten(line, 40));
+        let location = format!("step {number}, “{}”", shorten(line, CITED_CHARS_MAX));
         action.map_err(|problem| InputError::new(location, problem))
     };
     (1..).zip(split_steps(text)).map(step).collect()
@@ -50,7 +52,8 @@ fn split_steps(text: &str) -> impl Iterator<Item = &str> {
         .filter(|line| !line.is_empty())
 }
 
-/// An abbreviated request in full.
+/// The words of a request, with its process and operation spelled out. `None` if the line does not
+/// start with a process and an operation. `number` is the step's, counted from 1.
 fn expand_abbreviation(line: &str, number: usize, cx: &ParseContext<'_>) -> Option<Vec<Word>> {
     let mut words = Fragment::of(line).words(Dialect::Console).ok()?;
     let [process, name, ..] = &mut words[..] else {
@@ -79,8 +82,11 @@ fn expand_abbreviation(line: &str, number: usize, cx: &ParseContext<'_>) -> Opti
 /// Spells out the operation of `C1 W x`, and adds `number` if the value is missing.
 pub fn expand_request(words: &mut Vec<Word>, operation: &Operation, number: usize) {
     words[1].text = operation.name.into();
-    let next = operation.args.get(words.len() - 2);
-    if next.is_some_and(|param| param.default.is_none() && param.takes == ParamType::Json) {
+    // The first two words are the process and the operation.
+    let given_count = words.len() - 2;
+    let first_missing = operation.args.get(given_count);
+    if first_missing.is_some_and(|param| param.default.is_none() && param.takes == ParamType::Json)
+    {
         words.push(words[1].with_text(number.to_string()));
     }
 }

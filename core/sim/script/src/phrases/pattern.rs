@@ -1,4 +1,7 @@
 //! Matches words against a phrase, in the notation of `ScriptProfile::phrases`.
+//!
+//! A *pattern* consists of *parts*, separated by spaces. A part that starts with `$`, `#` or `@` is
+//! a *variable*, and matching *binds* it to words. `@a+` binds a list such as `P1, P2 and P3`.
 
 use crate::cleanup::is_number;
 use crate::names::{CONNECTIVES, is_doubtful};
@@ -33,7 +36,7 @@ fn payload(words: &[Word], vocabulary: &Vocabulary) -> Option<Word> {
     Some(merge(&words[0].with_text(""), words.last()?, text))
 }
 
-/// What one part of a pattern makes of exactly these words.
+/// Matches one part of a pattern against all of `words`, which must not be empty.
 fn bind_part<'a>(part: &'a str, words: &[Word], vocabulary: &Vocabulary) -> Option<Bindings<'a>> {
     let word = &words[0];
     let name = part.trim_end_matches('+');
@@ -44,6 +47,7 @@ fn bind_part<'a>(part: &'a str, words: &[Word], vocabulary: &Vocabulary) -> Opti
         ]);
     }
 
+    // In a list of several processes, `and` and commas are only separators.
     let members = words
         .iter()
         .filter(|word| words.len() == 1 || !is_any(word, "and|,"));
@@ -58,6 +62,7 @@ fn bind_part<'a>(part: &'a str, words: &[Word], vocabulary: &Vocabulary) -> Opti
     fits.then(|| members.map(|word| (name, word.clone())).collect())
 }
 
+/// Matches a whole pattern against all of `words`, by backtracking.
 fn bind<'a>(pattern: &[&'a str], words: &[Word], vocabulary: &Vocabulary) -> Option<Bindings<'a>> {
     let Some((part, later)) = pattern.split_first() else {
         return words.is_empty().then(Vec::new);
@@ -85,7 +90,7 @@ fn bind<'a>(pattern: &[&'a str], words: &[Word], vocabulary: &Vocabulary) -> Opt
     }
 }
 
-/// The words of `meaning`, if `words` fit the pattern.
+/// If `words` fit the pattern, returns `meaning` with its variables replaced by the bound words.
 pub(super) fn rewrite(
     (pattern, meaning): (&str, &str),
     words: &[Word],
@@ -105,6 +110,7 @@ pub(super) fn rewrite(
         } else {
             result.push(implied(words.first()?, value));
         }
+        // An optional variable may have matched nothing. Then there is no word to take the key.
         if let Some(word) = result.get_mut(start) {
             word.key = key.map(String::from);
         }
