@@ -106,7 +106,8 @@ pub fn rewrite_by_template(text: &str, from: &str, to: &str) -> Option<String> {
     rest.is_empty().then_some(result)
 }
 
-/// Replaces whole words and phrases in one pass. Where several start at one place, the longest wins.
+/// Replaces whole words and phrases in one pass. Where several start at one place, the longest
+/// wins.
 pub fn replace_words(text: &str, replacements: &[(impl AsRef<str>, impl AsRef<str>)]) -> String {
     let is_in_word = |c: char| c.is_alphanumeric() || c == '_';
     let splits_word =

@@ -93,8 +93,10 @@ fn random_scenario_with_span(
 fn ordinary_operations(spec: &'static LabSpec) -> impl Iterator<Item = &'static Operation> {
     spec.operations.iter().filter(|operation| {
         !spec.http.iter().any(|route| {
-            route.operation == operation.name
-                && matches!(route.performer, HttpTarget::Client { role, .. } if route.at.contains(&role))
+            let HttpTarget::Client { role, .. } = route.performer else {
+                return false;
+            };
+            route.operation == operation.name && route.at.contains(&role)
         })
     })
 }

@@ -127,8 +127,8 @@ pub struct Measurements {
     pub failed: u64,
     /// The time that rates refer to. It covers the load, but neither start-up nor the idle end.
     pub interval_us: Option<RangeInclusive<u64>>,
-    /// A program's operations that were never answered. They may need no answer, so the table leaves
-    /// them out.
+    /// A program's operations that were never answered. They may need no answer, so the table
+    /// leaves them out.
     pub uncounted_operations: Vec<&'static str>,
     /// The keys whose values come from the table.
     pub request_keys: Vec<&'static str>,
@@ -224,7 +224,8 @@ impl Measurements {
     }
 }
 
-/// The listed measures that the run has, then the rest. A reading replaces a metric's rounded value.
+/// The listed measures that the run has, then the rest. A reading replaces a metric's rounded
+/// value.
 fn named_values(
     mut listed: Vec<Description>,
     metrics: &[(&'static str, u64)],

@@ -179,11 +179,8 @@ impl Network {
         let settings = link.settings;
         let n = count as u32;
         let random_bits = |purpose| random_u64(seed, purpose, from as u32, to as u32, count);
-        let mut arrive_us = now_us
-            + settings
-                .delay
-                .sample(random_bits(Purpose::Delay))
-                .max(DELAY_US_MIN);
+        let delay_us = settings.delay.sample(random_bits(Purpose::Delay));
+        let mut arrive_us = now_us + delay_us.max(DELAY_US_MIN);
         let lost = settings.loss_ppm > 0 && chance(random_bits(Purpose::Loss), settings.loss_ppm);
         if lost {
             // Lose it in the middle third of its flight, where the diagram marks the loss.
@@ -200,15 +197,13 @@ impl Network {
                 sequence_number: n,
             };
         }
-        let copy = settings.duplicate_ppm > 0
+        let is_duplicated = settings.duplicate_ppm > 0
             && chance(random_bits(Purpose::Duplicate), settings.duplicate_ppm);
-        let mut copy_us = copy.then(|| {
-            now_us
-                + settings
-                    .delay
-                    .sample(random_bits(Purpose::CopyDelay))
-                    .max(DELAY_US_MIN)
-        });
+        let mut copy_us = None;
+        if is_duplicated {
+            let delay_us = settings.delay.sample(random_bits(Purpose::CopyDelay));
+            copy_us = Some(now_us + delay_us.max(DELAY_US_MIN));
+        }
         if settings.fifo {
             arrive_us = arrive_us.max(link.last_arrival_us);
             copy_us = copy_us.map(|at| at.max(arrive_us));

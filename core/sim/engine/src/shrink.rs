@@ -360,8 +360,10 @@ impl Shrinker {
     }
 
     fn current_pass(&self) -> Pass {
+        if self.phase != Phase::Shrinking {
+            return Pass::Retime;
+        }
         match INITIAL_PASSES.get(self.pass_index) {
-            _ if self.phase != Phase::Shrinking => Pass::Retime,
             Some(pass) => *pass,
             None => REPEATED_PASSES[self.pass_index - INITIAL_PASSES.len()],
         }

@@ -92,7 +92,9 @@ macro_rules! former_hooks {
         }
     };
     (explain_event) => {
-        fn explain(past: &$crate::PastSearch<'_, Self>) -> Option<lightcone_trace::explanation::Explanation> {
+        fn explain(
+            past: &$crate::PastSearch<'_, Self>,
+        ) -> Option<lightcone_trace::explanation::Explanation> {
             Self::explain_event(past)
         }
     };
@@ -106,7 +108,10 @@ macro_rules! former_hooks {
         }
     };
     (timing_advice) => {
-        fn outlook(ctx: &$crate::Context<Self>, link: lightcone_spec::LinkSettings) -> Option<$crate::TimingAdvice> {
+        fn outlook(
+            ctx: &$crate::Context<Self>,
+            link: lightcone_spec::LinkSettings,
+        ) -> Option<$crate::TimingAdvice> {
             Self::timing_advice(ctx, link)
         }
     };

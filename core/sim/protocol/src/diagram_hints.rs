@@ -114,12 +114,11 @@ impl<'a, P: Protocol> HintContext<'a, P> {
             .record
             .cause_id()
             .map(|cause| self.history.trace.record(cause))?;
-        (cause.kind == RecordKind::Receive).then(|| {
-            (
-                cause.message,
-                self.history.messages.at(cause.message as usize),
-            )
-        })
+        if cause.kind != RecordKind::Receive {
+            return None;
+        }
+        let message = self.history.messages.at(cause.message as usize);
+        Some((cause.message, message))
     }
 
     /// The name of the record's process.

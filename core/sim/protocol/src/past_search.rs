@@ -137,8 +137,10 @@ impl<'a, P: Presentation> PastSearch<'a, P> {
                 _ => "is still in transit".into(),
             };
         };
+        if end.kind == RecordKind::Receive {
+            return "has arrived".into();
+        }
         match drop_reason(end) {
-            _ if end.kind == RecordKind::Receive => "has arrived".into(),
             DropReason::Crashed => format!("was lost while {name} was down"),
             DropReason::Partition => "was lost in a partition".into(),
             DropReason::Loss | DropReason::Act => "was lost".into(),

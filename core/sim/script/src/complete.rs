@@ -164,11 +164,15 @@ impl Completer<'_> {
     fn complete_setting(&mut self, scenario: &Scenario) {
         let has_key = self.head[self.word_start..].contains('=');
         for param in scenario.lab.spec().setup {
-            let values: &[&str] = match param.takes {
-                _ if !has_key => &[""],
-                ParamType::Bool => &["true", "false"],
-                ParamType::Choice(choices) => choices,
-                _ => param.default.as_slice(),
+            let values: &[&str] = if has_key {
+                match param.takes {
+                    ParamType::Bool => &["true", "false"],
+                    ParamType::Choice(choices) => choices,
+                    _ => param.default.as_slice(),
+                }
+            } else {
+                // Until the `=` is typed, offer each key once, without a value.
+                &[""]
             };
             for value in values {
                 self.offer(format!("{}={value}", param.name), param.says);

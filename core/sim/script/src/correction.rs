@@ -146,7 +146,8 @@ fn slips(typed: &str, known: &str) -> Option<usize> {
     (is_alike && (1..=count_max).contains(&count)).then_some(count)
 }
 
-/// A word with its key or its text respelt, nearest first. `offers` gives the known words at a byte.
+/// A word with its key or its text respelt, nearest first. `offers` gives the known words at a
+/// byte.
 fn respellings(word: &Word, offers: impl Fn(usize) -> Vec<String>) -> Vec<String> {
     let mut found = Vec::new();
     let mut consider = |typed: &str, known: &str, result: String| {

@@ -46,20 +46,21 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
         lines.pop();
     }
 
-    // Mermaid's settings can span several lines.
+    // Mermaid's settings start with `%%{` and can span several lines, so the diagram may start on
+    // any later line.
     if lines
         .first()
         .is_some_and(|line| line.whole.text.starts_with("%%{"))
     {
         return lines.iter().any(|line| is_diagram_start(line.whole.text));
     }
-    // Mermaid and PlantUML have their own comments.
+    // Skip comments, including Mermaid's (`%%`) and PlantUML's (`'`).
     lines
         .retain(|line| line.kind != LineKind::Comment && !line.whole.text.starts_with(['%', '\'']));
     let Some(first) = lines.first().map(|line| line.whole.text) else {
         return false;
     };
-    // Mermaid may start with front matter between two such lines.
+    // Mermaid may start with front matter between two `---` lines. The diagram must follow it.
     if first == "---" {
         let after_front_matter = lines[1..]
             .iter()
@@ -123,6 +124,7 @@ fn are_arrows(body: &[Line<'_>]) -> bool {
             .all(|line| is_arrow(line) || is_declaration(line))
 }
 
+/// Whether all lines are rows in the compact notation, in which no word is longer than `NULL`.
 fn are_compact_rows(body: &[Line<'_>]) -> bool {
     let mut events = Vec::new();
     for line in body {

@@ -189,8 +189,10 @@ impl Experiment {
                 .iter()
                 .all(|level| level.amount > Some(0))
         };
+        if words.is_empty() {
+            return line.error(usage);
+        }
         match self.chart {
-            _ if words.is_empty() => line.error(usage),
             ChartKind::Distribution if self.log_axes.y => {
                 line.error("a distribution has its values on the x axis; write log-x")
             }

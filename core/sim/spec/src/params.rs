@@ -105,7 +105,10 @@ impl Fields {
             match object.take(param.name) {
                 Some(doc) => fields.push((param.name, param.takes.read(&doc, names, roles)?)),
                 None if param.default.is_some() => {}
-                None => drop(object.need(param.name)?),
+                None => {
+                    // The key is absent, so this returns the usual error for a missing key.
+                    object.need(param.name)?;
+                }
             }
         }
         Ok(Fields(fields, Vec::new(), false))

@@ -73,7 +73,8 @@ pub struct Workload {
 }
 
 impl Workload {
-    /// The time before a request. `index` counts the run's workloads, and `number` this one's requests.
+    /// The time before a request. `index` counts the run's workloads, and `number` this one's
+    /// requests.
     pub fn gap_us(&self, seed: u64, index: u32, number: u64) -> u64 {
         if !self.args.has_poisson_arrivals() {
             return self.every_us;

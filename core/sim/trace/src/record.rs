@@ -270,11 +270,11 @@ impl Trace {
 
     /// The vector stamp of a record, if it has one.
     pub fn vector(&self, record: &Record) -> Option<Vec<u32>> {
-        (record.stamp != NONE).then(|| {
-            (0..self.process_count)
-                .map(|process| self.component(record, process))
-                .collect()
-        })
+        if record.stamp == NONE {
+            return None;
+        }
+        let components = (0..self.process_count).map(|process| self.component(record, process));
+        Some(components.collect())
     }
 
     #[inline]

@@ -79,7 +79,9 @@ impl Repairer {
         let mut blocks = Vec::new();
         let mut lines_before = 0;
         for (n, block) in lines.split(is_fence).enumerate() {
-            if n % 2 == 1 && block.iter().any(|line| line.contains('{')) {
+            // The pieces between fence lines are alternately outside and inside a fence.
+            let is_fenced = n % 2 == 1;
+            if is_fenced && block.iter().any(|line| line.contains('{')) {
                 blocks.push((lines_before, block));
             }
             lines_before += block.len() + 1;
@@ -109,15 +111,19 @@ impl Repairer {
                     self.line_number(offset)
                 )
             })?;
+            // Replace the comment with spaces, but keep its line breaks.
+            let comment_len = "/*".len() + end + "*/".len();
             self.out.extend(
-                rest[..end + 4]
+                rest[..comment_len]
                     .chars()
                     .map(|c| if c == '\n' { c } else { ' ' }),
             );
-            return Ok(end + 4);
+            return Ok(comment_len);
+        }
+        if DOUBLE_QUOTES.contains(&first) {
+            return Ok(self.copy_string(first, rest));
         }
         match first {
-            _ if DOUBLE_QUOTES.contains(&first) => return Ok(self.copy_string(first, rest)),
             '\'' | '‘' | '’'
                 if self.out[self.last_token_offset..].starts_with(['{', '[', ',', ':']) =>
             {
@@ -144,7 +150,8 @@ impl Repairer {
         Ok(first.len_utf8())
     }
 
-    /// Copies a string. Between straight quotes, curly quotes are ordinary text.
+    /// Copies the string at the start of `rest`, and returns its length in bytes. Between straight
+    /// quotes, curly quotes are ordinary text.
     fn copy_string(&mut self, quote: char, rest: &str) -> usize {
         self.last_token_offset = self.out.len();
         self.out.push('"');

@@ -34,6 +34,14 @@ const SINGLE_FAULT_KIND_PERCENT: u64 = 50;
 const FEW_OPERATIONS_PERCENT: u64 = 50;
 /// Percentage of attacks on a leader that isolate it until another is elected.
 const ISOLATE_LEADER_PERCENT: u64 = 70;
+/// Percentage of runs whose random network is replaced by the default one.
+const DEFAULT_NETWORK_PERCENT: u64 = 60;
+/// Percentage of faults on a random process that hit the process of the newest record.
+const ACTIVE_NODE_PERCENT: u64 = 40;
+/// Percentage of faults on a process that start at once, and not after a random delay.
+const IMMEDIATE_FAULT_PERCENT: u64 = 30;
+/// The longest time until a quick restart.
+const QUICK_RESTART_US_MAX: u64 = 5_000;
 /// Mixed into the seed, so that the adversary's draws are independent of the workload's.
 const SEED_SALT: u64 = 0x6164_7665_7273_6172;
 
@@ -66,9 +74,11 @@ const FAULT_KIND_COUNT: u64 = 8;
 impl FaultRates {
     fn random(rng: &mut Rng) -> FaultRates {
         let quick_restart_percent = [20, 50, 80, 95][rng.range(0, 3) as usize];
-        let only_kind = rng
-            .percent(SINGLE_FAULT_KIND_PERCENT)
-            .then(|| rng.range(0, FAULT_KIND_COUNT - 1));
+        let only_kind = if rng.percent(SINGLE_FAULT_KIND_PERCENT) {
+            Some(rng.range(0, FAULT_KIND_COUNT - 1))
+        } else {
+            None
+        };
         let mut kinds = 0..FAULT_KIND_COUNT;
         // The choices go from never to often. The order of the calls decides what a seed finds.
         let mut next_rate = |choices: [u64; 4]| {
@@ -101,7 +111,7 @@ struct ScheduledAction {
 
 struct Adversary<'a> {
     limits: &'a Limits,
-    /// Remaining fault budget.
+    /// How many more faults the limits allow.
     fault_budget: u32,
     rng: Rng,
     rates: FaultRates,
@@ -114,7 +124,9 @@ struct Adversary<'a> {
     /// Maximum duration of a fault.
     max_duration_us: u64,
     fault_count: u32,
+    /// The word of the band that marks a leader, if the lab has one.
     leader_band: Option<&'static str>,
+    /// The index of the first band change that [`Adversary::new_leader`] has not seen.
     next_band_change: usize,
     /// If crashed processes stay down, how many more may crash.
     final_crashes_left: Option<usize>,
@@ -171,14 +183,17 @@ pub(super) fn attack(scenario: Scenario, until_us: u64, mut rng: Rng, limits: &L
     let fault_budget = limits.remaining_fault_budget(&scenario);
     let rates = FaultRates::random(&mut rng);
     let leader_band = scenario.lab.spec().phases.map(|p| p.leads);
-    let final_crashes_left = scenario.lab.spec().is_crash_stop().then(|| {
-        let planned = scenario
+    let final_crashes_left = if scenario.lab.spec().is_crash_stop() {
+        let planned_count = scenario
             .acts
             .iter()
             .filter(|planned| matches!(planned.act, Action::Crash(_)))
             .count();
-        random_final_crash_count(&mut rng, scenario.names().len()).saturating_sub(planned)
-    });
+        let total_count = random_final_crash_count(&mut rng, scenario.names().len());
+        Some(total_count.saturating_sub(planned_count))
+    } else {
+        None
+    };
     let mut run = Run::new(scenario);
     let mut adversary = Adversary {
         limits,
@@ -204,7 +219,7 @@ fn without_faults(mut scenario: Scenario, rng: &mut Rng) -> Scenario {
     scenario
         .acts
         .retain(|a| matches!(a.act, Action::Workload(_)));
-    if rng.percent(60) {
+    if rng.percent(DEFAULT_NETWORK_PERCENT) {
         scenario.network = LinkSettings::default();
     }
     // A blocked client makes no other requests, so sometimes give each process only a few
@@ -246,11 +261,14 @@ fn with_random_action_prefix(saved: &Scenario, rng: &mut Rng) -> Scenario {
     scenario
 }
 
-/// Other faults wait until a program's handlers of this instant have ended and its rules have been
-/// checked.
+/// Whether a fault may directly follow the newest record. In a program, only a crash at a crash
+/// point and a delayed or duplicated message may. Other faults wait until the program's handlers of
+/// this instant have ended and its rules have been checked.
 fn can_inject_now(run: &Run, fault: &Action) -> bool {
+    if !run.is_program() {
+        return true;
+    }
     match fault {
-        _ if !run.is_program() => true,
         Action::Crash(node) => run.is_at_crash_point(*node),
         Action::Message { surgery, .. } => *surgery != MessageChange::Drop,
         _ => false,
@@ -261,6 +279,7 @@ impl Adversary<'_> {
     fn run_until(&mut self, run: &mut Run, until_us: u64) {
         let mut next_record = 0;
         loop {
+            // Simulate one record at a time, but not beyond the next scheduled action.
             let due = self
                 .scheduled
                 .iter()
@@ -268,8 +287,8 @@ impl Adversary<'_> {
                 .map(|(i, s)| (i, s.at_us))
                 .min_by_key(|(_, us)| *us);
             let limit_us = due.map_or(until_us, |(_, us)| us.min(until_us));
-            let complete = run.seek_time(limit_us, 1);
-            if complete {
+            let has_reached_limit = run.seek_time(limit_us, 1);
+            if has_reached_limit {
                 match due {
                     Some((i, us)) if us <= until_us => {
                         let action = self.scheduled.swap_remove(i).action;
@@ -278,6 +297,8 @@ impl Adversary<'_> {
                     _ => return,
                 }
             }
+
+            // A violation ends the attack, unless the search is for a condition instead.
             if self.limits.condition.is_none() && self.limits.first_violation(run).is_some() {
                 return;
             }
@@ -329,6 +350,7 @@ impl Adversary<'_> {
 
     fn maybe_inject_fault(&mut self, run: &mut Run, record: Record) {
         let leader = self.new_leader(run);
+        // An isolated leader now has a successor, so plan the end of the partition.
         if leader.is_some() && self.is_leader_isolated {
             self.is_leader_isolated = false;
             let end_us = run.now_us() + self.rng.range(1, self.max_duration_us);
@@ -352,6 +374,8 @@ impl Adversary<'_> {
             self.next_situation_us = None;
             return self.trigger_situation(run);
         }
+
+        // Each guard draws a random number. If it fails, a later arm for the same kind is tried.
         match record.kind {
             RecordKind::Persist | RecordKind::State | RecordKind::Deliver
                 if self.chance_per_mille(self.rates.crash_at_persist) =>
@@ -379,7 +403,7 @@ impl Adversary<'_> {
                 if self.chance_per_mille(self.rates.fault_on_random_node) =>
             {
                 let n = run.names().len() as u64;
-                let node = if self.rng.percent(40) {
+                let node = if self.rng.percent(ACTIVE_NODE_PERCENT) {
                     record.node
                 } else {
                     self.rng.range(0, n - 1) as NodeId
@@ -413,6 +437,7 @@ impl Adversary<'_> {
     }
 
     fn apply(&mut self, run: &mut Run, action: Action, at_us: u64) {
+        // If crashed processes stay down, skip every restart, and any crash beyond the limit.
         match (&action, &mut self.final_crashes_left) {
             (Action::Restart(_), Some(_)) | (Action::Crash(_), Some(0)) => return,
             (Action::Crash(_), Some(left)) => *left -= 1,
@@ -432,6 +457,7 @@ impl Adversary<'_> {
 
     /// A random duration of random magnitude.
     fn random_duration_us(&mut self) -> u64 {
+        // The range includes one index past the end, which selects `max_duration_us`.
         let index = self.rng.range(0, DURATION_BOUNDS_US.len() as u64) as usize;
         let max_us = DURATION_BOUNDS_US
             .get(index)
@@ -446,7 +472,7 @@ impl Adversary<'_> {
         }
         self.inject_fault(run, Action::Crash(node));
         let after_us = if self.rng.percent(self.rates.quick_restart_percent) {
-            self.rng.range(1, 5_000)
+            self.rng.range(1, QUICK_RESTART_US_MAX)
         } else {
             self.random_duration_us()
         };
@@ -537,12 +563,12 @@ impl Adversary<'_> {
         let Some((action, end)) = drawn.find(|(action, _)| limits.allows(action)) else {
             return;
         };
-        let start_us = run.now_us()
-            + if self.rng.percent(30) {
-                0
-            } else {
-                self.random_duration_us()
-            };
+        let delay_us = if self.rng.percent(IMMEDIATE_FAULT_PERCENT) {
+            0
+        } else {
+            self.random_duration_us()
+        };
+        let start_us = run.now_us() + delay_us;
         let end_us = start_us + self.random_duration_us();
         self.schedule(end_us, end);
         if start_us == run.now_us() {
@@ -565,7 +591,9 @@ impl Adversary<'_> {
 
     /// Drops a message that was just sent, or delays and/or duplicates it.
     fn inject_message_fault(&mut self, run: &mut Run, record: Record) {
-        let message = record.message + self.rng.range(0, u64::from(record.count.max(1)) - 1) as u32;
+        // A send to several processes has consecutive message ids. Pick one of them.
+        let last_offset = u64::from(record.count.max(1)) - 1;
+        let message = record.message + self.rng.range(0, last_offset) as u32;
         let which = MessageSelector::Id(message);
         let action = |surgery| Action::Message { which, surgery };
         let delay_us = self.random_duration_us();

@@ -354,7 +354,11 @@ pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: 
             Some([]) => {}
         }
     }
-    actions.retain(|s| !matches!(s.action, Action::Message { surgery: MessageChange::DeliverIn(us), .. } if us == EXPLICIT_NETWORK_DELAY_US));
+    let usual_delivery = MessageChange::DeliverIn(EXPLICIT_NETWORK_DELAY_US);
+    actions.retain(|scheduled| match scheduled.action {
+        Action::Message { surgery, .. } => surgery != usual_delivery,
+        _ => true,
+    });
     actions.extend(candidate.actions.iter().cloned());
     sort_by_time(&mut actions);
     Candidate { base, actions }

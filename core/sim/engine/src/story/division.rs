@@ -145,7 +145,8 @@ impl Divider<'_> {
         steps
     }
 
-    /// Removes the end of a full step if it happens in the same instant as `next`, and fits with it.
+    /// Removes the end of a full step if it happens in the same instant as `next`, and fits with
+    /// it.
     fn take_simultaneous<'a>(
         &self,
         full: &mut Vec<Entry<'a>>,

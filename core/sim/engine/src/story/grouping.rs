@@ -1,5 +1,10 @@
 //! Decides which episodes are told together, and which are only counted. None is left out, and no
 //! decision depends on a later action.
+//!
+//! - A *folded* group, or *repetition*, is only counted. Other episodes are *told singly*.
+//! - A *burst* is a series of episodes of one kind, each starting before the previous one ends.
+//! - The *load* is the requests that workloads generate, as opposed to the user's requests.
+//! - An *intervention* is an episode of the kind `ACTION` that is not a request, such as a crash.
 
 use crate::Run;
 use lightcone_protocol::episodes::{Episode, EpisodeId, EpisodeKind, EpisodeLog};
@@ -8,7 +13,9 @@ use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
 /// After this many requests without another action between them, a user's requests are folded like
 /// generated load.
 const REQUESTS_TOLD_SINGLY: usize = 24;
+/// How many episodes at the start of a burst are told singly.
 const BURST_TOLD_SINGLY: usize = 2;
+/// How many generated requests are told before the load is folded.
 const LOAD_TOLD_SINGLY: usize = 3;
 /// A repetition of at least this many episodes has its last one told singly, to show how it ends.
 const REPETITION_WITH_ENDING_MIN: usize = 5;
@@ -18,7 +25,7 @@ pub(super) struct EpisodeGroup {
     pub(super) is_folded: bool,
 }
 
-/// The entry for a kind in a short list.
+/// The value for a kind in a short list. Adds a default value if the kind is new.
 fn entry<'a, T: Default>(
     list: &'a mut Vec<(&'static EpisodeKind, T)>,
     kind: &'static EpisodeKind,
@@ -67,6 +74,8 @@ pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<EpisodeGroup> {
         grouper.add(episode);
     }
     grouper.end_repetition();
+
+    // A group of one episode has nothing to count, so tell it singly.
     for group in &mut grouper.groups {
         group.is_folded &= group.episodes.len() > 1;
     }
@@ -100,6 +109,7 @@ fn request_times_us(run: &Run) -> Option<Vec<u64>> {
 struct Grouper<'a> {
     run: &'a Run,
     log: &'a EpisodeLog,
+    /// The result of [`request_times_us`].
     request_times_us: Option<Vec<u64>>,
     groups: Vec<EpisodeGroup>,
     /// The episodes of each kind since the user's last action.
@@ -178,6 +188,7 @@ impl Grouper<'_> {
         self.load_count > LOAD_TOLD_SINGLY && !is_exceptional && (is_generated || is_in_fold)
     }
 
+    /// Whether an episode belongs to `group`, the latest one, instead of starting a new group.
     fn continues(
         &self,
         group: &EpisodeGroup,
@@ -200,7 +211,8 @@ impl Grouper<'_> {
             && self.is_intervention(previous)
             && self.is_intervention(episode)
             && (before.kind == RecordKind::Violation) == (now.kind == RecordKind::Violation);
-        // While messages are held, whatever happens later is due to another action.
+        // While messages are held, whatever happens later is due to another action. So only an
+        // episode of the same instant can then be a consequence of the previous one.
         let is_consequence =
             before.at_us == now.at_us || !self.run.scenario().setup.is_holding_at(before.at_us);
         let is_joined = || {

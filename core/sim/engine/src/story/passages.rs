@@ -140,13 +140,15 @@ impl StepWriter<'_> {
     }
 
     fn describe_repetition(&self, episodes: &[EpisodeId]) -> Wording {
+        if let [only] = episodes {
+            return self.describe(*only);
+        }
         let kind = self.log.episode(episodes[0]).kind;
         let count = |plural: &str| {
             let heading = capitalised(&count_in_words(episodes.len(), "", plural));
             Wording::new(&heading, format!("{heading} follow."))
         };
         match *kind {
-            _ if episodes.len() == 1 => self.describe(episodes[0]),
             // Only these actions are ever folded.
             EpisodeKind::ACTION => count("refused or waiting requests"),
             EpisodeKind::OTHER_REQUEST => count(kind.plural),

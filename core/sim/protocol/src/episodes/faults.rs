@@ -36,9 +36,13 @@ impl FaultState {
                 self.blocked_links.clear();
             }
             (_, Some(&Action::Link { from, to, change })) => match change.blocked {
-                Some(true) => drop(self.blocked_links.insert((from, to))),
+                Some(true) => {
+                    self.blocked_links.insert((from, to));
+                }
                 None if !change.reset => {}
-                _ => drop(self.blocked_links.remove(&(from, to))),
+                Some(false) | None => {
+                    self.blocked_links.remove(&(from, to));
+                }
             },
             _ => {}
         }

@@ -25,7 +25,8 @@ pub struct EpisodeKind {
     /// Whether even a user's requests are folded while they overlap, because they do not affect
     /// each other.
     pub folds_bursts: bool,
-    /// Whether it is an attempt that has failed. A later episode of its step then gives the heading.
+    /// Whether it is an attempt that has failed. A later episode of its step then gives the
+    /// heading.
     pub is_failure: bool,
 }
 

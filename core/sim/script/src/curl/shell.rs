@@ -102,7 +102,10 @@ pub(super) fn has_variable(typed: &str) -> bool {
         match (closing, c) {
             (Some(quote), _) if c == quote => closing = None,
             (Some('\'' | '’'), _) => {}
-            (_, '\\') => drop(chars.next()),
+            (_, '\\') => {
+                // Skip the escaped character.
+                chars.next();
+            }
             (_, '$') if chars.as_str().starts_with(starts_name) => return true,
             (None, _) => closing = closing_quote(c),
             _ => {}

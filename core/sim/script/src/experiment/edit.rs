@@ -145,7 +145,8 @@ impl Experiment {
         }
     }
 
-    /// An example's title and comments are no longer true once it varies or measures something else.
+    /// An example's title and comments are no longer true once it varies or measures something
+    /// else.
     fn without_question(&self, text: &str) -> String {
         let examples = examples(self.labs, &self.base).join("\n");
         let is_stale = |line: &str| {

@@ -76,8 +76,8 @@ impl Experiment {
         schedule_to_completion(&self.parse_run(run)?, self.lookahead_records_max())
     }
 
-    /// Like [`Experiment::script_of`], with an `until` line if the script alone would end elsewhere.
-    /// This simulates the run.
+    /// Like [`Experiment::script_of`], with an `until` line if the script alone would end
+    /// elsewhere. This simulates the run.
     pub fn complete_script_of(&self, run: usize) -> String {
         let text = self.script_of(run);
         if let Ok(complete) = self.compile(run)

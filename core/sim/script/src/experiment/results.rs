@@ -117,8 +117,10 @@ impl Distribution {
     /// A percentile's value for reading.
     pub fn text(&self, value: u64, unit: &str) -> String {
         let amount = format_amount(value, unit);
+        if !self.is_bound(value) {
+            return amount;
+        }
         match unit {
-            _ if !self.is_bound(value) => amount,
             "" | "ms" => format!("at least {amount}"),
             // A rate or a share could go either way.
             _ => format!("{amount} so far"),

@@ -1,4 +1,8 @@
 //! `A -> B: text`, and the participants and messages of Mermaid's and PlantUML's sequence diagrams.
+//!
+//! A diagram is translated into a script, which is then compiled. A *plain arrow* is a line such as
+//! `A -> B: text` in a text that declares neither language. An arrow's *ends* are the participants
+//! on its left and right, and its *heads* say in which direction the message goes.
 
 mod keywords;
 mod syntax;
@@ -16,7 +20,7 @@ use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::{Labs, Scenario, check_name};
 use syntax::{Arrow, Language, Participant, split_unquoted};
 
-/// More than a diagram can show.
+/// Each participant becomes a process, so the limit on processes applies.
 const PARTICIPANTS_MAX: usize = lightcone_lab_common::peers::PROCESSES_MAX as usize;
 
 /// The language of the diagram that a line starts.
@@ -113,22 +117,33 @@ fn is_separator(line: &str, offset: usize, language: Language) -> bool {
 
 /// Lines that are text and not statements, such as those of a note.
 struct Block<'a> {
+    /// The line that opens the block.
     start: Fragment<'a>,
+    /// The text that closes it, such as `end title`.
     end: &'static str,
     lines: Vec<&'a str>,
+}
+
+/// What follows the participants at one end of an arrow.
+#[derive(Clone, Copy)]
+enum EndBoundary {
+    /// The arrow or a colon.
+    Marked,
+    EndOfLine,
 }
 
 #[derive(Default)]
 struct Diagram<'a> {
     language: Language,
     has_started: bool,
-    /// Each with its id and its name.
+    /// Each participant's id, which arrows use, and its display name.
     participants: Vec<(&'a str, String)>,
-    /// The lines of the script, each with the line that it comes from.
+    /// The script's header lines, each with the diagram's line that it comes from.
     header: Vec<(String, Fragment<'a>)>,
+    /// The script's commands and comments, each with the diagram's line that it comes from.
     body: Vec<(String, Fragment<'a>)>,
     message_count: usize,
-    /// What was left out, with its first line.
+    /// Each feature that was left out, with the number of the first line that uses it.
     ignored: Vec<(&'static str, usize)>,
     open_block: Option<Block<'a>>,
 }
@@ -187,8 +202,10 @@ impl<'a> Diagram<'a> {
     }
 
     /// Refuses what is more likely to be prose than a new participant, as in `then B -> all`.
-    fn check_new_id(&self, id: &str, has_colon: bool, line: Fragment<'_>) -> Result<()> {
-        if !has_colon && let Some((name, text)) = id.split_once(' ') {
+    fn check_new_id(&self, id: &str, boundary: EndBoundary, line: Fragment<'_>) -> Result<()> {
+        if matches!(boundary, EndBoundary::EndOfLine)
+            && let Some((name, text)) = id.split_once(' ')
+        {
             return line.error(format!(
                 "put a colon before the text, as in: A -> {name}: {text}"
             ));
@@ -212,7 +229,7 @@ impl<'a> Diagram<'a> {
     fn add_end(
         &mut self,
         end: &'a str,
-        has_colon: bool,
+        boundary: EndBoundary,
         line: Fragment<'a>,
     ) -> Result<Vec<String>> {
         if ["", "[", "]", "?"].contains(&end) {
@@ -226,7 +243,7 @@ impl<'a> Diagram<'a> {
         let mut names = Vec::new();
         for participant in participants {
             if !self.has_id(participant.id) && !is_quoted {
-                self.check_new_id(participant.id, has_colon, line)?;
+                self.check_new_id(participant.id, boundary, line)?;
             }
             names.push(self.participant(participant, line)?);
         }
@@ -243,8 +260,13 @@ impl<'a> Diagram<'a> {
         }
 
         // Lanes follow the order in the text, also for `A <- B`.
-        let left = self.add_end(arrow.left, true, line)?;
-        let right = self.add_end(arrow.right, arrow.text.is_some(), line)?;
+        // Without a colon, the message's text may have run into the right end, but never the left.
+        let left = self.add_end(arrow.left, EndBoundary::Marked, line)?;
+        let right_boundary = match arrow.text {
+            Some(_) => EndBoundary::Marked,
+            None => EndBoundary::EndOfLine,
+        };
+        let right = self.add_end(arrow.right, right_boundary, line)?;
         let (senders, receivers) = if arrow.has_left_head {
             (right, left)
         } else {
@@ -254,7 +276,8 @@ impl<'a> Diagram<'a> {
             return line.error("a message has one sender; write an arrow for each");
         };
 
-        // Only now, because a hidden arrow still introduces its participants.
+        // A hidden arrow sends nothing but still introduces its participants, so skip it only after
+        // adding them.
         if arrow.is_hidden {
             self.ignore("hidden arrows", line);
             return Ok(());
@@ -377,7 +400,8 @@ impl<'a> Diagram<'a> {
                 }
             }
             _ if let Some(arrow) = self.find_message(line)? => {
-                // A sender called Note starts no block.
+                // A message from a participant called Note may look like the start of a note's
+                // block. If it opened one above, undo that.
                 self.open_block = None;
                 self.add_message(&arrow, line)?;
             }
@@ -444,7 +468,8 @@ impl<'a> Diagram<'a> {
     }
 }
 
-/// The line of a script that sends a message and ends its journey, so that arrows keep their order.
+/// The line of a script that sends a message and then receives or loses it, so that arrows keep
+/// their order.
 fn message_commands(sender: &str, receivers: &[String], text: &str, is_lost: bool) -> String {
     let fate = if is_lost { "lose" } else { "receive" };
     let sender = literal(sender);
