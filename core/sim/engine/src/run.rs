@@ -60,7 +60,7 @@ pub const NOT_SETTLED: &str = "the run has not settled";
 #[derive(Clone)]
 pub struct Run {
     scenario: Scenario,
-    /// The names that the scenario gives to events, from [`Scenario::event_names`].
+    /// The names that the scenario gives to events, by process and the event's number there.
     event_names: Rc<BTreeMap<(NodeId, u32), String>>,
     plan: ActionPlan,
     pub(crate) store: RecordStore,

@@ -6,6 +6,10 @@
 //! values are simplified, until nothing changes. A candidate is accepted if the first watched rule
 //! that it violates is still the same. A last pass retimes the run for readers.
 //!
+//! A *pass* tries the candidates of one kind of simplification, and a *round* is one sequence of
+//! the repeated passes. The *best* candidate is the latest one that was accepted. The network is
+//! *explicit* once its delay is constant and actions reproduce what was random.
+//!
 //! A [`Shrinker`] tries one candidate per step, so callers can pause or stop at any point.
 
 mod candidate;
@@ -16,7 +20,7 @@ mod tests;
 
 use crate::explore::{Condition, Limits, is_liveness_rule, make_self_contained};
 use crate::{Run, ViolationReport, run};
-use candidate::{Candidate, CandidateAction, CandidateResult, Trigger};
+use candidate::{Candidate, CandidateAction, CandidateResult, CountFrom, Trigger};
 use lightcone_base::format::identifier_to_words;
 use lightcone_scenario::{Scenario, TITLE_BYTES_MAX};
 use lightcone_trace::{ActionTime, RecordId};
@@ -25,6 +29,8 @@ use lightcone_trace::{ActionTime, RecordId};
 pub const DEFAULT_BUDGET: u32 = 4_000;
 /// Retiming gets one in this many runs of the budget.
 const RETIME_BUDGET_DIVISOR: u32 = 10;
+/// After a violation, the run continues for a quarter of its length, and this much more.
+const SPARE_TIME_US: u64 = 100_000;
 /// Up to this many actions, individual requests are kept even if workloads would be shorter.
 const EXPANDED_ACTIONS_MAX: usize = 12;
 /// A result with more actions gets another round, in which a single crash may replace all its
@@ -149,6 +155,7 @@ const REPEATED_PASSES: [Pass; 8] = [
     Pass::Values,
     Pass::End,
 ];
+
 /// The progress made in a round of passes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
@@ -331,6 +338,7 @@ impl Shrinker {
             scenario.until_us = retime::readable_end_us(&self.best_result);
         }
         let mut after = self.size();
+        // If settling has become an action of the scenario, count that action too.
         after.acts += usize::from(settle != self.best_result.needed_settling);
         scenario.title = minimised_title(&scenario, self.rule, self.limits.condition.as_ref());
         MinimisedRun {
@@ -382,6 +390,7 @@ impl Shrinker {
                 self.rejected_count %= candidates.len().max(1);
                 candidates.rotate_left(self.rejected_count);
             } else {
+                // The list is rebuilt after each accepted candidate. Skip as many as were rejected.
                 candidates.drain(..self.rejected_count.min(candidates.len()));
             }
             candidates.reverse();
@@ -492,15 +501,17 @@ impl Shrinker {
         {
             return;
         }
-        let by_time = !matches!(
-            self.current_pass(),
-            Pass::Times | Pass::Values | Pass::Settings | Pass::Messages | Pass::Retime
-        );
+        let count_from = match self.current_pass() {
+            Pass::Times | Pass::Values | Pass::Settings | Pass::Messages | Pass::Retime => {
+                CountFrom::RunStart
+            }
+            _ => CountFrom::SameInstant,
+        };
         let run = run(self.best_result.scenario.clone());
         let anchors = self.anchor_records(&run);
         for (entry, id) in self.best.actions.iter_mut().zip(anchors) {
             if let Some(id) = id {
-                entry.trigger = candidate::trigger_for_record(&run, id, by_time);
+                entry.trigger = candidate::trigger_for_record(&run, id, count_from);
             }
         }
     }
@@ -523,24 +534,34 @@ impl Shrinker {
         Some(self.best.with_actions(actions))
     }
 
+    /// Whether a candidate with this result may replace the best one.
+    fn is_acceptable(&self, result: &CandidateResult) -> bool {
+        let violates_same_rule = result
+            .violation
+            .as_ref()
+            .is_some_and(|violation| violation.rule == self.rule);
+        // A fault that the protocol does not tolerate would violate the rule for another reason.
+        let adds_untolerated_fault = self.tolerated.allows_scenario(&self.best_result.scenario)
+            && !self.tolerated.allows_scenario(&result.scenario);
+        if !violates_same_rule || adds_untolerated_fault {
+            return false;
+        }
+        if result.run.has_unfair_violation() && !self.best_result.run.has_unfair_violation() {
+            return false;
+        }
+        self.current_pass() != Pass::Retime || retime::is_clearer(result, &self.best_result)
+    }
+
+    /// Plays a candidate, and makes it the best one if it is acceptable.
     fn try_candidate(&mut self, candidate: Candidate) {
         self.run_count += 1;
         self.tried_count += 1;
-        self.explicit_attempts += u32::from(self.current_pass() == Pass::Messages);
+        if self.current_pass() == Pass::Messages {
+            self.explicit_attempts += 1;
+        }
+
         let result = candidate.run_until_violation(self.needs_settling, &self.limits);
-        let same_rule = result
-            .violation
-            .as_ref()
-            .is_some_and(|v| v.rule == self.rule);
-        // A fault that the protocol does not tolerate would violate the rule for another reason.
-        let untolerated = self.tolerated.allows_scenario(&self.best_result.scenario)
-            && !self.tolerated.allows_scenario(&result.scenario);
-        if !same_rule
-            || untolerated
-            || result.run.has_unfair_violation() && !self.best_result.run.has_unfair_violation()
-            || self.current_pass() == Pass::Retime
-                && !retime::is_clearer(&result, &self.best_result)
-        {
+        if !self.is_acceptable(&result) {
             self.rejected_count += 1;
             self.next_chunk.start += self.next_chunk.len;
             return;
@@ -570,7 +591,7 @@ impl Shrinker {
             return;
         }
         let at_us = self.best_result.at_us;
-        let end_us = at_us.saturating_add(at_us / 4 + 100_000);
+        let end_us = at_us.saturating_add(at_us / 4 + SPARE_TIME_US);
         self.best.base.until_us = self.best.base.until_us.min(end_us);
         self.best
             .actions
@@ -618,11 +639,8 @@ impl Shrinker {
             // Times and values could keep changing forever, so stop after two rounds without other
             // progress.
             let converged = current == Progress::None || current.max(last) == Progress::Simplified;
-            if converged && !self.revert_workload_expansion_if_larger() {
-                let is_large = self.best.actions.len() > SMALL_ACTIONS_MAX;
-                if !is_large || std::mem::replace(&mut self.was_stuck, is_large) {
-                    self.phase = Phase::Retiming;
-                }
+            if converged {
+                self.handle_convergence();
             }
             self.pass_index = INITIAL_PASSES.len();
             self.previous_round_progress = current;
@@ -634,6 +652,23 @@ impl Shrinker {
         self.begin_pass();
     }
 
+    /// Ends the shrinking phase, unless another round may still help.
+    fn handle_convergence(&mut self) {
+        let has_reverted = self.revert_workload_expansion_if_larger();
+        if has_reverted {
+            return;
+        }
+
+        // The first time that the passes converge on a large result, go on, so that `Pass::Pairs`
+        // can try a single crash in place of all faults.
+        let is_large = self.best.actions.len() > SMALL_ACTIONS_MAX;
+        if is_large && !self.was_stuck {
+            self.was_stuck = true;
+        } else {
+            self.phase = Phase::Retiming;
+        }
+    }
+
     /// Reverts to the random network if the explicit one needs too many actions to be readable.
     fn revert_explicit_network_if_larger(&mut self) {
         let before = self.before_explicit_network.take();
@@ -643,7 +678,7 @@ impl Shrinker {
         self.revert_if_larger(before, max_actions);
     }
 
-    /// Reverts to workloads if too many individual requests remain. The passes then run again.
+    /// Reverts to workloads if too many individual requests remain, and returns whether it did.
     fn revert_workload_expansion_if_larger(&mut self) -> bool {
         let before = self.before_workload_expansion.take();
         self.revert_if_larger(before, EXPANDED_ACTIONS_MAX)

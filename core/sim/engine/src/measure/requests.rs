@@ -40,6 +40,7 @@ enum MessageKey {
     Payload(String),
 }
 
+/// A multicast request that some running process has not delivered yet.
 struct Multicast {
     request: RecordId,
     delivered_by: BTreeSet<NodeId>,
@@ -51,11 +52,12 @@ pub(super) struct Requests<'a> {
     /// When the first request or workload began.
     pub start_us: Option<u64>,
     all: Vec<Request>,
-    /// For each process, the indices of the requests that wait for it to resume.
+    /// For each process, the requests that wait for it to resume, as indices into `all`.
     paused: Vec<VecDeque<usize>>,
-    /// The indices of those that may still be answered.
+    /// The requests that may still be answered, as indices into `all`, by the id of their record.
     open: BTreeMap<RecordId, usize>,
     multicasts: BTreeMap<MessageKey, Multicast>,
+    /// The processes that are not crashed.
     running: BTreeSet<NodeId>,
 }
 
@@ -124,6 +126,7 @@ impl<'a> Requests<'a> {
                 is_empty_poll: false,
             });
         }
+        // A request that is recorded as an action is waiting at a paused process.
         if record.kind == RecordKind::Act {
             paused.push_back(index);
         } else {
@@ -161,16 +164,18 @@ impl<'a> Requests<'a> {
             return;
         }
         for key in self.message_keys(id, record) {
-            if let Some(multicast) = self.multicasts.get_mut(&key)
-                && multicast.delivered_by.insert(record.node)
-            {
-                multicast.last_delivery_us = record.at_us;
-                self.finish_if_delivered(&key);
+            if let Some(multicast) = self.multicasts.get_mut(&key) {
+                let is_first_delivery = multicast.delivered_by.insert(record.node);
+                if is_first_delivery {
+                    multicast.last_delivery_us = record.at_us;
+                    self.finish_if_delivered(&key);
+                }
             }
         }
     }
 
-    /// Nobody waits for a crashed member.
+    /// Counts a multicast as answered once every running process has delivered it. Crashed
+    /// processes are not waited for.
     fn finish_if_delivered(&mut self, key: &MessageKey) {
         let is_delivered =
             !self.running.is_empty() && self.running.is_subset(&self.multicasts[key].delivered_by);

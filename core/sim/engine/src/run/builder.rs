@@ -16,9 +16,11 @@ use lightcone_scenario::Scenario;
 use lightcone_spec::{Delay, HoldPeriod};
 use lightcone_trace::{Action, ActionTime, PlannedAction};
 
-/// A few seconds of simulation, for a lab written in Rust and for a program.
+/// The most records in the run of a lab written in Rust. They take a few seconds to simulate.
 const RECORDS_MAX: u32 = 5_000_000;
+/// The most records in the run of a program, which likewise take a few seconds.
 const PROGRAM_RECORDS_MAX: u32 = 500_000;
+/// A snapshot interval that no run reaches.
 const NO_SNAPSHOTS: u32 = 1 << 31;
 
 /// A growing scenario. The times given to it must never decrease.
@@ -30,6 +32,7 @@ pub struct ScenarioBuilder {
     /// Set while the run stands at the end of a lookahead.
     kept_lookahead: Option<KeptLookahead>,
     has_checks: bool,
+    /// The longest duration that a setting or an action so far has named.
     longest_wait_us: u64,
     /// Whether an action has changed a link, a message or a timer, which a lab cannot see.
     has_changed_timing: bool,
@@ -38,7 +41,9 @@ pub struct ScenarioBuilder {
 /// A lookahead that ends at routine is usually over before the next action, and then need not be
 /// simulated again.
 struct KeptLookahead {
+    /// The state to go back to if an action comes before `until_us`.
     start: World,
+    /// The time up to which the lookahead has simulated.
     until_us: u64,
 }
 
@@ -74,8 +79,14 @@ impl ScenarioBuilder {
             ActionTime::At(at_us) => self.undo_lookahead_beyond(at_us),
             ActionTime::After(_) => self.undo_lookahead(),
         }
-        self.run
-            .take_if(|run| matches!(planned.when, ActionTime::After(id) if id < run.position()));
+
+        // An action that is anchored to an existing record changes the run's past. Drop the run, so
+        // that it is simulated again when it is needed.
+        if let ActionTime::After(id) = planned.when
+            && self.run.as_ref().is_some_and(|run| id < run.position())
+        {
+            self.run = None;
+        }
         if let Some(run) = &mut self.run {
             run.plan.push(&planned);
         }
@@ -86,6 +97,7 @@ impl ScenarioBuilder {
         self.scenario.setup.ends_holding()
     }
 
+    /// Starts holding messages and timers at `at_us`, or ends it if `starts` is false.
     pub fn set_holding(&mut self, starts: bool, at_us: u64) {
         if starts == self.is_holding() {
             return;
@@ -148,7 +160,7 @@ impl ScenarioBuilder {
             play_out.routine_delay_us = None;
         }
         if run.store.machine.interrupt().is_some() {
-            // An interrupted event is undone by a replay.
+            // An interrupted event is undone by a replay from the last snapshot, so take one here.
             run.snapshots = vec![run.head.clone()];
         }
         // Going back is cheaper than a fork, which copies the last block of every log.
@@ -162,6 +174,8 @@ impl ScenarioBuilder {
         } else {
             play_out.end(run, from_us)
         };
+
+        // Keep a lookahead that could end at routine, and undo any other.
         match run.last_time_seek {
             Some(seek) if play_out.routine_delay_us.is_some() && !is_settling => {
                 let until_us = seek.at_us;
@@ -210,21 +224,19 @@ impl ScenarioBuilder {
         if run.seek_without_yielding(at_us, limit) {
             return Ok(run);
         }
-        Err(
-            match run
-                .interruption()
-                .filter(|stop| stop.kind != InterruptionKind::Yielded)
-            {
-                Some(stop) => format!("the program does not get this far: {}", stop.message),
-                None => format!(
-                    "the run has over {} events by now, the limit for a script",
-                    with_thousands(limit.into())
-                ),
-            },
-        )
+        Err(match run.interruption() {
+            Some(stop) if stop.kind != InterruptionKind::Yielded => {
+                format!("the program does not get this far: {}", stop.message)
+            }
+            _ => format!(
+                "the run has over {} events by now, the limit for a script",
+                with_thousands(limit.into())
+            ),
+        })
     }
 }
 
+/// Returns the run to an earlier state, and forgets the records since then.
 fn go_back(run: &mut Run, start: World) {
     start.truncate_store(&mut run.store);
     run.head = start;

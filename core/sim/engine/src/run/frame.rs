@@ -91,10 +91,10 @@ impl Run {
             self.store.records(),
             self.position(),
         );
-        if !views
+        let has_summary = views
             .iter()
-            .any(|view| view.title().eq_ignore_ascii_case(machine.spec().sheet))
-        {
+            .any(|view| view.title().eq_ignore_ascii_case(machine.spec().sheet));
+        if !has_summary {
             views.extend(self.summary_table().map(last_rows_panel));
         }
         views
@@ -258,11 +258,11 @@ impl Run {
             if overrides.blocked == Some(true) {
                 blocked.push((from, to));
             }
-            if (LinkChange {
+            let other_overrides = LinkChange {
                 blocked: None,
                 ..overrides
-            }) != LinkChange::default()
-            {
+            };
+            if other_overrides != LinkChange::default() {
                 let LinkChange {
                     delay,
                     loss_ppm,

@@ -1,4 +1,4 @@
-//! Drafts: scenarios in a form that is stable under shrinking.
+//! Candidates: scenarios in a form that is stable under shrinking.
 //!
 //! Scenarios anchor actions to record ids, which shift when anything earlier is removed. A
 //! candidate describes the record instead: "the third `persist` of S2". While actions are being
@@ -10,8 +10,8 @@ use crate::{Run, ViolationReport};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Delay, LinkSettings};
 use lightcone_trace::{
-    Action, ActionTime, MessageChange, MessageSelector, NO_NODE, NodeId, PlannedAction, Record,
-    RecordId, RecordKind,
+    Action, ActionTime, DropReason, MessageChange, MessageSelector, NO_NODE, NodeId, PlannedAction,
+    Record, RecordId, RecordKind,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,6 +41,14 @@ pub(super) enum Trigger {
     },
 }
 
+/// From when a [`Trigger::AfterRecord`] counts records.
+#[derive(Clone, Copy)]
+pub(super) enum CountFrom {
+    RunStart,
+    /// The time of the record itself.
+    SameInstant,
+}
+
 /// An action of a candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct CandidateAction {
@@ -68,7 +76,7 @@ pub(super) struct CandidateResult {
     pub(super) needed_settling: bool,
     /// Number of records up to and including the violation.
     pub(super) record_count: u32,
-    /// May continue a little beyond the violation.
+    /// The played run, which may continue a little beyond the violation.
     pub(super) run: Run,
 }
 
@@ -85,7 +93,7 @@ impl Candidate {
             let trigger = match planned.when {
                 ActionTime::At(us) => Trigger::At(us),
                 ActionTime::After(id) if id < run.trace().len() => {
-                    trigger_for_record(run, id, false)
+                    trigger_for_record(run, id, CountFrom::RunStart)
                 }
                 // The anchor record never occurs.
                 ActionTime::After(_) => return None,
@@ -145,9 +153,9 @@ impl Candidate {
         Run::new(scenario)
     }
 
-    /// Plays the candidate until a watched rule is violated or it ends. Then settles, if `settle`
-    /// is set and none was.
-    /// A condition takes the place of the rules, and needs the whole run without settling.
+    /// Plays the candidate until a watched rule is violated or it ends. If `settle` is set and no
+    /// rule was violated, it then settles the run. If the limits have a condition, that takes the
+    /// place of the rules: the whole run is played, and it is not settled.
     pub(super) fn run_until_violation(&self, settle: bool, limits: &Limits) -> CandidateResult {
         let mut run = self.start_run();
         self.run_with_anchored_actions(&mut run, limits);
@@ -178,8 +186,10 @@ impl Candidate {
         }
     }
 
+    /// Plays the run, and applies each anchored action as soon as its record appears.
     fn run_with_anchored_actions(&self, run: &mut Run, limits: &Limits) {
         let is_anchored = |s: &&CandidateAction| matches!(s.trigger, Trigger::AfterRecord { .. });
+        // Each anchored action that is still to come, with the number of matching records so far.
         let mut waiting: Vec<(&CandidateAction, u32)> = self
             .actions
             .iter()
@@ -188,10 +198,9 @@ impl Candidate {
             .collect();
         let mut next_record = 0;
         while limits.condition.is_some() || limits.first_violation(run).is_none() {
-            let complete = run.seek_time(
-                self.base.until_us,
-                if waiting.is_empty() { BATCH_RECORDS } else { 1 },
-            );
+            // An action can only follow the newest record, so go one by one while any is waiting.
+            let budget = if waiting.is_empty() { BATCH_RECORDS } else { 1 };
+            let has_ended = run.seek_time(self.base.until_us, budget);
             while next_record < run.trace().len() && !waiting.is_empty() {
                 let record = *run.trace().record(next_record);
                 next_record += 1;
@@ -206,9 +215,9 @@ impl Candidate {
                     else {
                         return false;
                     };
-                    *match_count += u32::from(
-                        (node, kind) == (record.node, record.kind) && record.at_us >= since_us,
-                    );
+                    if record.node == node && record.kind == kind && record.at_us >= since_us {
+                        *match_count += 1;
+                    }
                     if *match_count == nth {
                         due.push(&entry.action);
                     }
@@ -218,7 +227,7 @@ impl Candidate {
                     run.apply_action(action.clone(), run.now_us());
                 }
             }
-            if complete {
+            if has_ended {
                 return;
             }
         }
@@ -244,9 +253,8 @@ fn with_stable_message_selector(action: &Action, run: &Run) -> Action {
     }
 }
 
-/// Describes a record by counting those of the same process and kind: from the start, or within its
-/// instant if `by_time` is set.
-pub(super) fn trigger_for_record(run: &Run, id: RecordId, by_time: bool) -> Trigger {
+/// Describes a record by counting those of the same process and kind.
+pub(super) fn trigger_for_record(run: &Run, id: RecordId, count_from: CountFrom) -> Trigger {
     let Record {
         node, kind, at_us, ..
     } = *run.trace().record(id);
@@ -257,10 +265,13 @@ pub(super) fn trigger_for_record(run: &Run, id: RecordId, by_time: bool) -> Trig
             .checked_sub(1)
             .filter(|&before| run.trace().record(before).at_us == at_us);
         return before.map_or(Trigger::At(at_us), |before| {
-            trigger_for_record(run, before, by_time)
+            trigger_for_record(run, before, count_from)
         });
     }
-    let since_us = if by_time { at_us } else { 0 };
+    let since_us = match count_from {
+        CountFrom::RunStart => 0,
+        CountFrom::SameInstant => at_us,
+    };
     let same = |&i: &RecordId| {
         let record = run.trace().record(i);
         (record.node, record.kind) == (node, kind) && record.at_us >= since_us
@@ -285,9 +296,11 @@ pub(super) fn expand_workloads(candidate: &Candidate, run: &Run, until_us: u64) 
         let Some(action @ Action::Request(_)) = run.action_of(id) else {
             continue;
         };
-        if record.kind == RecordKind::Refused
-            || !visited_requests.insert(std::ptr::from_ref(action))
-        {
+        if record.kind == RecordKind::Refused {
+            continue;
+        }
+        let is_first_visit = visited_requests.insert(std::ptr::from_ref(action));
+        if !is_first_visit {
             continue;
         }
         // Skip requests that are already actions of the candidate.
@@ -325,10 +338,16 @@ pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: 
                 .entry(record.message)
                 .or_default()
                 .push(record.at_us),
-            RecordKind::Drop if record.code == 0 => _ = lost.insert(record.message),
+            // Only random losses count. Those of the link layer have `LAYER_LINK` in their code,
+            // and so do not match.
+            RecordKind::Drop if record.code == DropReason::Loss as u8 => {
+                lost.insert(record.message);
+            }
             _ => {}
         }
     }
+
+    // Give each message the fate that it had in the random run.
     let mut actions = Vec::new();
     for id in 0..trace.message_count() {
         let m = trace.message(id);
@@ -354,6 +373,8 @@ pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: 
             Some([]) => {}
         }
     }
+
+    // A message that had exactly the new default delay needs no action.
     let usual_delivery = MessageChange::DeliverIn(EXPLICIT_NETWORK_DELAY_US);
     actions.retain(|scheduled| match scheduled.action {
         Action::Message { surgery, .. } => surgery != usual_delivery,

@@ -24,6 +24,12 @@ const INITIAL_TIMEOUT_US: u64 = 100_000;
 const MIN_TIMEOUT_US: u64 = 40_000;
 /// Maximum timeout, so that a restarted peer is retried within a second.
 const MAX_TIMEOUT_US: u64 = 1_000_000;
+/// The timeout is this many smoothed round trips.
+const ROUND_TRIPS_PER_TIMEOUT: u64 = 3;
+/// How often the timeout doubles at most. That already exceeds [`MAX_TIMEOUT_US`].
+const DOUBLINGS_MAX: u32 = 8;
+/// The `resend_event_seq` of a channel whose retransmission timer is not armed.
+const NO_RESEND_EVENT: u64 = 0;
 /// Maximum number of frames per retransmission burst. The rest follow once these are acknowledged.
 const RESEND_BURST_MAX: usize = 16;
 
@@ -38,15 +44,15 @@ pub(super) struct Channel {
     retries: u32,
     /// Number of the last frame in the latest retransmission burst.
     burst_end: u32,
-    /// Number of the last frame that was outstanding at that time.
+    /// Number of the last frame that was outstanding when the latest burst was sent.
     backlog_end: u32,
-    /// The sequence number of the pending retransmission event; 0 if there is none.
+    /// The sequence number of the pending retransmission event, or [`NO_RESEND_EVENT`].
     resend_event_seq: u64,
     /// Smoothed round-trip time; 0 before the first measurement.
     smoothed_rtt_us: u64,
     /// Number of the last frame delivered to the protocol.
     last_delivered: u32,
-    /// Buffered out-of-order frames.
+    /// Buffered out-of-order frames, by their number.
     out_of_order: BTreeMap<u32, MessageId>,
     /// Frames after `last_delivered` that a link that reorders has delivered. They survive crashes.
     delivered_early: BTreeSet<u32>,
@@ -102,10 +108,9 @@ impl World {
     ) -> impl Iterator<Item = MessageId> {
         let channel = self.channel(from, to).into_iter();
         channel.flat_map(|c| {
-            c.outstanding
-                .iter()
-                .copied()
-                .skip((c.last_delivered - c.last_acked) as usize)
+            // The oldest outstanding frames may be delivered already, and only lack their ack.
+            let delivered_count = (c.last_delivered - c.last_acked) as usize;
+            c.outstanding.iter().copied().skip(delivered_count)
         })
     }
 
@@ -130,7 +135,7 @@ impl World {
     pub(super) fn track_unacknowledged(&mut self, from: NodeId, to: NodeId, message: MessageId) {
         let channel = self.channel_mut(from, to);
         channel.outstanding.push_back(message);
-        if channel.resend_event_seq == 0 {
+        if channel.resend_event_seq == NO_RESEND_EVENT {
             self.arm_resend_timer(from, to);
         }
     }
@@ -140,9 +145,11 @@ impl World {
         let timeout_us = if channel.smoothed_rtt_us == 0 {
             INITIAL_TIMEOUT_US
         } else {
-            (channel.smoothed_rtt_us * 3).max(MIN_TIMEOUT_US)
+            (channel.smoothed_rtt_us * ROUND_TRIPS_PER_TIMEOUT).max(MIN_TIMEOUT_US)
         };
-        let timeout_us = (timeout_us << channel.retries.min(8)).min(MAX_TIMEOUT_US);
+        // Exponential backoff: each retry doubles the timeout.
+        let doublings = channel.retries.min(DOUBLINGS_MAX);
+        let timeout_us = (timeout_us << doublings).min(MAX_TIMEOUT_US);
         let n = self.processes.len();
         let index = (usize::from(from) * n + usize::from(to)) as u32;
         let event_seq = self
@@ -151,7 +158,8 @@ impl World {
         self.channel_mut(from, to).resend_event_seq = event_seq;
     }
 
-    /// Handles a retransmission timeout.
+    /// Handles the retransmission timeout of the channel with this index, unless the timer was
+    /// stopped or restarted since the event was queued.
     pub(super) fn handle_resend_timeout(
         &mut self,
         shared: &mut RunShared<'_>,
@@ -166,10 +174,11 @@ impl World {
             return;
         }
         self.now_us = at_us;
-        self.channel_mut(from, to).resend_event_seq = 0;
+        self.channel_mut(from, to).resend_event_seq = NO_RESEND_EVENT;
         self.handle_or_queue_input(shared, from, ProcessInput::Resend { to });
     }
 
+    /// Retransmits a burst of the oldest unacknowledged frames, unless the timer is armed again.
     pub(super) fn resend(&mut self, shared: &mut RunShared<'_>, from: NodeId, to: NodeId) {
         let channel = self.channel_mut(from, to);
         let frames: Vec<MessageId> = channel
@@ -178,7 +187,7 @@ impl World {
             .take(RESEND_BURST_MAX)
             .copied()
             .collect();
-        if frames.is_empty() || channel.resend_event_seq != 0 {
+        if frames.is_empty() || channel.resend_event_seq != NO_RESEND_EVENT {
             return;
         }
         channel.retries += 1;
@@ -222,9 +231,8 @@ impl World {
         let Message { from, to, n, .. } = *shared.store.trace.message(message);
         let channel = self.channel_mut(from, to);
         let is_new = !channel.is_delivered(n);
-        if n == channel.last_delivered + 1
-            || (is_new && shared.store.machine.reliable_links_reorder())
-        {
+        let is_next = n == channel.last_delivered + 1;
+        if is_next || (is_new && shared.store.machine.reliable_links_reorder()) {
             channel.mark_delivered(n);
             let next_buffered = channel.out_of_order.remove(&(n + 1));
             // After this delivery's step, deliver the next buffered frame or else acknowledge.
@@ -235,14 +243,14 @@ impl World {
             self.handle_input(shared, to, ProcessInput::Message { message, copy: 1 });
             return;
         }
+
+        // The frame cannot be delivered: it is either early, and then buffered, or a duplicate.
         let event = if is_new {
+            channel.out_of_order.insert(n, message);
             LinkEvent::Early
         } else {
             LinkEvent::Duplicate
         };
-        if is_new {
-            channel.out_of_order.insert(n, message);
-        }
         self.write_link_record(
             shared,
             to,
@@ -296,26 +304,31 @@ impl World {
         if n <= channel.last_acked {
             return;
         }
+
+        // An acknowledgement is cumulative, so it covers every frame up to `n`.
         let mut newest = None;
         for _ in channel.last_acked..n {
             newest = channel.outstanding.pop_front();
         }
         channel.last_acked = n;
+
+        // Measure the round trip only if nothing was retransmitted (Karn's rule) and messages are
+        // not being held.
         if channel.retries == 0
             && !is_holding
             && let Some(message) = newest
         {
-            // Karn's rule: do not measure round trips of retransmitted frames.
             let rtt_us = now_us - shared.store.trace.message(message).sent_us;
             let old_us = if channel.smoothed_rtt_us == 0 {
                 rtt_us
             } else {
                 channel.smoothed_rtt_us
             };
+            // A moving average that gives the new sample a weight of 1/8, as in TCP.
             channel.smoothed_rtt_us = (7 * old_us + rtt_us) / 8;
         }
         channel.retries = 0;
-        channel.resend_event_seq = 0;
+        channel.resend_event_seq = NO_RESEND_EVENT;
         if (channel.burst_end..channel.backlog_end).contains(&n) && !is_holding {
             // The burst has arrived, so send the next one now. Waiting for each timeout would take
             // minutes to clear the backlog of a long crash.
@@ -332,7 +345,7 @@ impl World {
         }
         for other in 0..self.processes.len() as NodeId {
             self.channel_mut(other, node).out_of_order.clear();
-            self.channel_mut(node, other).resend_event_seq = 0;
+            self.channel_mut(node, other).resend_event_seq = NO_RESEND_EVENT;
         }
     }
 
@@ -349,6 +362,7 @@ impl World {
         }
     }
 
+    /// Whether some message has been sent but not yet delivered in order.
     pub(super) fn has_undelivered_frames(&self) -> bool {
         self.channels
             .iter()

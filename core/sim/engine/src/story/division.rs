@@ -1,4 +1,8 @@
 //! Puts all clauses in the order of their records, and divides them into steps.
+//!
+//! A *clause* tells one fact and cites a record. A *passage* is the clauses about some episodes. A
+//! *handler* is an input to a process together with the records of its effects. A step consists of
+//! whole handlers where possible, and has at most [`StoryStep::WORDS_MAX`] words.
 
 use super::passages::Passage;
 use super::{StepWriter, StoryStep};
@@ -17,7 +21,8 @@ fn input_of(trace: &Trace, id: RecordId) -> RecordId {
     use RecordKind::{Deliver, Local, Persist, Reply, Send, State};
     let record = trace.record(id);
     match record.kind {
-        // The cause of a reply is its request, which may be long ago.
+        // The cause of a reply is its request, which may be long ago. So take the input of the
+        // record before the reply instead.
         Reply => input_of(trace, id - 1),
         Deliver | Local | Persist | Send | State if record.cause_id().is_some() => record.cause,
         _ => id,
@@ -31,7 +36,7 @@ pub(crate) fn handler_of(trace: &Trace, id: RecordId) -> RangeInclusive<RecordId
     input..=later.last().unwrap_or(id)
 }
 
-/// A clause with its origin.
+/// A clause with the passage that it comes from.
 #[derive(Clone, Copy)]
 struct Entry<'a> {
     clause: &'a Clause,
@@ -200,10 +205,12 @@ impl Divider<'_> {
             return latest.at_us == input.at_us
                 && [latest.kind, input.kind] == [RecordKind::Request; 2];
         }
-        // Similar episodes that interrupt each other would otherwise take a step for each clause.
+        // Join the later parts of episodes of the same kind. If they interrupt each other, they
+        // would otherwise take a step for each clause.
         !first.opens_group && self.kind(first) == self.kind(entry)
     }
 
+    /// Whether `step` stays within the limit on words if `next` is added to it.
     fn fits(&self, step: &[Entry<'_>], next: &[Entry<'_>]) -> bool {
         let sentences = self.write(&[step, next].concat());
         sentences.iter().map(Sentence::word_count).sum::<usize>() <= StoryStep::WORDS_MAX
@@ -300,7 +307,8 @@ impl Divider<'_> {
 
     /// The heading of a step, and the noun for what follows if it begins with an action.
     fn heading(&self, entries: &[Entry<'_>]) -> (String, Option<&'static str>) {
-        // A repetition is named after what it has most of. An arrival has no episode.
+        // Take the heading from the passage with the most episodes, and prefer one that is no
+        // failure. Only a folded passage counts as more than one, and an arrival counts as none.
         let weight = |entry: &&Entry<'_>| {
             let count = match entry.passage.episodes.len() {
                 count if entry.passage.is_folded => count,
@@ -347,16 +355,20 @@ impl Divider<'_> {
 
 /// What is said about one record cannot be divided, so it is cut if it is too long for a step.
 fn within_limit(mut sentences: Vec<Sentence>) -> Vec<Sentence> {
-    let mut room = StoryStep::WORDS_MAX;
-    let is_too_long = sentences.iter().map(Sentence::word_count).sum::<usize>() > room;
+    let mut words_left = StoryStep::WORDS_MAX;
+    let is_too_long = sentences.iter().map(Sentence::word_count).sum::<usize>() > words_left;
     for i in 0..sentences.len() {
-        if is_too_long && sentences[i].word_count() >= room {
-            let words: Vec<&str> = sentences[i].text.split_whitespace().take(room).collect();
+        if is_too_long && sentences[i].word_count() >= words_left {
+            let words: Vec<&str> = sentences[i]
+                .text
+                .split_whitespace()
+                .take(words_left)
+                .collect();
             sentences[i].text = words.join(" ") + "…";
             sentences.truncate(i + 1);
             break;
         }
-        room -= sentences[i].word_count();
+        words_left -= sentences[i].word_count();
     }
     sentences
 }
