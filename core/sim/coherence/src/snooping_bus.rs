@@ -39,6 +39,7 @@ pub struct BusOutcome {
     pub from: Option<usize>,
 }
 
+/// The outcome of an access that does not use the bus.
 const HIT: BusOutcome = BusOutcome {
     asked: None,
     then: None,
@@ -49,6 +50,7 @@ const HIT: BusOutcome = BusOutcome {
 /// The result of snooping the other caches.
 #[derive(Clone, Copy, Debug, Default)]
 struct SnoopResult {
+    /// Whether another cache had the line.
     is_shared: bool,
     /// The supplier. A cache that must supply the line takes precedence over one that may.
     supplier: Option<usize>,
@@ -129,6 +131,7 @@ impl SnoopingBus {
         match escape {
             None => self.access(processor, write, address),
             Some(DineroEscape::Misc) => {
+                // Perform the access as a read, but leave it out of the counters of reads.
                 let Counters {
                     reads, read_misses, ..
                 } = self.counters[processor];
@@ -244,6 +247,9 @@ impl SnoopingBus {
         };
         self.counters[processor].record_access(write, Some(source));
         self.counters[processor].record_request(transaction);
+
+        // In some protocols a write miss only fetches the line, and a second transaction then
+        // writes through or updates the other copies.
         let mut follow_up = None;
         if write
             && let Some(CacheAction::Ask(second)) =
@@ -261,6 +267,7 @@ impl SnoopingBus {
         }
     }
 
+    /// Evicts the line in a slot. Returns its number and old state, or `None` if it was invalid.
     fn evict(&mut self, processor: usize, slot: usize) -> Option<(u64, LineState)> {
         let cache = &mut self.caches[processor];
         let line = cache.at(slot).key;

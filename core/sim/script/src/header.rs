@@ -1,4 +1,8 @@
 //! Reads the lines that describe the whole run: the lab, its settings and the names.
+//!
+//! A process has an *id* from its lab, such as `P1`, and may get a *name* from the user. A *size*
+//! is a setting that counts processes. It is *open* if no `set` line gives it, and then it grows to
+//! include the processes that the script mentions. The first size counts the *main* processes.
 
 mod spelling;
 
@@ -18,6 +22,7 @@ use lightcone_scenario::{EventKey, Labs, Replacements, Scenario, Step, TITLE_BYT
 use lightcone_spec::{Delay, Fields, LinkSettings, Param, ParamType, Setup, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The setting in which a program may give a count for each role, as in `{"client": 2}`.
 const ROLES_SETTING: &str = "processes";
 /// How many processes are members from the start, in a lab where others can join.
 const MEMBERS_SETTING: &str = "members";
@@ -69,8 +74,9 @@ pub(crate) fn textbook_scenario(lab: &'static dyn Lab) -> Scenario {
 /// A scenario whose number of processes may still grow.
 pub(crate) struct Header {
     pub(crate) scenario: Scenario,
-    /// The words of all `set` lines and of all `names` lines.
+    /// The words of all `set` lines, each with its setting's exact key.
     settings: Vec<Word>,
+    /// The words of all `names` lines.
     pub(crate) names: Vec<Word>,
 }
 
@@ -81,6 +87,7 @@ struct OpenSize {
     max: u64,
 }
 
+/// The words of all lines that start with `keyword`, without commas and `and`.
 pub(crate) fn words_after(lines: &[Line<'_>], keyword: &'static str) -> Result<Vec<Word>> {
     let mut words = Vec::new();
     for line in with_keyword(lines, keyword) {
@@ -100,6 +107,7 @@ pub(crate) fn words_after(lines: &[Line<'_>], keyword: &'static str) -> Result<V
     Ok(words)
 }
 
+/// The text after a keyword that may start only one line. Fails if it starts several.
 fn single_line<'a>(lines: &[Line<'a>], keyword: &'static str) -> Result<Option<Fragment<'a>>> {
     let mut found = with_keyword(lines, keyword);
     match (found.next(), found.next()) {
@@ -227,6 +235,7 @@ fn read_setting(param: &Param, word: &Word) -> Result<Value> {
 fn name_stem(name: &str) -> String {
     let without_number = name.trim_end_matches(|c: char| c.is_ascii_digit());
     let mut stem = without_number.to_lowercase();
+    // A name without a number is told apart by its last letter instead, so drop that.
     if without_number == name {
         stem.pop();
     }
@@ -267,6 +276,7 @@ pub(crate) fn map_keys<'a>(
     Payload::from_json(&mapped.end()).ok().map(Value::Json)
 }
 
+/// Sets a size, as JSON if the setting takes JSON and as an integer otherwise.
 fn set_count(setup: &mut Setup, param: &Param, count: u64) {
     let value = match Payload::from_json(&count.to_string()) {
         Ok(json) if param.takes == ParamType::Json => Value::Json(json),
@@ -379,7 +389,10 @@ impl Header {
             ));
         };
         let sizes = self.scenario.lab.script_profile().size_settings;
-        let size = find_keyword(typed_key, SIZE_NOUNS).and(sizes.first().copied());
+        let size = match find_keyword(typed_key, SIZE_NOUNS) {
+            Some(_) => sizes.first().copied(),
+            None => None,
+        };
         let Some(key) = find_key(typed_key, &keys).or(size) else {
             return word.error(unknown("setting", typed_key, &keys));
         };
@@ -423,7 +436,8 @@ impl Header {
             }
             let (count, max) = match (param.takes, setup.fields.value(params, param.name)) {
                 (ParamType::Int { max, .. }, Value::Int(count)) => (count, max),
-                // A program may list its processes instead, so its count is JSON.
+                // A program's setting takes JSON, because it may list the processes instead of
+                // counting them. Only a plain number can grow.
                 (_, Value::Json(json)) if let Ok(count) = json.json().parse() => {
                     (count, PROCESSES_MAX)
                 }
@@ -459,6 +473,7 @@ impl Header {
 
     /// The ids that processes with one of these roles can have, if the run grows.
     pub(crate) fn possible_ids_of(&self, roles: &[&str]) -> Vec<String> {
+        // Recognise the role's ids by the stem of one that the textbook scenario has.
         let usual = textbook_scenario(self.scenario.lab).processes();
         let sample = usual.iter().find(|process| roles.contains(&process.role));
         let stem = sample.map(|process| name_stem(&process.name));
@@ -471,6 +486,7 @@ impl Header {
             ids.retain(|id| Some(name_stem(id)) == stem);
             ids
         };
+        // Try each open size at its maximum, and then no change. Keep whichever gives the most ids.
         largest
             .chain([None])
             .map(ids_of_role)
@@ -488,7 +504,8 @@ impl Header {
     /// Adds processes until each name of a `names` line has one, if only one size can grow.
     fn grow_to_fit_names(&mut self) {
         let ids = self.ids_with(None);
-        // A fourth name is for a fourth cache, unless it is "Bus".
+        // A name that is the id of a process with another role needs no new process. With three
+        // caches, a fourth name adds a fourth cache, unless that name is "Bus".
         let is_other_role = |word: &&Word| {
             ids.iter()
                 .any(|id| word.is(id) && name_stem(id) != name_stem(&ids[0]))
@@ -556,7 +573,8 @@ impl Header {
             .is_some_and(|name| self.setting(name).is_some())
     }
 
-    /// Lets the last processes start as non-members, if they are to join.
+    /// Lets the last processes start as non-members, if they are to join. `starts_outside` says by
+    /// id whether a process is such a non-member.
     pub(crate) fn leave_outside(&mut self, starts_outside: &BTreeMap<String, bool>) {
         let params = self.scenario.lab.spec().setup;
         let Some(param) = params.iter().find(|param| param.name == MEMBERS_SETTING) else {
@@ -632,6 +650,7 @@ impl Header {
         Ok(self.scenario)
     }
 
+    /// The user's name for each id that has one.
     pub(crate) fn read_names(&self) -> Result<BTreeMap<String, String>> {
         let ids = self
             .scenario

@@ -21,15 +21,17 @@ pub enum MessageFate {
     Lose,
 }
 
+/// What a `receive` or `lose` line says about its message.
 #[derive(Debug)]
 pub(crate) struct MessageQuery {
     pub(crate) fate: MessageFate,
     pub(crate) to: NodeId,
     pub(crate) from: Option<NodeId>,
+    /// The message's payload or name.
     pub(crate) what: Option<Word>,
-    /// In parentheses after the name.
+    /// A payload in parentheses after the name, as in `Write (x=1)`.
     pub(crate) payload: Option<String>,
-    /// 1 for the oldest match.
+    /// Which of the matching messages is meant, counted from 1 for the oldest.
     pub(crate) ordinal: usize,
 }
 
@@ -37,10 +39,12 @@ pub(crate) struct MessageQuery {
 #[derive(Default)]
 pub(crate) struct PayloadIndex {
     ranges: BTreeMap<String, Range<MessageId>>,
+    /// The first message that is not in the index yet.
     end: MessageId,
 }
 
 impl PayloadIndex {
+    /// Adds the run's new messages to the index, and then looks up a payload.
     fn range(&mut self, run: &Run, payload: &str) -> Option<Range<MessageId>> {
         for id in self.end..run.trace().message_count() {
             self.end = id + 1;
@@ -56,25 +60,35 @@ fn name(run: &Run, node: NodeId) -> &str {
     &run.display_names()[usize::from(node)]
 }
 
-/// The messages that a word picks, oldest first. A payload comes before a name, and an exact name
-/// before a folded one.
+/// How a word can refer to a message.
+#[derive(Clone, Copy)]
+enum MatchBy {
+    Payload,
+    ExactName,
+    NameInAnyCase,
+}
+
+/// The messages that a word picks, oldest first. A match by payload is preferred to one by name,
+/// and an exact name to one that differs in case.
 fn matches<'a>(
     run: &'a Run,
     candidates: &'a [MessageInTransit],
     what: &'a str,
 ) -> impl Iterator<Item = &'a MessageInTransit> {
-    let fits = move |rank: u8, id: MessageId| match rank {
-        0 => run
+    let fits = move |by: MatchBy, id: MessageId| match by {
+        MatchBy::Payload => run
             .message_payloads(id)
             .iter()
             .any(|payload| payload == what),
-        1 => run.message_name(id) == what,
-        _ => run.message_name(id).eq_ignore_ascii_case(what),
+        MatchBy::ExactName => run.message_name(id) == what,
+        MatchBy::NameInAnyCase => run.message_name(id).eq_ignore_ascii_case(what),
     };
-    let best = (0..3).find(|rank| candidates.iter().any(|message| fits(*rank, message.id)));
+    let best = [MatchBy::Payload, MatchBy::ExactName, MatchBy::NameInAnyCase]
+        .into_iter()
+        .find(|by| candidates.iter().any(|message| fits(*by, message.id)));
     candidates
         .iter()
-        .filter(move |message| best.is_some_and(|rank| fits(rank, message.id)))
+        .filter(move |message| best.is_some_and(|by| fits(by, message.id)))
 }
 
 fn list(items: impl ExactSizeIterator<Item = String>) -> String {
@@ -86,6 +100,7 @@ fn list(items: impl ExactSizeIterator<Item = String>) -> String {
 }
 
 impl MessageQuery {
+    /// The message that the query means, among those in transit with these ids.
     fn pick(&self, run: &Run, ids: Range<MessageId>) -> Option<MessageInTransit> {
         let mut candidates = run.in_transit_among(self.to, ids);
         if let Some(from) = self.from {
@@ -101,7 +116,8 @@ impl MessageQuery {
         Some(found)
     }
 
-    /// An error lists what could happen instead.
+    /// Finds the message that the query means. If there is none, the error lists the messages that
+    /// are in transit instead.
     pub(crate) fn find(
         &self,
         run: &Run,
@@ -109,6 +125,7 @@ impl MessageQuery {
         place: &Word,
     ) -> crate::Result<MessageInTransit> {
         let what = self.what.as_ref().map(Word::whole_value);
+        // First search only the ids that have this payload, which is fast. Then search them all.
         let by_payload = self.payload.as_ref().or(what.as_ref()).and_then(|payload| {
             self.pick(run, index.range(run, payload)?)
                 .filter(|found| run.message_payloads(found.id).contains(payload))
@@ -174,11 +191,9 @@ impl MessageQuery {
 
 /// A reference that stays right when messages on other links come and go.
 pub(crate) fn selector(run: &Run, message: MessageInTransit) -> MessageSelector {
-    if run
-        .in_transit_among(message.to, message.id..message.id + 1)
-        .len()
-        > 1
-    {
+    // A number on a link cannot tell the copies of a duplicated message apart.
+    let copies = run.in_transit_among(message.to, message.id..message.id + 1);
+    if copies.len() > 1 {
         return MessageSelector::Copy(message.id, message.copy);
     }
     MessageSelector::OnLink {
@@ -243,14 +258,15 @@ pub(crate) fn message_reference(run: &Run, message: MessageInTransit) -> String 
     on_link.retain(|other| other.from == message.from);
     let mut words = run.message_payloads(message.id);
     words.retain(|payload| payload.chars().count() <= PAYLOAD_CHARS_MAX);
-    words.insert(
-        if is_known_by_payload(run) {
-            words.len()
-        } else {
-            0
-        },
-        run.message_name(message.id).into(),
-    );
+    let name_index = if is_known_by_payload(run) {
+        words.len()
+    } else {
+        0
+    };
+    words.insert(name_index, run.message_name(message.id).into());
+
+    // Choose the word that matches the fewest older messages on the link. At a tie, the earlier
+    // word wins.
     let with_position = |what: &String| {
         let position = matches(run, &on_link, what).position(|other| *other == message)?;
         Some((position, format!("{} ", literal(what))))
@@ -275,12 +291,14 @@ pub(crate) fn message_reference(run: &Run, message: MessageInTransit) -> String 
 
 /// The line that delivers or loses a held message.
 pub fn message_command(run: &Run, message: MessageInTransit, fate: MessageFate) -> String {
-    let verbs = if fate == MessageFate::Lose {
+    let [usual_verb, other_verb] = if fate == MessageFate::Lose {
         ["lose", "loses"]
     } else {
         ["receive", "recv"]
     };
-    let verb = verbs[usize::from(run.scenario().lab.spec().operation(verbs[0]).is_some())];
+    // If the lab has an operation with the usual verb's name, the line would be read as a request.
+    let is_operation = run.scenario().lab.spec().operation(usual_verb).is_some();
+    let verb = if is_operation { other_verb } else { usual_verb };
     format!(
         "{} {verb} {}",
         literal(name(run, message.to)),

@@ -1,4 +1,7 @@
 //! Keeps a script from inventing a process, key, lock or queue that its author did not mean.
+//!
+//! A request's *naming argument* is the one that names its key, lock or queue. A *note* warns the
+//! author about a likely mistake, but does not stop the script from compiling.
 
 use crate::Result;
 use crate::cleanup::{fold, is_number, plain, spelled_number};
@@ -16,10 +19,14 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) const CONNECTIVES: &str = "to|from|at|via|and|then|but|after|before|while|when|with|\
     which|except|only|as|twice|times|messages|concurrently|simultaneously|later|first|lost|\
     delayed|->|→";
+/// Words that are taken for a part of a sentence, and not for a name, unless they are quoted.
 const FILLERS: &str = "the|an|to|from|on|at|in|into|of|for|and|then|with|via|again|twice|back|them";
-/// These refer to a name of an earlier line.
+/// Nouns that, like `it`, stand for a name from an earlier line.
 const NOUNS: &str = "lock|queue|message";
+/// The most notes that one check returns.
 const NOTES_MAX: usize = 10;
+/// The index of a request's first argument among its words, after the process and the operation.
+const FIRST_ARGUMENT: usize = 2;
 
 /// Whether a word is more likely a part of a sentence than a name.
 pub(crate) fn is_doubtful(word: &Word) -> bool {
@@ -65,6 +72,7 @@ pub(crate) fn check_arguments(command: &Command) -> Result<()> {
     Ok(())
 }
 
+/// The warning about two spellings of what is probably one name.
 fn twin_problem(first: &str, second: &Word) -> String {
     format!(
         "{} and {} are different names; spell them alike if they are one",
@@ -91,7 +99,8 @@ pub(crate) fn check_processes(names: &[Word]) -> Result<Vec<String>> {
     Ok(notes)
 }
 
-/// The parameter that names a request's key, lock or queue, and the index of its word.
+/// The parameter that names a request's key, lock or queue, and the index of its word unless the
+/// argument is omitted.
 fn naming_argument(command: &Command) -> Option<(&'static Param, Option<usize>)> {
     let Verb::Request(Some(operation)) = command.verb else {
         return None;
@@ -100,8 +109,14 @@ fn naming_argument(command: &Command) -> Option<(&'static Param, Option<usize>)>
         .args
         .iter()
         .find(|param| NAMING_PARAMS.contains(&param.name))?;
-    let index = (2..command.words.len()).find(|&i| command.param_at(i) == Some(param));
+    let index = (FIRST_ARGUMENT..command.words.len()).find(|&i| command.param_at(i) == Some(param));
     Some((param, index))
+}
+
+/// Whether a request was rewritten from a phrase. Its operation was then not typed, so that word
+/// covers no bytes of the script.
+fn is_from_phrase(request: &Command) -> bool {
+    request.words[1].span.is_empty()
 }
 
 /// Reads the `tea` of `p1 produce tea` as the payload, if the other lines only consume from the
@@ -128,9 +143,9 @@ pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
             continue;
         };
         // The word is certainly a queue if it has a key, if the line has a time as in a printed
-        // run, or if it comes from a phrase, which is recognised by its verb having no bytes.
-        let is_explicit = word.key.is_some() || time.is_some() || command.words[1].span.is_empty();
-        let lacks_payload = command.words.len() == 3;
+        // run, or if it comes from a phrase.
+        let is_explicit = word.key.is_some() || time.is_some() || is_from_phrase(command);
+        let lacks_payload = command.words.len() == FIRST_ARGUMENT + 1;
         if produces && !is_explicit && lacks_payload {
             doubtful.push((word.value(), default, command));
         } else {
@@ -142,7 +157,7 @@ pub(crate) fn find_payloads(statements: &mut [Statement]) -> Vec<String> {
     let mut notes = Vec::new();
     for (name, default, Command { words, .. }) in doubtful {
         let reading = if has_consumer && queues.is_empty() {
-            words.insert(2, implied(&words[2], default));
+            words.insert(FIRST_ARGUMENT, implied(&words[FIRST_ARGUMENT], default));
             format!("a payload for the queue {default}")
         } else {
             "a queue, from which no line consumes".into()
@@ -186,7 +201,8 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
             };
         }
 
-        // A new name is probably a slip if it respells an earlier one, or in these cases.
+        // A new name is probably a slip if it respells an earlier one, is a lock mode, is the
+        // default although other lines give names, or was a payload in an earlier line.
         let name = word.value();
         if !name.is_empty() && !names.contains(&name) {
             let is_lock_mode = is_any(word, "shared|exclusive");
@@ -223,32 +239,33 @@ pub(crate) fn resolve(statements: &mut [Statement]) -> Result<Vec<String>> {
 
 /// Notes about commands that are valid, but often typed with another meaning.
 pub(crate) fn find_ambiguities(statements: &[Statement], vocabulary: &Vocabulary) -> Vec<String> {
-    let mut sides: &[Word] = &[];
+    let mut partition_words: &[Word] = &[];
     let mut latest_requests = BTreeMap::new();
     let mut notes = Vec::new();
     for Statement { command, time, .. } in statements {
         let subject = vocabulary.find(&command.words[0].value());
         let mut asks_again = false;
         match command.verb {
-            // A printed run has times, and means exactly what it says.
+            // Skip commands with a time. They may come from a printed run, which means exactly what
+            // it says.
             Verb::Action(Keyword::Partition | Keyword::Heal) if time.is_none() => {
-                sides = &command.words
+                partition_words = &command.words
             }
             Verb::Request(Some(operation)) if time.is_none() => {
-                let arguments = Vec::from_iter(command.words[2..].iter().map(Word::value));
+                let arguments =
+                    Vec::from_iter(command.words[FIRST_ARGUMENT..].iter().map(Word::value));
                 let request = (operation.name, arguments);
                 let previous = latest_requests.insert(subject, request.clone());
-                let is_from_phrase = command.words[1].span.is_empty();
                 asks_again = previous == Some(request)
                     && ["acquire", "lock"].contains(&operation.name)
-                    && is_from_phrase;
+                    && is_from_phrase(command);
             }
             _ => {}
         }
 
         let is_left_out = subject.is_some()
-            && sides.iter().any(|word| word.is("|"))
-            && sides
+            && partition_words.iter().any(|word| word.is("|"))
+            && partition_words
                 .iter()
                 .all(|word| vocabulary.find(&word.value()) != subject);
         let reading = match (naming_argument(command), &command.words[..]) {

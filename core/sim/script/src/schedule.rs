@@ -2,6 +2,12 @@
 //!
 //! Time only moves forward, which keeps compiling linear. Statements with `at` wait in an agenda,
 //! and are performed when time passes them, wherever they stand in the text.
+//!
+//! - An *instant* is a group of statements that happen at the same time.
+//! - A run has *played out* when nothing new will happen without another command. A *lookahead*
+//!   simulates the run to find that time, after which the next command normally starts.
+//! - The *start-up* is what the processes do before the first command, such as a first election.
+//! - While messages are *held*, none arrives and no timer fires unless a command says so.
 
 mod memo;
 mod perform;
@@ -30,6 +36,11 @@ const GRID_US: u64 = 1_000;
 const EMPTY_RUN_US: u64 = 200_000;
 /// How many delays `hold` waits for heartbeats to arrive.
 const QUIET_ATTEMPTS: usize = 4;
+/// The workload index from which a `wait` draws its duration. No workload has it, so waits get
+/// their own random numbers.
+const WAIT_RANDOM_INDEX: u32 = u32::MAX;
+/// A statement number that comes after every statement of a script.
+const AFTER_LAST_STATEMENT: usize = usize::MAX;
 const CUT_SHORT_NOTE: &str =
     "some requests take longer than a script waits by itself; give them time with wait or until";
 
@@ -74,15 +85,17 @@ struct Scheduler<'a> {
     busy_until_us: u64,
     /// The end of the last workload. The run cannot have played out before it either.
     load_until_us: u64,
-    /// The `at` lines that have not been performed yet, sorted by time.
+    /// The `at` lines that have not been performed yet, each with its time in µs, sorted by time.
     agenda: VecDeque<(u64, Instant<'a>)>,
+    /// The end of the run, if an `until` line has set it.
     until_us: Option<u64>,
     /// Whether `until` stands below commands. Further commands then continue the run.
     is_end_provisional: bool,
-    /// Where to report that the run cannot go on.
+    /// The first word of the current instant. An error of the simulation is reported there.
     current: Word,
     placements: Vec<Placement>,
     event_names: BTreeMap<EventKey, String>,
+    /// The script's sentences, by their time in µs.
     sentences: BTreeMap<u64, String>,
     notes: Vec<String>,
     /// The limit for the last lookahead of an experiment, once that has begun.
@@ -98,6 +111,8 @@ fn verbs(statements: &[Statement]) -> impl Iterator<Item = Verb> {
     statements.iter().map(|statement| statement.command.verb)
 }
 
+/// Whether messages are held from time 0. They are if the script has rows or picks messages by
+/// hand, unless it says with `hold` where holding starts.
 fn holds_from_start(script: &Script) -> bool {
     // A `continue` before the first `hold` ends the holding that the script began with.
     let first_switch =
@@ -106,10 +121,12 @@ fn holds_from_start(script: &Script) -> bool {
     first_switch != Some(Verb::Hold) && (picks_messages || !script.rows.is_empty())
 }
 
+/// Whether no message is in transit.
 fn is_quiet(run: &Run) -> bool {
     (0..run.names().len() as NodeId).all(|node| run.in_transit_to(node).is_empty())
 }
 
+/// Whether a setting gives an initial state other than the default, such as the servers' logs.
 fn has_given_state(scenario: &Scenario) -> bool {
     let params = scenario.lab.spec().setup;
     let fields = &scenario.setup.fields;
@@ -164,6 +181,8 @@ fn add_statements<'a>(
     }
     agenda.sort_by_key(|(us, _)| *us);
 
+    // Violations are records, so record ids depend on whether rules are checked. Check them if a
+    // statement may refer to a record's id or settle the run.
     let needs_checks = |statement: &Statement| {
         matches!(statement.time, Some(ActionTime::After(_)))
             || matches!(
@@ -270,9 +289,9 @@ impl<'a> Scheduler<'a> {
         }
 
         // Find the time, and first perform the `at` lines that are due before it.
-        let configures = verbs(instant).all(Verb::only_configures);
+        let only_configures = verbs(instant).all(Verb::only_configures);
         self.wait_reason = None;
-        let mut at_us = self.start_us(instant, configures)?;
+        let mut at_us = self.start_us(instant, only_configures)?;
         self.perform_agenda_before(at_us, instant[0].number)?;
         if self.builder.is_holding() {
             // A held timer fires no earlier than it would have.
@@ -289,9 +308,9 @@ impl<'a> Scheduler<'a> {
             self.placements[first].waited_for = self.describe_wait();
         }
 
-        self.next = if configures && self.next == Next::AfterStartUp {
+        self.next = if only_configures && self.next == Next::AfterStartUp {
             Next::AfterStartUp
-        } else if configures && !self.builder.is_holding() {
+        } else if only_configures && !self.builder.is_holding() {
             Next::AtOnce
         } else if let Some(us) = instant.last().and_then(|last| last.next_in_us) {
             Next::At(at_us + us)
@@ -314,6 +333,8 @@ impl<'a> Scheduler<'a> {
         }
     }
 
+    /// Whether an instant is meant for the initial state that the settings give, and so must come
+    /// before the start-up changes that state.
     fn acts_on_given_state(&self, instant: Instant<'_>) -> bool {
         let needs_no_start_up = |statement: &Statement| {
             let verb = statement.command.verb;
@@ -326,7 +347,7 @@ impl<'a> Scheduler<'a> {
     }
 
     /// When commands without a time of their own start.
-    fn start_us(&mut self, instant: Instant<'_>, configures: bool) -> Result<u64> {
+    fn start_us(&mut self, instant: Instant<'_>, only_configures: bool) -> Result<u64> {
         let at_once_us = self.now_us.max(self.busy_until_us);
         // Skip the start-up: an election would repair the logs that the exercise asks about.
         if at_once_us == 0 && self.acts_on_given_state(instant) {
@@ -335,9 +356,9 @@ impl<'a> Scheduler<'a> {
 
         let is_hold = |verb| verb == Verb::Hold;
         let at_us = match self.next {
-            Next::AfterStartUp if configures || verbs(instant).any(is_hold) => at_once_us,
+            Next::AfterStartUp if only_configures || verbs(instant).any(is_hold) => at_once_us,
             Next::AfterStartUp if instant[0].command.verb == Verb::TIMEOUT => self.now_us,
-            // Once the run has played out, no message would be left to change.
+            // Change messages at once. If the run played out first, none would be left in transit.
             Next::AfterPrevious if verbs(instant).all(Verb::changes_message) => at_once_us,
             _ => self.next_start_us()?,
         };
@@ -354,7 +375,8 @@ impl<'a> Scheduler<'a> {
             Next::At(us) => us,
             _ => self.now_us.max(self.busy_until_us),
         };
-        // A sentence is about what happens meanwhile, not about the command before.
+        // The sentence of a wait is about what happens meanwhile. Place it 1 µs later, so that it
+        // does not belong to the command before.
         self.add_sentence(statement, from_us + 1);
         self.place(statement, ActionTime::At(from_us), Outcome::Nothing);
 
@@ -373,11 +395,10 @@ impl<'a> Scheduler<'a> {
                 }
             }
             Effect::Wait(Some((min_us, max_us))) => {
-                // Use an index that no workload has, so that the wait gets its own random numbers.
                 let bits = random_u64(
                     self.script.scenario.seed,
                     Purpose::Workload,
-                    u32::MAX,
+                    WAIT_RANDOM_INDEX,
                     0,
                     statement.number as u64,
                 );
@@ -420,7 +441,7 @@ impl<'a> Scheduler<'a> {
     }
 
     fn advance_to(&mut self, at_us: u64) -> Result<()> {
-        self.perform_agenda_before(at_us, usize::MAX)?;
+        self.perform_agenda_before(at_us, AFTER_LAST_STATEMENT)?;
         self.now_us = self.now_us.max(at_us);
         Ok(())
     }
@@ -449,10 +470,12 @@ impl<'a> Scheduler<'a> {
     /// When the actions so far have played out.
     fn look_ahead_us(&mut self) -> Result<u64> {
         let now_us = self.now_us;
-        let known = self.memo.recall(self.builder.scenario(), now_us);
-        let end = match known.map_or_else(|| self.builder.play_out(now_us, self.records_max), Ok) {
-            Ok(end) => end,
-            Err(problem) => return self.current.error(problem),
+        let end = match self.memo.recall(self.builder.scenario(), now_us) {
+            Some(known) => known,
+            None => match self.builder.play_out(now_us, self.records_max) {
+                Ok(end) => end,
+                Err(problem) => return self.current.error(problem),
+            },
         };
         self.memo.record(self.builder.scenario(), now_us, end);
 
@@ -494,7 +517,7 @@ impl<'a> Scheduler<'a> {
     }
 
     fn end_us(&mut self) -> Result<u64> {
-        self.perform_agenda_before(u64::MAX, usize::MAX)?;
+        self.perform_agenda_before(u64::MAX, AFTER_LAST_STATEMENT)?;
         if let Some(us) = self.until_us {
             return Ok(us);
         }
@@ -540,7 +563,8 @@ impl<'a> Scheduler<'a> {
         }
     }
 
-    /// One `receive` or `lose` line holds all other messages too, which its author may not expect.
+    /// Adds a note if messages stay in transit although the script never says `hold`. One `receive`
+    /// or `lose` line holds all other messages too, which its author may not expect.
     fn note_held_messages(&mut self) -> Result<()> {
         let has_hold = verbs(&self.script.statements).any(|verb| verb == Verb::Hold);
         if has_hold || !self.script.rows.is_empty() || !self.builder.is_holding() {
@@ -587,6 +611,7 @@ impl<'a> Scheduler<'a> {
     }
 }
 
+/// Returns a function that marks an error as belonging to this statement.
 fn in_command(statement: &Statement) -> impl Fn(ScriptError) -> ScriptError {
     |error| ScriptError {
         command: Some(statement.span.clone()),

@@ -7,7 +7,7 @@ use crate::source::{body, lines};
 use lightcone_engine::Run;
 use std::ops::Range;
 
-/// Records that are simulated to find a reply.
+/// The most records that are simulated to find a reply.
 const RECORDS_MAX: u32 = 200_000;
 
 /// When a line starts, relative to the command above it.
@@ -93,13 +93,16 @@ fn cut_before(text: &str, statements: &[Statement], line: usize) -> Option<Cut> 
         above.replace_range(whole.offset..whole.offset + whole.text.len(), commands);
     }
     let below = above.split_off(line_start(text, first.span.start));
+
+    // The waits directly before the line also give it its time, so remove them.
     for wait in statements[..index]
         .iter()
         .rev()
         .take_while(|other| is_wait(other))
     {
-        // A phrase may imply a wait that has no words of its own.
-        above.get(wait.span.clone())?;
+        // A phrase may imply a wait that has no words of its own. Give up unless the wait's span is
+        // a valid part of the text above the line.
+        let _wait_text = above.get(wait.span.clone())?;
         remove_command(&mut above, &wait.span);
     }
     Some(Cut { above, below })
@@ -121,7 +124,8 @@ impl CompiledScript {
                 start: Start::PlayedOut,
                 text,
             });
-            // Only in this version can the line not influence the reply that it waits for.
+            // Measure the reply in this version. It is the only one in which the line starts too
+            // late to influence that reply.
             if let Some(reply_ms) = played_out.reply_ms_before(cut.above.len()) {
                 waits.push((Start::AfterReply, reply_ms));
             }
@@ -137,7 +141,8 @@ impl CompiledScript {
         choices
     }
 
-    /// The shortest `wait` that outlasts the reply to the last command before a byte.
+    /// The shortest `wait`, in ms, that outlasts the reply to the last command before the byte at
+    /// `offset`.
     fn reply_ms_before(&self, offset: usize) -> Option<u64> {
         let index = self
             .placements
@@ -145,10 +150,8 @@ impl CompiledScript {
             .position(|placement| placement.span.start >= offset)?;
         let previous = self.placements[..index].last()?;
         let mut run = Run::new(self.scenario.clone());
-        run.seek_time(
-            self.placements[index].at_us(&run)?.checked_sub(1)?,
-            RECORDS_MAX,
-        );
+        let next_command_us = self.placements[index].at_us(&run)?;
+        run.seek_time(next_command_us.checked_sub(1)?, RECORDS_MAX);
         let reply_us = run.trace().record(previous.reply(&run)?).at_us;
         Some((reply_us - previous.at_us(&run)?) / 1_000 + 1)
     }

@@ -47,8 +47,9 @@ pub enum ParamType {
 pub struct Param {
     /// Its name in a scenario.
     pub name: &'static str,
+    /// The type and range of its values.
     pub takes: ParamType,
-    /// As JSON; `None` if the parameter is required.
+    /// The default value as JSON; `None` if the parameter is required.
     pub default: Option<&'static str>,
     /// One-sentence help text.
     pub says: &'static str,
@@ -70,10 +71,13 @@ pub enum Value {
 /// Explicitly set values, in the order of their [`Param`]s. Missing ones take their defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fields(
+    /// Each value with the name of its parameter.
     Vec<(&'static str, Value)>,
-    /// [`Setup::hold_periods`], because that released type cannot gain a field.
+    /// The [`Setup::hold_periods`]. They are stored here because `Setup` is released API and cannot
+    /// gain a field.
     pub(crate) Vec<HoldPeriod>,
-    /// Likewise, whether a workload with these arguments has Poisson arrivals.
+    /// Whether a workload with these arguments has Poisson arrivals. It is stored here because
+    /// `Workload` cannot gain a field either.
     bool,
 );
 
@@ -321,7 +325,7 @@ impl<'a> Values<'a> {
         object.end()
     }
 
-    /// The first of two conflicting fields that was set explicitly.
+    /// The first of two conflicting fields that was set explicitly, or else the first of the two.
     pub fn first_given(&self, names: [&'static str; 2]) -> &'static str {
         let is_given = |name: &&str| self.fields.explicit_value(name).is_some();
         names.into_iter().find(is_given).unwrap_or(names[0])
@@ -390,7 +394,8 @@ impl Value {
 }
 
 impl ParamType {
-    /// Reads and validates a value of this type.
+    /// Reads and validates a value of this type. `names` and `roles` have one entry for each
+    /// process, and are only needed for the types that name a process.
     pub fn read(
         self,
         doc: &JsonValue<'_>,

@@ -11,7 +11,7 @@ use lightcone_scenario::{Labs, Scenario};
 use lightcone_trace::Action;
 use std::collections::BTreeSet;
 
-/// Pads the rows of a matrix to one length, or stands between events.
+/// Whether a word only pads the rows of a matrix to one length, or stands between events.
 fn is_padding(word: &Word) -> bool {
     word.is("null") || cleanup::plain(&word.to_source()) == "-" || cleanup::is_arrow_word(word)
 }
@@ -48,7 +48,8 @@ fn read_row(line: Line<'_>) -> Option<CompactRow<'_>> {
     })
 }
 
-/// Compiles the rows with what `object` makes of each number.
+/// Compiles the rows under one reading of their numbers. `object` turns an event's verb and number
+/// into the words after the verb, such as `m1` or `to B`.
 fn compile_reading(
     labs: Labs,
     text: &str,
@@ -83,7 +84,8 @@ fn compile_reading(
     })
 }
 
-/// Such as `to B`, for the row with that number. Empty, and so invalid, if there is none.
+/// Words such as `to B` for the row with this number, which is the one in its label or else its
+/// position from 1. If there is no such row, the result is empty, so that compiling fails.
 fn peer(rows: &[CompactRow<'_>], verb: &str, number: usize) -> String {
     let preposition = if verb == "send" { "to" } else { "from" };
     for (position, row) in (1..).zip(rows) {
@@ -110,9 +112,11 @@ pub(super) fn compile(
         .flat_map(|row| &row.events)
         .filter_map(|word| Some(split_event(&word.text)?.0))
         .collect();
-    // In ordinary rows, `s1, s2` are the names of local events.
+    // In ordinary rows, `s1, s2` are the names of local events. So rows with commas count as
+    // compact only if they have both sends and receives.
     let has_commas = rows.iter().any(|row| row.rest.text.contains(','));
-    if verbs.len() <= usize::from(has_commas) {
+    let verbs_min = if has_commas { 2 } else { 1 };
+    if verbs.len() < verbs_min {
         return None;
     }
     let header = Header::read(labs, lines, previous).ok()?;
