@@ -22,6 +22,7 @@ pub(super) fn all_checks(ctx: &Ctx) -> Vec<RuleCheck<Mesi>> {
     ]
 }
 
+/// An exclusive copy is a line's only copy, and at most one cache has a line in state O or in F.
 #[derive(Clone, Debug)]
 struct SingleWriter(ObserverModel);
 
@@ -39,13 +40,13 @@ impl Check<Mesi> for SingleWriter {
         };
         let line = &change.line.name;
         let copies: Vec<_> = self.0.copies(line).collect();
-        let holder = copies.iter().find(|(_, copy)| copy.state.is_exclusive());
+        let exclusive_holder = copies.iter().find(|(_, copy)| copy.state.is_exclusive());
         let find_owner_or_forwarder = || {
             copies
                 .iter()
                 .find(|(_, copy)| matches!(copy.state, LineState::O | LineState::F))
         };
-        let (holder, holder_copy) = holder.or_else(find_owner_or_forwarder)?;
+        let (holder, holder_copy) = exclusive_holder.or_else(find_owner_or_forwarder)?;
         let conflicts = |copy: &model::LineCopy| {
             holder_copy.state.is_exclusive() || copy.state == holder_copy.state
         };
@@ -66,6 +67,8 @@ impl Check<Mesi> for SingleWriter {
     }
 }
 
+/// Between transactions, a clean copy equals memory. If the line has an owner, a copy in state S
+/// equals the owner's copy instead.
 #[derive(Clone, Debug)]
 struct CleanEqualsMemory(ObserverModel);
 
@@ -89,16 +92,18 @@ impl Check<Mesi> for CleanEqualsMemory {
         if record.at_us == 0 {
             return None;
         }
-        // Always check when a transaction ends, since the next one on this line may begin in the
-        // same record.
+        // Copies may differ from memory during a transaction, so skip a line that has an open one.
+        // But always check when a transaction ends, since the next one on this line may begin in
+        // the same record.
         if self.0.has_open_transaction(&line.name) && !matches!(note, Note::Bus(_)) {
             return None;
         }
         let by_address = cx.ctx.setup.by_address();
         let differs = |(cache, copy): (NodeId, &'_ model::LineCopy)| {
-            let clean = (!copy.state.is_dirty())
-                .then(|| self.0.expected_clean_content(&line.name, copy.state))
-                .flatten()?;
+            if copy.state.is_dirty() {
+                return None;
+            }
+            let clean = self.0.expected_clean_content(&line.name, copy.state)?;
             (copy.content != clean).then(|| (cache, copy.clone(), clean))
         };
         let (cache, copy, clean) = self.0.copies(&line.name).find_map(differs)?;
@@ -123,6 +128,7 @@ impl Check<Mesi> for CleanEqualsMemory {
     }
 }
 
+/// A read returns the last value written to its key.
 #[derive(Clone, Debug)]
 struct ReadLastWrite(ObserverModel);
 
@@ -138,7 +144,7 @@ impl Check<Mesi> for ReadLastWrite {
             key,
             actual,
             expected,
-            write_record: written,
+            write_record,
         } = self.0.apply(id, record.node, note)?;
         if actual == expected {
             return None;
@@ -150,11 +156,12 @@ impl Check<Mesi> for ReadLastWrite {
         );
         Some(RuleViolation {
             explain,
-            events: written.into_iter().chain([id]).collect(),
+            events: write_record.into_iter().chain([id]).collect(),
         })
     }
 }
 
+/// When the run has settled, no processor is waiting and the bus is idle.
 #[derive(Clone, Copy, Debug)]
 struct NothingPending;
 
@@ -164,8 +171,8 @@ impl Check<Mesi> for NothingPending {
         cx: &CheckContext<'_, Mesi>,
         processes: &[ProcessView<'_, Mesi>],
     ) -> Option<RuleViolation> {
-        let name_if_waiting = |(i, processes): (usize, &ProcessView<'_, Mesi>)| {
-            let cache_state = processes.state?.0.as_ref()?;
+        let name_if_waiting = |(i, process): (usize, &ProcessView<'_, Mesi>)| {
+            let cache_state = process.state?.0.as_ref()?;
             (!cache_state.is_idle()).then(|| cx.ctx.names[i].as_str())
         };
         let waiting: Vec<&str> = processes

@@ -69,8 +69,8 @@ impl Presentation for RaftLock {
         match param {
             "resource_id" => Some(Value::Text(name(bits).into())),
             "resource_ids" => {
-                // One to three names. They are distinct because the step is coprime to the number of
-                // names.
+                // One to three names. They are distinct because the step is coprime to the number
+                // of names.
                 let count = 1 + (bits >> 8) % 3;
                 let start = bits >> 16;
                 let step = if bits & 16 == 0 { 1 } else { 3 };

@@ -1,4 +1,5 @@
-//! The state and timers of all processes. The handlers are in [`server`], [`client`] and [`mod@file`].
+//! The state and timers of all processes. The handlers are in [`server`], [`client`] and
+//! [`mod@file`].
 
 pub(crate) mod client;
 pub(crate) mod file;
@@ -91,6 +92,7 @@ pub enum Write {
         /// True if the snapshot came from the leader and replaces the whole log.
         installed: bool,
     },
+    /// Sets the last number that a client has used for a connection or a guid.
     Serial(u32),
     File(Rc<File>),
 }
@@ -105,11 +107,13 @@ pub enum Timer {
     Decide,
     /// A follower gives up on its leader, or a new leader gives up on gathering a majority.
     Patience,
+    /// A server's periodic timer (ZooKeeper's `tickTime`).
     Tick,
     /// The leader expires a silent session.
     Expiry,
     /// A client resends its request or connection attempt.
     Retry,
+    /// A client pings its server to keep its session alive.
     Ping,
     /// A client gives up on a silent server.
     Silence,
@@ -166,22 +170,21 @@ impl Protocol for ZkLock {
         match write {
             Write::Accepted(epoch) => disk.accepted_epoch = epoch,
             Write::Current(epoch) => disk.current_epoch = epoch,
-            Write::Append(entries) => entries
-                .iter()
-                .for_each(|entry| disk.log.push(entry.clone())),
+            Write::Append(entries) => {
+                for entry in entries.iter() {
+                    disk.log.push(entry.clone());
+                }
+            }
             Write::Truncate(zxid) => disk.log.truncate(zxid),
             Write::Snapshot {
                 snapshot,
-                installed: true,
+                installed,
             } => {
-                disk.log.install(&snapshot);
-                disk.snapshot = Some(snapshot);
-            }
-            Write::Snapshot {
-                snapshot,
-                installed: false,
-            } => {
-                disk.log.compact(&snapshot);
+                if installed {
+                    disk.log.install(&snapshot);
+                } else {
+                    disk.log.compact(&snapshot);
+                }
                 disk.snapshot = Some(snapshot);
             }
             Write::Serial(serial) => disk.serial = serial,

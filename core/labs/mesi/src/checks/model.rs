@@ -48,10 +48,13 @@ pub(super) struct ObservedRead {
 /// The system as an outside observer sees it.
 #[derive(Clone, Debug)]
 pub(super) struct ObserverModel {
+    /// The valid copies, by line name and then by cache.
     copies: BTreeMap<Rc<str>, BTreeMap<NodeId, LineCopy>>,
     memory: BTreeMap<Rc<str>, LineContent>,
     latest_writes: BTreeMap<Rc<str>, LatestWrite>,
+    /// The line of the transaction that is on the bus; `None` while the bus is idle.
     open_line: Option<Rc<str>>,
+    /// Whether the protocol has the state O.
     has_owner: bool,
 }
 
@@ -101,17 +104,16 @@ impl ObserverModel {
         let owner = self
             .copies(line)
             .find(|(_, copy)| copy.state == LineState::O);
-        match owner {
-            Some((_, owner)) if state == LineState::S => Some(owner.content.clone()),
-            _ if self
-                .latest_writes
-                .get(line)
-                .is_some_and(|latest| latest.is_orphaned) =>
-            {
-                None
-            }
-            _ => Some(self.memory_content(line)),
+        if let Some((_, owner)) = owner
+            && state == LineState::S
+        {
+            return Some(owner.content.clone());
         }
+        let latest = self.latest_writes.get(line);
+        if latest.is_some_and(|latest| latest.is_orphaned) {
+            return None;
+        }
+        Some(self.memory_content(line))
     }
 
     /// Whether a transaction is open on a line.
@@ -196,6 +198,9 @@ impl ObserverModel {
         if let Some(word) = &commit.written_word {
             latest.content = latest.content.overwritten_by(word);
         }
+
+        // After a crash, the commit shows which value survived. In the three cases below, reads
+        // must return memory's value from now on.
         let is_crashed_write_back = commit.transaction == Transaction::WriteBack
             && latest.crashed_in_write_back == Some(commit.requester);
         let no_copy_left =
@@ -223,17 +228,11 @@ impl ObserverModel {
         let line = &served.line.name;
         let latest = self.latest_writes.entry(Rc::clone(line)).or_default();
         if !served.is_write {
+            let visible = latest.updated_copies.get(&node).unwrap_or(&latest.content);
             return Some(ObservedRead {
                 key: Rc::clone(&served.key),
                 actual: value_json(served.value.as_ref()).into(),
-                expected: value_json(
-                    latest
-                        .updated_copies
-                        .get(&node)
-                        .unwrap_or(&latest.content)
-                        .get(&served.key),
-                )
-                .into(),
+                expected: value_json(visible.get(&served.key)).into(),
                 write_record: latest.writes.get(&served.key).copied(),
             });
         }

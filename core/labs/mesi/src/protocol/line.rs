@@ -88,7 +88,7 @@ impl LineContent {
             .map(|word| (Rc::clone(&word.key), word.value.json().into()))
     }
 
-    /// A copy with `key` set to `value`, without an origin.
+    /// A copy with `key` set to `value`, without a record of which write set it.
     pub(crate) fn with_value(&self, key: &Rc<str>, value: &Payload) -> LineContent {
         self.with_word(Word {
             key: Rc::clone(key),
@@ -111,7 +111,7 @@ impl LineContent {
         })
     }
 
-    /// A copy updated with the words of `update`, which keep their origins.
+    /// A copy updated with the words of `update`, each of which keeps its `WordSource`.
     pub(crate) fn overwritten_by(&self, update: &LineContent) -> LineContent {
         update.0.iter().fold(self.clone(), |content, word| {
             content.with_word(word.clone())
@@ -125,6 +125,7 @@ impl LineContent {
             .filter(|w| w.key != word.key)
             .cloned()
             .collect();
+        // Sort shorter keys first, so that addresses are in numerical order.
         let index =
             words.partition_point(|w| (w.key.len(), &*w.key) < (word.key.len(), &*word.key));
         words.insert(index, word);

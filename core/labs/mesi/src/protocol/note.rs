@@ -10,6 +10,7 @@ use std::rc::Rc;
 /// The protocol's annotation of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
+    /// A line changed its state in a cache.
     Changed(Box<LineChange>),
     /// A cache crashed before it knew whether its flush had reached the bus.
     Doubt {
@@ -17,6 +18,7 @@ pub enum Note {
         txn: Txn,
         content: LineContent,
     },
+    /// A cache completed its processor's read or write.
     Served(Box<ServedAccess>),
     /// The reply to `status` or `metrics`: a label and JSON.
     Told(&'static str, Rc<str>),
@@ -27,6 +29,7 @@ pub enum Note {
     },
     /// The bus began or ended a transaction, or was told of a crash.
     Bus(BusNote),
+    /// The bus committed a transaction.
     Committed(Box<CommitNote>),
 }
 
@@ -76,7 +79,7 @@ pub struct LineChange {
     pub(crate) in_doubt: bool,
 }
 
-/// The processor was served.
+/// A read or write that a cache has completed for its processor.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct ServedAccess {
     pub(crate) line: Line,
@@ -128,8 +131,10 @@ impl CoherenceMiss {
         let written = new.written_since(old);
         let sharing = if written.iter().any(|(word, _)| **word == *key) {
             Some(SharingKind::True)
+        } else if written.is_empty() {
+            None
         } else {
-            (!written.is_empty()).then_some(SharingKind::False)
+            Some(SharingKind::False)
         };
         CoherenceMiss {
             written_words: written,
@@ -155,7 +160,9 @@ pub struct BusNote {
 pub(crate) struct TransactionEnd {
     pub(crate) txn: Txn,
     pub(crate) line: Line,
+    /// When the transaction began.
     pub(crate) from_us: u64,
+    /// When the transaction ended.
     pub(crate) to_us: u64,
 }
 

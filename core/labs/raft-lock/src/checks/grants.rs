@@ -34,6 +34,8 @@ impl LockExclusion {
             LockEffectKind::Queued => {}
             // A release ends only grants that were requested before it.
             LockEffectKind::Released => self.locks.release(resource, grantee, serial),
+            // An effect with a token ends a grant, whenever it was requested. One without a token
+            // ends only a wait.
             LockEffectKind::Aborted | LockEffectKind::Expired if token > 0 => {
                 self.locks.release(resource, grantee, u32::MAX)
             }
@@ -92,6 +94,7 @@ impl Check<RaftLock> for LockExclusion {
         record: &Record,
     ) -> Option<RuleViolation> {
         let applied = self.cursor.advance(cx, record)?;
+        // Apply every effect, even after a violation, so that the tracker stays up to date.
         let violations: Vec<RuleViolation> = applied
             .effects
             .iter()
@@ -121,10 +124,13 @@ impl Check<RaftLock> for ExactlyOnce {
             Command::Acquire { call, .. } | Command::Release { call, .. } => *call,
             _ => return None,
         };
-        applied
+        let took_effect = applied
             .effects
             .iter()
-            .find(|e| (e.client, e.serial) == (call.client, call.serial))?;
+            .any(|effect| (effect.client, effect.serial) == (call.client, call.serial));
+        if !took_effect {
+            return None;
+        }
         let previous = self.last_executed.insert(call.client, (call.serial, id));
         let (last, record_id) = previous.filter(|(last, _)| *last >= call.serial)?;
         let name = cx.ctx.name(call.client);
@@ -172,10 +178,11 @@ impl Check<RaftLock> for ReadLinearizable {
                     return None;
                 };
                 let table = replied.table.as_ref()?;
-                let before = self
+                // The read must reflect the last commit before its request, `record.cause`.
+                let earlier_commits = self
                     .commits
                     .partition_point(|(record_id, _)| *record_id < record.cause);
-                let (record_id, commit) = *self.commits.get(before.checked_sub(1)?)?;
+                let (record_id, commit) = *self.commits.get(earlier_commits.checked_sub(1)?)?;
                 if table.index >= commit {
                     return None;
                 }
@@ -213,6 +220,7 @@ impl NoNeedlessAbort {
         }
     }
 
+    /// Whether the deadlock policy allows `command` to abort `victim`.
     fn is_justified(&self, command: &Command, victim: NodeId) -> bool {
         let model = &self.model;
         match (self.policy, command) {
@@ -261,18 +269,25 @@ impl Check<RaftLock> for NoNeedlessAbort {
         let command = &*applied.entry.command;
         self.model
             .begin_transaction(&cx.ctx.setup.locks, applied.index, command);
-        let mut checked: BTreeSet<NodeId> = BTreeSet::new();
+        let mut victims: BTreeSet<NodeId> = BTreeSet::new();
         let mut violation = None;
         for effect in applied.effects.iter() {
-            let is_new_abort =
-                effect.kind == LockEffectKind::Aborted && checked.insert(effect.client);
-            if is_new_abort && !self.is_justified(command, effect.client) && violation.is_none() {
-                let name = cx.ctx.name(effect.client);
-                let explain = format!("{name} is aborted needlessly at index {}.", applied.index);
-                violation = Some(RuleViolation {
-                    explain,
-                    events: vec![id],
-                });
+            // One abort can have several effects. Judge it at the first, before the model has
+            // applied any of them.
+            if effect.kind == LockEffectKind::Aborted {
+                let is_new_victim = victims.insert(effect.client);
+                if is_new_victim
+                    && !self.is_justified(command, effect.client)
+                    && violation.is_none()
+                {
+                    let name = cx.ctx.name(effect.client);
+                    let explain =
+                        format!("{name} is aborted needlessly at index {}.", applied.index);
+                    violation = Some(RuleViolation {
+                        explain,
+                        events: vec![id],
+                    });
+                }
             }
             self.model.apply(effect);
         }
@@ -358,6 +373,7 @@ impl Check<RaftLock> for GrantsSurvive {
         match record.kind {
             RecordKind::Deliver => {
                 let applied = self.cursor.advance(cx, record)?;
+                // Apply every effect, even after a violation, so that `grants` stays up to date.
                 let violations: Vec<RuleViolation> = applied
                     .effects
                     .iter()
@@ -395,6 +411,7 @@ impl Check<RaftLock> for GrantsSurvive {
         processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
         // Without a no-op, the commit index may still be unknown after all servers have restarted.
+        // So check only a server that has applied every entry that this check has seen.
         let machine = &most_applied_server(processes)
             .filter(|server| server.applied >= self.cursor.index)?
             .machine;

@@ -11,13 +11,18 @@ use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
-/// The rule that a [`MembershipCheck`] check enforces.
+/// The rule that a [`MembershipCheck`] enforces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum MembershipRule {
+    /// Every majority of the old configuration shares a server with every majority of the new one.
     MajoritiesOverlap,
+    /// A change starts only after the previous one is committed.
     OneChange,
+    /// A leader changes the configuration only after committing an entry from its own term.
     ChangeInCurrentTerm,
+    /// A server becomes a voter only after it has caught up as a learner.
     VoterCaughtUp,
+    /// A leader commits an entry only when a majority of its configuration has stored it.
     CommitQuorum,
 }
 
@@ -26,6 +31,7 @@ pub(super) struct MembershipCheck {
     rule: MembershipRule,
     /// The configuration entries on each server's disk.
     configs: [Vec<(Index, Config)>; SERVERS_MAX],
+    /// The configuration entries that some server has applied, in log order.
     committed_configs: Vec<(Index, Config)>,
     /// The highest index that any server has applied.
     commit: Index,
@@ -56,6 +62,8 @@ impl MembershipCheck {
         first
     }
 
+    /// Follows a server's disk write. Describes the violation if a new configuration breaks the
+    /// rule.
     fn on_write(&mut self, ctx: &Ctx, node: NodeId, saved: &PersistNote) -> Option<String> {
         let me = usize::from(node);
         if let Some(SavedSnapshot {
@@ -88,6 +96,8 @@ impl MembershipCheck {
         let (index, old) = configs.last().copied().unwrap_or((0, ctx.setup.config));
         let problem = match self.rule {
             MembershipRule::MajoritiesOverlap => {
+                // Try every set of servers, as a bit mask. The rule is broken if a set is an old
+                // majority and the remaining servers are a new one.
                 let old_quorum = (0..1 << SERVERS_MAX)
                     .find(|old_quorum| old.is_quorum(*old_quorum) && new.is_quorum(!old_quorum))?;
                 let one = format_servers(ctx, old_quorum);
@@ -106,6 +116,7 @@ impl MembershipCheck {
             }
             MembershipRule::VoterCaughtUp => {
                 let lagging = servers_in(new.voters & !old.all_voters()).find(|&server| {
+                    // A learner has caught up once it has stored the entry that added it.
                     let joined = configs
                         .iter()
                         .rev()
@@ -126,6 +137,7 @@ impl MembershipCheck {
         ))
     }
 
+    /// Follows an applied entry. Describes the violation if it was committed without a majority.
     fn on_apply(&mut self, ctx: &Ctx, node: NodeId, applied: &AppliedEntry) -> Option<String> {
         let index = applied.index;
         let term = applied.entry.term;
@@ -152,15 +164,16 @@ impl MembershipCheck {
             .iter()
             .rev()
             .fold(0, |mask, last| mask << 1 | u16::from(*last >= index));
-        (!config.is_quorum(replicas)).then(|| {
-            let name = ctx.name(node);
-            let replicas = format_servers(ctx, replicas);
-            let config = config.describe(ctx);
-            format!(
-                "{name} commits entry {index}, which is only on {replicas}. That is not a \
-                 majority of its configuration ({config})."
-            )
-        })
+        if config.is_quorum(replicas) {
+            return None;
+        }
+        let name = ctx.name(node);
+        let replicas = format_servers(ctx, replicas);
+        let config = config.describe(ctx);
+        Some(format!(
+            "{name} commits entry {index}, which is only on {replicas}. That is not a majority of \
+             its configuration ({config})."
+        ))
     }
 }
 

@@ -1,5 +1,9 @@
 //! Why a server wins or loses an election, a message is rejected, or a client waits for a lock or
 //! loses it.
+//!
+//! An explanation is a sentence with *arrows*: the messages that show its cause. An arrow is `None`
+//! if the search finds no such message. An *effect* is a change that an entry makes to the lock
+//! table.
 
 use crate::protocol::locks::{DeadlockPolicy, LockEffect, LockEffectKind};
 use crate::protocol::note::{LockChange, ReconfigureResult};
@@ -48,7 +52,7 @@ pub(crate) fn explain_event(past: &PastSearch<'_, RaftLock>) -> Option<Explanati
                 past.last_sent(&|envelope, _| envelope.from == me),
             ])
         }
-        Some(Note::Served(served)) if matches!(**served, ServerReplyNote::Members { result, .. } if result != ReconfigureResult::Done) => {
+        Some(Note::Served(served)) if is_failed_reconfiguration(served) => {
             past.rule_explanation(&[past.arrow()])
         }
         Some(Note::ChangeDelayed) => {
@@ -58,6 +62,15 @@ pub(crate) fn explain_event(past: &PastSearch<'_, RaftLock>) -> Option<Explanati
     }
 }
 
+fn is_failed_reconfiguration(reply: &ServerReplyNote) -> bool {
+    match reply {
+        ServerReplyNote::Members { result, .. } => *result != ReconfigureResult::Done,
+        _ => false,
+    }
+}
+
+/// Explains why a client waits, why a server's configuration is pending (`Topic::Held`), or else
+/// why a server has or has not won its term.
 pub(crate) fn explain_panel_item(
     past: &PastSearch<'_, RaftLock>,
     processes: &[ProcessView<'_, RaftLock>],
@@ -88,7 +101,17 @@ pub(crate) fn explain_panel_item(
     let server = as_server(&processes[usize::from(me)])?;
     if question.topic == Topic::Held {
         let index = server.log.config_index();
-        let carries_config = |body: &Message| matches!(body, Message::AppendEntries { prev_index, entries, .. } if (prev_index + 1..=prev_index + entries.len() as Index).contains(&index));
+        let carries_config = |body: &Message| {
+            let Message::AppendEntries {
+                prev_index,
+                entries,
+                ..
+            } = body
+            else {
+                return false;
+            };
+            (prev_index + 1..=prev_index + entries.len() as Index).contains(&index)
+        };
         let sent_to = |peer| {
             past.last_sent(&|envelope, body| {
                 (envelope.from, envelope.to) == (me, peer) && carries_config(body)
@@ -131,7 +154,12 @@ fn received_votes(
     election_term: Term,
     in_favour: bool,
 ) -> (Vec<NodeId>, Vec<Option<MessageId>>) {
-    let is_counted = |body: &Message| matches!(*body, Message::Vote { term, granted, pre: false } if (term, granted) == (election_term, in_favour));
+    let is_counted = |body: &Message| match *body {
+        Message::Vote { term, granted, pre } => {
+            !pre && term == election_term && granted == in_favour
+        }
+        _ => false,
+    };
     let vote = |voter| {
         (
             voter,
@@ -201,7 +229,12 @@ fn explain_missing_votes(
         format!("{} refused", join_names(ctx, &opponents, "and"))
     };
     arrows.extend(granted);
-    let is_vote_request = |body: &Message| matches!(*body, Message::RequestVote { term, pre: false, .. } if term == election_term);
+
+    // For each server that has not replied, show the request that it was sent.
+    let is_vote_request = |body: &Message| match *body {
+        Message::RequestVote { term, pre, .. } => !pre && term == election_term,
+        _ => false,
+    };
     let silent = ctx
         .setup
         .servers
@@ -221,6 +254,8 @@ fn explain_missing_votes(
     )
 }
 
+/// Explains why a server is elected, fails to win its term or steps down; `None` for any other
+/// change of status.
 fn explain_role_change(
     past: &PastSearch<'_, RaftLock>,
     me: NodeId,
@@ -233,21 +268,27 @@ fn explain_role_change(
         Some(Note::Stands(before)) => (before.role, before.term),
         _ => (Role::Follower, 0),
     };
+    if before == (status.role, status.term) {
+        return None;
+    }
+    if status.role == Role::Leader {
+        return Some(explain_election(past, me, status.term));
+    }
     match before {
-        _ if before == (status.role, status.term) => None,
-        _ if status.role == Role::Leader => Some(explain_election(past, me, status.term)),
         (Role::Candidate, term) => Some(explain_missing_votes(past, me, term, "does not win")),
         (Role::Leader, term) => {
-            let reason = match past.arrow().map(|id| past.message(id).1) {
-                _ if status.term > term => {
-                    format!(
-                        "it learns of term {}, which is newer than its term {term}",
-                        status.term
-                    )
+            let trigger = past.arrow().map(|id| past.message(id).1);
+            let reason = if status.term > term {
+                format!(
+                    "it learns of term {}, which is newer than its term {term}",
+                    status.term
+                )
+            } else {
+                match trigger {
+                    Some(Message::AppendReply { .. }) => "it is no longer a voter".into(),
+                    Some(_) => "another server also claims to lead its term".into(),
+                    None => "it has not heard from a majority in time".into(),
                 }
-                Some(Message::AppendReply { .. }) => "it is no longer a voter".into(),
-                Some(_) => "another server also claims to lead its term".into(),
-                None => "it has not heard from a majority in time".into(),
             };
             let sentence = format!("{} steps down because {reason}.", past.ctx.name(me));
             Some(past.explanation(
@@ -272,22 +313,20 @@ fn message_announcing_term(
         Note::Stands(status) if node == me => Some((id, status.term)),
         _ => None,
     });
-    past.until(
-        terms
-            .take_while(|(_, earlier_term)| *earlier_term >= term)
-            .last()?
-            .0,
-    )
-    .arrow()
+    // Notes come newest first, so the last match is the first status in that term or a later one.
+    let (first_status, _) = terms
+        .take_while(|(_, earlier_term)| *earlier_term >= term)
+        .last()?;
+    past.until(first_status).arrow()
 }
 
 /// The message that last extended a server's log.
 fn last_append_message(past: &PastSearch<'_, RaftLock>, me: NodeId) -> Option<MessageId> {
-    past.until(past.last_note(
+    let last_write = past.last_note(
         me,
         &|note| matches!(note, Note::Saved(saved) if !saved.entries.is_empty()),
-    )?)
-    .arrow()
+    )?;
+    past.until(last_write).arrow()
 }
 
 fn explain_refused_vote(
@@ -374,7 +413,8 @@ struct EffectRecord<'a> {
     effect: &'a LockEffect,
 }
 
-/// The last such effect in log order, on whichever server has got furthest.
+/// The last effect that satisfies `predicate`, in log order up to entry `until`, on whichever
+/// server has got furthest.
 fn latest_effect<'a>(
     past: &PastSearch<'a, RaftLock>,
     until: Index,
@@ -404,11 +444,14 @@ fn last_acquire_request(
     client: NodeId,
     lock: Option<&str>,
 ) -> Option<MessageId> {
-    let matches_lock = |name: &str| lock.is_none_or(|lock| lock == name);
-    past.last_received(&|envelope, body| {
-        envelope.from == client
-            && matches!(body, Message::Ask { ask: ClientRequest::Acquire(name, _), .. } if matches_lock(name))
-    })
+    let asks_for_lock = |body: &Message| match body {
+        Message::Ask {
+            ask: ClientRequest::Acquire(name, _),
+            ..
+        } => lock.is_none_or(|lock| lock == &**name),
+        _ => false,
+    };
+    past.last_received(&|envelope, body| envelope.from == client && asks_for_lock(body))
 }
 
 /// Explains an effect of an entry by the lock table as of entry `until`.
@@ -454,6 +497,8 @@ fn explain_lock_effect(
                 .iter()
                 .find(|e| e.kind == LockEffectKind::Aborted)
                 .map_or(me, |e| e.client);
+            // A cycle lists its victim first. A victim outside the cycle (broken on purpose) was
+            // not chosen for its age.
             let youngest = if cycle[0] == victim {
                 " and its transaction is the youngest"
             } else {
@@ -527,19 +572,20 @@ fn first_competitor<'a>(
 ) -> Option<&'a LockEffect> {
     let ctx = past.ctx;
     let me = effect.client;
-    let state = |other| {
+    let last_effect_on_lock = |other| {
         latest_effect(past, until, &|e| {
             e.client == other && e.resource == effect.resource
         })
     };
     let clients = (ctx.setup.servers.count() as NodeId..ctx.processes() as NodeId)
         .filter(|&other| other != me);
-    let competitors = clients
-        .filter_map(state)
-        .filter(|EffectRecord { effect: e, .. }| {
-            matches!(e.kind, LockEffectKind::Granted | LockEffectKind::Queued)
-                && !e.mode.is_compatible_with(effect.mode)
-        });
+    let competitors =
+        clients
+            .filter_map(last_effect_on_lock)
+            .filter(|EffectRecord { effect: e, .. }| {
+                matches!(e.kind, LockEffectKind::Granted | LockEffectKind::Queued)
+                    && !e.mode.is_compatible_with(effect.mode)
+            });
     competitors
         .min_by_key(|competitor| {
             (

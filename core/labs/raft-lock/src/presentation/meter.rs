@@ -37,6 +37,7 @@ const DEADLOCKS: usize = 3;
 const LEADER_REQUESTS: usize = 4;
 const AVAILABILITY: usize = 5;
 
+/// The number and sum of measured durations, from which a mean is computed.
 #[derive(Clone, Copy, Default)]
 struct Durations {
     count: u64,
@@ -44,6 +45,7 @@ struct Durations {
 }
 
 impl Durations {
+    /// Adds a duration and returns it as a sample of `series`.
     fn add(&mut self, series: usize, duration_us: u64) -> Sample {
         self.count += 1;
         self.total_us += duration_us;
@@ -59,6 +61,7 @@ impl Durations {
     }
 }
 
+/// `total / count`, or 0 if `count` is 0.
 fn ratio(total: u64, count: u64) -> u64 {
     total.checked_div(count).unwrap_or(0)
 }
@@ -66,13 +69,18 @@ fn ratio(total: u64, count: u64) -> u64 {
 #[derive(Clone, Default)]
 pub(crate) struct ClusterMeter {
     leadership: Leadership,
+    /// For each election, how long the cluster was unavailable before it.
     elections: Durations,
+    /// The times from a leader's append to the commit.
     commits: Durations,
+    /// The times from a client's request for a lock to the grant.
     acquisitions: Durations,
     /// The highest index that any server has applied.
     applied: Index,
     deadlocks: u64,
+    /// Aborted clients. A client counts once per entry, however many locks it loses.
     aborts: u64,
+    /// Requests between servers: those of leaders, and vote requests.
     requests: u64,
 }
 
@@ -84,6 +92,7 @@ impl ClusterMeter {
         }
     }
 
+    /// Counts the requests between servers among the messages of one send.
     fn count_requests(
         &mut self,
         cx: &CheckContext<'_, RaftLock>,
@@ -112,12 +121,17 @@ impl ClusterMeter {
 
     fn count_entry(&mut self, entry: &AppliedEntry, samples: &mut Vec<Sample>) {
         let latency_us = entry.metrics.and_then(|metrics| metrics.commit_latency_us);
-        samples.extend(latency_us.map(|us| self.commits.add(COMMIT, us)));
-        // Every server applies an entry, and does so again after a restart.
+        if let Some(latency_us) = latency_us {
+            samples.push(self.commits.add(COMMIT, latency_us));
+        }
+
+        // Every server applies an entry, and does so again after a restart. Count the entry only
+        // the first time.
         if entry.index <= self.applied {
             return;
         }
         self.applied = entry.index;
+        // The series is a ratio: each request adds to `value`, and each command adds to `of`.
         samples.push(Sample {
             series: LEADER_REQUESTS,
             value: 0,
@@ -133,10 +147,8 @@ impl ClusterMeter {
             .effects
             .iter()
             .filter(|effect| effect.kind == LockEffectKind::Aborted);
-        self.aborts += aborted
-            .map(|effect| effect.client)
-            .collect::<BTreeSet<_>>()
-            .len() as u64;
+        let victims: BTreeSet<_> = aborted.map(|effect| effect.client).collect();
+        self.aborts += victims.len() as u64;
     }
 }
 
@@ -153,17 +165,16 @@ impl Meter<RaftLock> for ClusterMeter {
             return self.count_requests(cx, record, samples);
         }
         match cx.history.note(record) {
+            // `leaderless_us` is set only in the status of a server that has just been elected.
             Some(Note::Stands(status)) if status.leaderless_us.is_some() => {
-                samples.push(
-                    self.elections
-                        .add(ELECTION, self.leadership.elect(record, status)),
-                );
+                let outage_us = self.leadership.elect(record, status);
+                samples.push(self.elections.add(ELECTION, outage_us));
             }
-            Some(Note::Believes(locks)) => samples.extend(
-                locks
-                    .acquisition_us
-                    .map(|us| self.acquisitions.add(ACQUISITION, us)),
-            ),
+            Some(Note::Believes(locks)) => {
+                if let Some(acquisition_us) = locks.acquisition_us {
+                    samples.push(self.acquisitions.add(ACQUISITION, acquisition_us));
+                }
+            }
             Some(Note::Applied(entry)) => self.count_entry(entry, samples),
             _ => {}
         }

@@ -11,6 +11,7 @@ use std::rc::Rc;
 /// Details of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
+    /// A server started and read its disk.
     Booted(Box<BootNote>),
     /// A server handled a vote request.
     Voted(VoteNote),
@@ -21,18 +22,21 @@ pub enum Note {
         /// The follower's new next index.
         next: Index,
     },
+    /// A server wrote to its disk.
     Saved(Box<PersistNote>),
+    /// A server reported its status: role, term, commit index, leader and suspects.
     Stands(Box<StatusNote>),
+    /// A server applied a committed entry to its lock table.
     Applied(Box<AppliedEntry>),
+    /// A client answered a user's request.
     Replied(Box<ClientReplyNote>),
+    /// A server answered a user's request.
     Served(Box<ServerReplyNote>),
+    /// The locks that a client thinks it holds have changed.
     Believes(Box<HeldLocksNote>),
-    /// A period in which a majority is known to have followed the leader. It remains for the trace
-    /// hash.
-    Led {
-        from_us: u64,
-        to_us: u64,
-    },
+    /// A period in which a majority is known to have followed the leader. The note is kept because
+    /// removing it would change the trace hash.
+    Led { from_us: u64, to_us: u64 },
     /// No further details.
     Nothing,
     /// The leader accepted a membership change but cannot start it yet.
@@ -76,6 +80,7 @@ pub(crate) enum LockChange {
 pub struct BootNote {
     pub(crate) term: Term,
     pub(crate) voted_for: Option<NodeId>,
+    /// The last entry that the snapshot covers; `None` without a snapshot.
     pub(crate) snapshot: Option<(Index, Term)>,
     pub(crate) entries: Vec<(Index, Term)>,
 }
@@ -83,6 +88,7 @@ pub struct BootNote {
 /// A server's decision on a vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct VoteNote {
+    /// Whether the request was a PreVote.
     pub(crate) pre: bool,
     pub(crate) candidate: NodeId,
     pub(crate) reason: VoteReason,
@@ -92,13 +98,22 @@ pub struct VoteNote {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(crate) enum VoteReason {
     Granted,
-    StaleTerm { current: Term, proposed: Term },
+    StaleTerm {
+        current: Term,
+        proposed: Term,
+    },
+    /// The server has already voted for this candidate in the term.
     AlreadyVoted(NodeId),
-    LogOutdated { current: LogEnd, proposed: LogEnd },
+    LogOutdated {
+        current: LogEnd,
+        proposed: LogEnd,
+    },
+    /// The server still recognises this leader.
     HasLeader(NodeId),
     NotVoter,
 }
 
+/// How a server responded to an append or a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(crate) enum AppendResult {
     StaleTerm {
@@ -142,6 +157,7 @@ pub struct PersistNote {
     /// `None` if the term is not persisted (broken on purpose).
     pub(crate) term: Option<Term>,
     pub(crate) voted_for: Option<NodeId>,
+    /// The index of the first of `entries`. They replace the log from there on.
     pub(crate) from: Index,
     pub(crate) entries: Rc<[Entry]>,
     pub(crate) snapshot: Option<SavedSnapshot>,
@@ -157,7 +173,7 @@ pub struct StatusNote {
     /// Suspected servers, each with the time in microseconds when the suspicion began.
     pub(crate) suspects: Vec<(NodeId, u64)>,
     /// Set only just after this server is elected. The value, which includes its own earlier time
-    /// as leader, remains for the trace hash.
+    /// as leader, is kept because removing it would change the trace hash.
     pub(crate) leaderless_us: Option<u64>,
     #[borsh(skip)]
     pub(crate) config: Config,
@@ -189,7 +205,9 @@ pub struct AppliedEntry {
     pub(crate) index: Index,
     pub(crate) entry: Entry,
     pub(crate) commit: Index,
+    /// The entry's changes to the lock table.
     pub(crate) effects: Rc<[LockEffect]>,
+    /// The clients in each deadlock that the entry broke, with the victim first.
     pub(crate) cycles: Vec<Vec<NodeId>>,
     pub(crate) reply: Option<CommandReply>,
     /// Set only on the leader. Used only by the charts.
@@ -201,8 +219,8 @@ pub struct AppliedEntry {
 pub(crate) struct CommitMetrics {
     /// From the append to the commit, in microseconds; unknown for entries of earlier terms.
     pub(crate) commit_latency_us: Option<u64>,
-    /// Number of requests sent to other servers since the previous entry was applied. It remains
-    /// for the trace hash.
+    /// Number of requests sent to other servers since the previous entry was applied. It is kept
+    /// because removing it would change the trace hash.
     pub(crate) requests_sent: u64,
 }
 
@@ -236,7 +254,8 @@ pub enum ServerReplyNote {
     },
 }
 
-/// The results of a successful transfer. They are text, because the released type and hashes are.
+/// The results of a successful transfer. They are strings rather than an enum, because the released
+/// API and the trace hashes contain them as strings.
 impl ServerReplyNote {
     pub(crate) const STEPPED_DOWN: &'static str = "stepped down";
     pub(crate) const LEADS_ALREADY: &'static str = "it leads already";

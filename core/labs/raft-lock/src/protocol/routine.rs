@@ -1,6 +1,7 @@
 //! Recognises a cluster in which only heartbeats and keep-alives remain.
 //!
-//! Every condition errs on the safe side: "no" only costs a script a longer lookahead.
+//! Such a cluster is in its *routine*. Every condition errs on the safe side, because missing a
+//! routine only costs a script a longer lookahead.
 
 use super::client::Client;
 use super::server::Server;
@@ -9,6 +10,7 @@ use super::{Ctx, RaftLock, Timer, as_client, as_server};
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 
+/// The leader's state and the times against which each server and client is checked.
 struct Cluster<'a> {
     setup: &'a Setup,
     leader_id: NodeId,
@@ -16,7 +18,7 @@ struct Cluster<'a> {
     /// A bit for each server that is down.
     crashed: u16,
     now_us: u64,
-    /// By then, the next heartbeat has been answered.
+    /// The longest time until the next heartbeat is answered: one interval and one round trip.
     round_us: u64,
 }
 
@@ -46,10 +48,10 @@ pub(crate) fn period_us(
             .filter_map(|(id, process)| Some((id, as_server(process)?)))
     };
     let (leader_id, leader) = running().find(|(_, server)| server.leader_state.is_some())?;
-    let up: u16 = running().map(|(id, _)| 1 << id).sum();
-    let all = (1 << servers.len()) - 1;
+    let up_mask: u16 = running().map(|(id, _)| 1 << id).sum();
+    let all_mask = (1 << servers.len()) - 1;
     let config = leader.config(ctx);
-    if config.voters != all || config.is_joint() || !config.is_quorum(up) {
+    if config.voters != all_mask || config.is_joint() || !config.is_quorum(up_mask) {
         return None;
     }
 
@@ -57,7 +59,7 @@ pub(crate) fn period_us(
         setup,
         leader_id,
         leader,
-        crashed: all & !up,
+        crashed: all_mask & !up_mask,
         now_us,
         round_us: setup.heartbeat_us + 2 * delay_us_max,
     };
@@ -66,8 +68,16 @@ pub(crate) fn period_us(
         && clients.all(|(id, process)| {
             as_client(process).is_some_and(|client| cluster.is_idle(id, client))
         });
-    // A crashed server is sent its missing entries with every heartbeat.
-    is_routine.then_some(if up == all { 0 } else { setup.heartbeat_us })
+    if !is_routine {
+        return None;
+    }
+    // If a server is down, the leader sends it its missing entries with every heartbeat, so the
+    // period is the heartbeat interval.
+    Some(if up_mask == all_mask {
+        0
+    } else {
+        setup.heartbeat_us
+    })
 }
 
 impl Cluster<'_> {
@@ -86,6 +96,8 @@ impl Cluster<'_> {
                 && progress.unconfirmed.is_empty()
                 && progress.membership_change.is_none();
         }
+        // The follower must hear from the leader, and the leader from the follower, before an
+        // election timeout can pass. The older of the two contacts decides.
         let contact_us = server
             .leader_heard_us
             .min(progress.last_response_us[usize::from(id)]);

@@ -24,6 +24,7 @@ pub(super) fn access_note<'a>(
 #[derive(Clone, Debug, Default)]
 pub(super) struct NoStaleAccess {
     highest_token: Zxid,
+    /// The record of the last accepted access with `highest_token`.
     highest_record: RecordId,
 }
 
@@ -57,6 +58,7 @@ impl Check<ZkLock> for NoStaleAccess {
 /// The counter equals its initial value plus the number of accepted increments.
 #[derive(Clone, Debug)]
 pub(super) struct NoLostIncrement {
+    /// The value that the counter should have.
     expected: u64,
     last_increment: Option<RecordId>,
 }
@@ -79,12 +81,11 @@ impl Check<ZkLock> for NoLostIncrement {
     ) -> Option<RuleViolation> {
         let access = access_note(cx, record).filter(|access| access.accepted)?;
         let is_increment = matches!(access.request.op, FileOp::SetCounter(_));
-        self.expected += u64::from(is_increment);
-        let before = if is_increment {
-            self.last_increment.replace(id)
-        } else {
-            self.last_increment
-        };
+        let previous_increment = self.last_increment;
+        if is_increment {
+            self.expected += 1;
+            self.last_increment = Some(id);
+        }
         if access.counter == self.expected {
             return None;
         }
@@ -96,7 +97,7 @@ impl Check<ZkLock> for NoLostIncrement {
         self.expected = access.counter;
         Some(RuleViolation {
             explain,
-            events: before.into_iter().chain([id]).collect(),
+            events: previous_increment.into_iter().chain([id]).collect(),
         })
     }
 }

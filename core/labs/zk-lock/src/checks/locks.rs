@@ -53,7 +53,7 @@ impl LiveLockNodes {
     fn apply(&mut self, id: RecordId, entry: &Entry) {
         match &entry.txn.change {
             TreeChange::Create { path, .. } => {
-                let (Some(lock_node), Some(lock), Some(origin)) = (
+                let (Some(position), Some(lock), Some(origin)) = (
                     parse_queue_position(node_name(path)),
                     parent(path),
                     entry.txn.origin,
@@ -68,7 +68,7 @@ impl LiveLockNodes {
                     LockNode {
                         lock,
                         path,
-                        shared: lock_node.shared,
+                        shared: position.shared,
                         client,
                         token: entry.zxid,
                         created_at: id,
@@ -126,7 +126,8 @@ impl Check<ZkLock> for MutualExclusion {
         let state = lock_note(cx, record)?;
         if state.status != LockStatus::Granted {
             if state.status == LockStatus::Released && cx.ctx.setup.reentrant {
-                // Two nodes may share the token.
+                // After a downgrade, the read node and the write node share a token. So remove the
+                // released node by its path.
                 self.lock_nodes
                     .nodes
                     .retain(|_, lock_node| lock_node.path != state.node);
@@ -135,9 +136,10 @@ impl Check<ZkLock> for MutualExclusion {
             }
             return None;
         }
-        let lock_node @ LockNode { token, .. } = self.lock_nodes.first_blocker(state)?;
+        let blocker = self.lock_nodes.first_blocker(state)?;
+        let token = blocker.token;
         let me = cx.ctx.name(record.node);
-        let other = cx.ctx.name(lock_node.client);
+        let other = cx.ctx.name(blocker.client);
         let explain = format!(
             "{me} is granted {} with token {}, but {other}'s node with token {token} is still \
              ahead of it.",
@@ -146,7 +148,7 @@ impl Check<ZkLock> for MutualExclusion {
         );
         Some(RuleViolation {
             explain,
-            events: vec![lock_node.created_at, id],
+            events: vec![blocker.created_at, id],
         })
     }
 }
@@ -156,6 +158,7 @@ impl Check<ZkLock> for MutualExclusion {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FifoGrants {
     lock_nodes: LiveLockNodes,
+    /// The token and record of each lock's last exclusive grant.
     last_grants: BTreeMap<Path, (Zxid, RecordId)>,
 }
 

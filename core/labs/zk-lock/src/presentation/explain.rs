@@ -1,5 +1,8 @@
 //! Why a server is elected, a request is rejected, or a client waits for a lock or loses its
 //! session.
+//!
+//! An explanation is a sentence with *arrows*: the messages that show its cause. An arrow is `None`
+//! if the search finds no such message. A *node* is a node of ZooKeeper's tree, not a process.
 
 use super::panels::lock_queues::{find_attempt, watcher_names};
 use super::panels::{file, most_applied_server};
@@ -157,13 +160,15 @@ fn explain_election(past: &PastSearch<'_, ZkLock>, me: NodeId) -> Explanation {
         Note::Stands(status) if node == me => Some((id, status.state)),
         _ => None,
     });
-    let past = past.until(
-        roles
-            .take_while(|(_, role)| *role == ServerState::Leading)
-            .last()
-            .map_or(past.id, |(id, _)| id),
-    );
-    let since = past.last_note(
+    // Notes come newest first, so the last match is the record in which the server began to lead.
+    let elected_at = roles
+        .take_while(|(_, role)| *role == ServerState::Leading)
+        .last()
+        .map_or(past.id, |(id, _)| id);
+    let past = past.until(elected_at);
+
+    // Count only the votes that arrived after the server last reported that it was looking.
+    let looking_at = past.last_note(
         me,
         &|note| matches!(note, Note::Stands(status) if status.state == ServerState::Looking),
     );
@@ -183,7 +188,7 @@ fn explain_election(past: &PastSearch<'_, ZkLock>, me: NodeId) -> Explanation {
         .servers
         .all_except(me)
         .map(vote)
-        .filter(|(_, vote)| past.arrival(*vote) > since)
+        .filter(|(_, vote)| past.arrival(*vote) > looking_at)
         .unzip();
     if let [voter] = voters[..] {
         arrows.push(past.last_received(&|envelope, body| {
@@ -222,18 +227,29 @@ fn live_nodes<'a>(past: &PastSearch<'a, ZkLock>) -> Vec<&'a Path> {
     created
 }
 
+/// Identifies the request that most recently created a node.
 fn create_origin(past: &PastSearch<'_, ZkLock>, node: &Path) -> Option<Origin> {
-    past.notes().find_map(|(.., note)| match note {
-        Note::Applied(entry) if matches!(&entry.txn.change, TreeChange::Create { path, .. } if path == node) => {
-            entry.txn.origin
+    past.notes().find_map(|(.., note)| {
+        let Note::Applied(entry) = note else {
+            return None;
+        };
+        match &entry.txn.change {
+            TreeChange::Create { path, .. } if path == node => entry.txn.origin,
+            _ => None,
         }
-        _ => None,
     })
 }
 
+/// The last received message that carried the request `origin`.
 fn request_message(past: &PastSearch<'_, ZkLock>, origin: Option<Origin>) -> Option<MessageId> {
     let origin = origin?;
-    let is_request = |body: &Message| matches!(*body, Message::ToServer { conn, says: ToServer::Request { cxid, .. } } if (conn, cxid) == (origin.conn, origin.cxid));
+    let is_request = |body: &Message| match *body {
+        Message::ToServer {
+            conn,
+            says: ToServer::Request { cxid, .. },
+        } => conn == origin.conn && cxid == origin.cxid,
+        _ => false,
+    };
     past.last_received(&|envelope, body| envelope.from == origin.client && is_request(body))
 }
 
@@ -259,6 +275,7 @@ fn explain_wait(
     let client_name = past.ctx.name(client);
     let lock = quote_name(lock);
     let created = request_message(past, origin);
+    // Mention the owner's crash only if it came after the owner asked to create its node.
     let crash = origin.and_then(|origin| past.last_crash(origin.client));
     let crash =
         crash.filter(|&crash| created.is_some_and(|request| past.message(request).0.send < crash));
@@ -280,7 +297,8 @@ fn explain_wait(
         sentence,
         &[request_message(past, create_origin(past, node)), created],
     );
-    // The sentence is true from the later of these two events.
+    // The sentence is true once the client has queued and, if it mentions a crash, the owner has
+    // crashed. Place it at the later of the two events.
     let queued = past.last_note(
         client,
         &|note| matches!(note, Note::Lock(lock) if lock.node == *node),
@@ -289,9 +307,14 @@ fn explain_wait(
 }
 
 fn is_ephemeral(past: &PastSearch<'_, ZkLock>, node: &Path) -> bool {
-    let creates = |change: &TreeChange| matches!(change, TreeChange::Create { path, owner, .. } if path == node && *owner != 0);
-    past.notes()
-        .any(|(.., note)| matches!(note, Note::Applied(entry) if creates(&entry.txn.change)))
+    // A persistent node has the owner 0.
+    let creates_ephemeral = |change: &TreeChange| match change {
+        TreeChange::Create { path, owner, .. } => path == node && *owner != 0,
+        _ => false,
+    };
+    past.notes().any(
+        |(.., note)| matches!(note, Note::Applied(entry) if creates_ephemeral(&entry.txn.change)),
+    )
 }
 
 fn explain_watch(past: &PastSearch<'_, ZkLock>, node: &Path, watchers: &str) -> Explanation {
@@ -301,9 +324,13 @@ fn explain_watch(past: &PastSearch<'_, ZkLock>, node: &Path, watchers: &str) -> 
         | Op::GetAndWatch { path } => path == node,
         _ => false,
     };
-    let watch_request = past.last_received(
-        &|_, body| matches!(body, Message::ToServer { says: ToServer::Request { op, .. }, .. } if watches(op)),
-    );
+    let watch_request = past.last_received(&|_, body| match body {
+        Message::ToServer {
+            says: ToServer::Request { op, .. },
+            ..
+        } => watches(op),
+        _ => false,
+    });
     let sentence = format!(
         "{watchers} asked to be notified when {} changes, and that watch has not fired yet.",
         quote_name(node_name(node))
@@ -337,6 +364,7 @@ fn explain_expiry(past: &PastSearch<'_, ZkLock>, client: NodeId) -> Explanation 
     )
 }
 
+/// Explains why the file rejects an access with a stale token, or accepts it nevertheless.
 fn explain_fencing(past: &PastSearch<'_, ZkLock>, access: &AccessNote) -> Explanation {
     let token = access.request.token;
     let newer = past

@@ -26,14 +26,17 @@ struct PresumedHolder {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ClientViewMetrics {
     lock_nodes: LiveLockNodes,
+    /// For each lock, the clients that think they hold it.
     holders: BTreeMap<Path, Vec<PresumedHolder>>,
     /// Locks that two clients think they hold in conflicting modes, with the start time in
     /// microseconds.
     conflict_since_us: BTreeMap<Path, u64>,
+    /// The expired sessions. Every server applies an expiry, so this set is used to count it once.
     expired: BTreeSet<SessionId>,
     metrics: Metrics,
 }
 
+/// Totals over the run. Each time is the sum over the events that the field before it counts.
 #[derive(Clone, Copy, Debug, Default)]
 struct Metrics {
     grants: u64,
@@ -49,8 +52,11 @@ struct Metrics {
     elections: u64,
     accesses_accepted: u64,
     accesses_rejected: u64,
+    /// Accepted accesses whose token belongs to no live lock node.
     late_accesses: u64,
+    /// How often two clients began to think that they held a lock in conflicting modes.
     conflicts: u64,
+    /// The total length of the conflicts that have ended.
     conflict_us: u64,
 }
 
@@ -74,11 +80,14 @@ impl ClientViewMetrics {
         {
             metrics.holds_ended += 1;
             metrics.held_us += state.held_us.unwrap_or(0);
+            // With re-entrant locks, a client can hold a lock in both modes. If so, remove only the
+            // hold in this mode.
+            let shared = state.mode == LockMode::Shared;
+            let has_ended = |holder: &PresumedHolder| {
+                holder.client == client && (!reentrant || holder.shared == shared)
+            };
             if let Some(holders) = self.holders.get_mut(&state.path)
-                && let Some(position) = holders.iter().position(|b| {
-                    b.client == client
-                        && (!reentrant || b.shared == (state.mode == LockMode::Shared))
-                })
+                && let Some(position) = holders.iter().position(has_ended)
             {
                 holders.remove(position);
             }
@@ -118,9 +127,9 @@ impl Meter<ZkLock> for ClientViewMetrics {
     ) {
         self.lock_nodes.observe(cx, id, record);
         if record.kind == RecordKind::Crash {
-            self.holders
-                .values_mut()
-                .for_each(|holders| holders.retain(|b| b.client != record.node));
+            for holders in self.holders.values_mut() {
+                holders.retain(|holder| holder.client != record.node);
+            }
             self.update_conflicts(record.at_us);
             return;
         }
@@ -135,12 +144,9 @@ impl Meter<ZkLock> for ClientViewMetrics {
             }
             Note::Accessed(access) if access.accepted => {
                 metrics.accesses_accepted += 1;
-                metrics.late_accesses += u64::from(
-                    self.lock_nodes
-                        .nodes
-                        .values()
-                        .all(|node| node.token != access.request.token),
-                );
+                let mut live_nodes = self.lock_nodes.nodes.values();
+                let is_late = live_nodes.all(|node| node.token != access.request.token);
+                metrics.late_accesses += u64::from(is_late);
             }
             Note::Accessed(_) => metrics.accesses_rejected += 1,
             Note::Notified { count, .. } => metrics.notifications += u64::from(*count),
@@ -149,7 +155,8 @@ impl Meter<ZkLock> for ClientViewMetrics {
                 event: SessionEvent::Expired,
                 ..
             } => {
-                metrics.expiries += u64::from(self.expired.insert(*session));
+                let is_first_report = self.expired.insert(*session);
+                metrics.expiries += u64::from(is_first_report);
             }
             Note::Connection(connection) => {
                 metrics.connections_lost +=

@@ -59,7 +59,9 @@ impl Snapshot {
 /// A transaction log. A snapshot covers everything up to `base`.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TxnLog {
+    /// The zxid of the last transaction that the snapshot covers.
     base: Zxid,
+    /// The index of the last transaction that the snapshot covers; 0 without a snapshot.
     base_index: u32,
     entries: lightcone_base::shared_vec::SharedVec<Entry>,
 }
@@ -129,7 +131,9 @@ impl TxnLog {
     pub(crate) fn compact(&mut self, snapshot: &Snapshot) {
         let rest = self.entries_after(snapshot.zxid);
         self.install(snapshot);
-        rest.into_iter().for_each(|entry| self.push(entry));
+        for entry in rest {
+            self.push(entry);
+        }
     }
 
     /// Clears the log and makes the snapshot its base.

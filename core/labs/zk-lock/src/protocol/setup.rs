@@ -64,7 +64,8 @@ pub enum Job {
     },
     /// Stops waiting for a lock.
     Cancel(Path),
-    /// The flag selects the shared lock. The trace hash covers it through the request.
+    /// Releases a lock, or the shared lock if the flag is set. The flag is not serialised, because
+    /// the trace hash already covers it through the request.
     Unlock(Path, #[borsh(skip)] bool),
     /// Increments the counter `times` times, each time under a lock.
     Increment {
@@ -124,7 +125,9 @@ pub struct Setup {
     pub(crate) snapshot_every: u32,
     /// Waiters watch the whole queue instead of only their predecessor.
     pub(crate) watch_all: bool,
+    /// Whether a client also lets its session expire on its own clock.
     pub(crate) local_expiry: bool,
+    /// Whether a client may lock a lock that it already holds.
     pub(crate) reentrant: bool,
     /// The number that a lock's first node gets.
     pub(crate) first_sequence: i64,
@@ -220,6 +223,7 @@ pub(crate) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
         snapshot_every: values.int("snapshot_every") as u32,
         watch_all: values.text("watch") == "all",
         local_expiry: values.flag("local_expiry"),
+        // Two broken variants concern re-entrant locks, so either of them turns re-entrancy on.
         reentrant: values.flag("reentrant")
             || is_on("no-hold-count")
             || is_on("downgrade-requeues"),
@@ -395,7 +399,8 @@ pub(crate) fn parse_request(operation: &str, args: Values<'_>) -> Result<Job, In
                 ephemeral: args.flag("ephemeral"),
                 sequential: args.flag("sequential"),
             };
-            // The number completes a sequential name, so "/queue/" is a valid prefix.
+            // The server appends a number to a sequential name, so "/queue/" is a valid prefix.
+            // Validate the path with a digit appended.
             let is_prefix = kind.sequential && tree::is_valid_path(&(args.text("path") + "0"));
             let path = if is_prefix {
                 args.text("path").into()

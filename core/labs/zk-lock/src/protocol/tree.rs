@@ -312,7 +312,9 @@ impl Tree {
 
     /// The sorted names of a node's children; `None` if the node does not exist.
     pub(crate) fn children(&self, path: &str) -> Option<Vec<&str>> {
-        self.nodes.get(path)?;
+        if !self.nodes.contains_key(path) {
+            return None;
+        }
         let prefix = child_path(path, "");
         let descendants = self.nodes.range::<str, _>((
             std::ops::Bound::Excluded(&*prefix),

@@ -249,7 +249,9 @@ impl WaitGraphData {
             .iter()
             .filter(|effect| effect.kind == LockEffectKind::Granted);
         let edges: Vec<WaitEdge> = grants.filter_map(edge).collect();
-        edges.first()?;
+        if edges.is_empty() {
+            return None;
+        }
         let description = format!(
             "The last wait that ended with a grant, at {at_ms} ms. No client is waiting now."
         );

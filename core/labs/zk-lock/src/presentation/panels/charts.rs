@@ -17,7 +17,14 @@ pub(crate) static SERIES: [Series; 5] = [
     series("Session expiries", "", Aggregation::Once),
 ];
 
-/// The samples that a note contributes. Series numbers are indices into `SERIES`.
+// Indices into `SERIES`.
+const WAITING: usize = 0;
+const HOLDING: usize = 1;
+const HANDOVER: usize = 2;
+const NOTIFICATIONS: usize = 3;
+const EXPIRIES: usize = 4;
+
+/// The samples that a note contributes.
 pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     let sample = |series, value| Sample {
         series,
@@ -31,13 +38,17 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
             } else {
                 None
             };
-            let values = [(0, state.waited_us), (1, held_us), (2, state.handover_us)];
-            values
+            let durations = [
+                (WAITING, state.waited_us),
+                (HOLDING, held_us),
+                (HANDOVER, state.handover_us),
+            ];
+            durations
                 .into_iter()
                 .filter_map(|(series, us)| Some(sample(series, us?)))
                 .collect()
         }
-        Note::Notified { count, .. } => vec![sample(3, u64::from(*count))],
+        Note::Notified { count, .. } => vec![sample(NOTIFICATIONS, u64::from(*count))],
         // Every server applies an expiry, also after restarts, so samples are deduplicated by
         // session. Counting only at the leader would miss an expiry if it crashed before applying
         // it.
@@ -47,7 +58,7 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
             ..
         } => {
             vec![Sample {
-                series: 4,
+                series: EXPIRIES,
                 value: 1,
                 of: u64::from(*session),
             }]

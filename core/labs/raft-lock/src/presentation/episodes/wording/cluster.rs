@@ -171,7 +171,10 @@ impl Writer<'_, '_> {
         let record = self.at(self.log.episode(action).first);
         let is_server = self.cx.ctx.setup.servers.has(record.node);
         let holders = &effect.stranded_holders;
-        let is_link = matches!(self.cx.history.action(record), Some(Action::Link { change, .. }) if change.blocked.is_some());
+        let is_link = match self.cx.history.action(record) {
+            Some(Action::Link { change, .. }) => change.blocked.is_some(),
+            _ => false,
+        };
         match record.kind {
             Drop if record.message_id().is_some() => {
                 Some(effect_of_loss(self.cx.history.message(record)?).into())
