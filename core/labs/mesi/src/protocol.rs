@@ -40,12 +40,14 @@ pub struct State(pub(crate) Option<Box<CacheState>>);
 /// Durable state: a cache's boot count and counters, or the entire state of the bus and memory.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
+    /// Caches only: the boot count, which messages carry as `life`.
     pub(crate) incarnation: u32,
     pub(crate) cache_stats: CacheStats,
     pub(crate) bus: Bus,
     pub(crate) bus_stats: BusStats,
     /// The most recently committed transactions, oldest first.
     pub(crate) log: VecDeque<Rc<bus::TransactionLogEntry>>,
+    /// The bus only: the contents of memory, by line name.
     pub(crate) memory: Rc<BTreeMap<Rc<str>, LineContent>>,
 }
 
@@ -268,6 +270,7 @@ impl Protocol for Mesi {
     }
 }
 
+/// Notes for the lines that a cache loses in a crash. The bus loses nothing.
 pub(crate) fn lost_state(state: &State, unrecorded: &[&Note]) -> Vec<Note> {
     state
         .0

@@ -18,11 +18,11 @@ pub(crate) struct CacheStats {
 /// Coherence misses: misses on lines that another cache's write had invalidated.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct CoherenceMisses {
-    /// The total.
+    /// All coherence misses, including those for which no write survived to classify them.
     pub(crate) total: u64,
-    /// The word accessed was written by another cache meanwhile.
+    /// Misses for which another cache had written the accessed word.
     pub(crate) true_sharing: u64,
-    /// Only other words of the line were written.
+    /// Misses for which only other words of the line had been written.
     pub(crate) false_sharing: u64,
 }
 
@@ -51,7 +51,9 @@ pub(crate) struct LineTransition {
 /// The bus's statistics.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct BusStats {
+    /// The number of transactions of each kind, indexed by `Transaction`.
     pub(crate) transactions: [u64; Transaction::ALL.len()],
+    /// The total duration of the transactions that have ended.
     pub(crate) busy_us: u64,
 }
 

@@ -35,6 +35,7 @@ pub(super) struct NoConflictingViews {
 }
 
 impl NoConflictingViews {
+    /// Finds another client that thinks it holds one of `client`'s locks in a conflicting mode.
     fn find_conflict(
         &self,
         cx: &CheckContext<'_, RaftLock>,
@@ -123,6 +124,8 @@ impl Check<RaftLock> for NoConflictingViews {
                     }
                     _ => false,
                 };
+                // A conflict can begin only when a view changes, or when a paused client takes its
+                // first step and so is no longer exempt.
                 if resumed || view_changed {
                     return self.find_conflict(cx, record.node);
                 }
@@ -156,6 +159,7 @@ impl Check<RaftLock> for ClientsAgree {
         processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
         // Without a no-op, the commit index may still be unknown after all servers have restarted.
+        // So check only a server that has applied every entry that this check has seen.
         let machine = &most_applied_server(processes)
             .filter(|server| server.applied >= self.cursor.index)?
             .machine;

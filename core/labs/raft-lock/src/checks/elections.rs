@@ -7,6 +7,8 @@ use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
 /// A term has at most one leader.
+///
+/// Holds each term's first leader and the record that first reported it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ElectionSafety(BTreeMap<Term, (NodeId, RecordId)>);
 
@@ -36,6 +38,8 @@ impl Check<RaftLock> for ElectionSafety {
 }
 
 /// A server votes for at most one candidate per term, judging by the messages it sends.
+///
+/// Holds, for each voter and term, the first candidate and the record that sent the vote.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OneVotePerTerm(BTreeMap<(NodeId, Term), (NodeId, RecordId)>);
 
@@ -80,6 +84,8 @@ impl Check<RaftLock> for OneVotePerTerm {
 }
 
 /// A server's term never decreases.
+///
+/// Holds each server's last reported term and the record that reported it.
 #[derive(Clone, Debug)]
 pub(super) struct TermMonotonic(Vec<(Term, RecordId)>);
 

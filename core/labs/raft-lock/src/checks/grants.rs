@@ -35,7 +35,7 @@ impl LockExclusion {
             // A release ends only grants that were requested before it.
             LockEffectKind::Released => self.locks.release(resource, grantee, serial),
             // An effect with a token ends a grant, whenever it was requested. One without a token
-            // ends only a wait.
+            // ends no grant.
             LockEffectKind::Aborted | LockEffectKind::Expired if token > 0 => {
                 self.locks.release(resource, grantee, u32::MAX)
             }

@@ -36,8 +36,8 @@ impl Check<RaftLock> for NoOrphanLock {
             .machine
             .resources;
         (0..).zip(processes).find_map(|(me, process)| {
-            // A client that still expects an answer may yet be told; `stuck` reports it if it never
-            // is.
+            // A client that still expects an answer may yet learn of its grant, so skip it. The
+            // rule `stuck` reports it if the answer never comes.
             let client = as_client(process).filter(|c| {
                 c.is_registered() && c.active_job.as_ref().is_none_or(|job| job.queued)
             })?;
@@ -95,6 +95,7 @@ impl Check<RaftLock> for NoDeadlock {
         _processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
         let graph = self.model.wait_for_graph();
+        // Any cycle counts, so set no limit on the ages of its members.
         let is_deadlocked =
             |client: &&NodeId| self.model.is_in_cycle(**client, Age::SinceEntry(u32::MAX));
         let members: BTreeSet<NodeId> = graph.keys().filter(is_deadlocked).copied().collect();
@@ -122,13 +123,14 @@ impl Check<RaftLock> for NoDeadlock {
 pub(super) struct NotStuck;
 
 impl NotStuck {
+    /// Describes the first sign that the servers are stuck, if there is one.
     fn check_servers(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> Option<String> {
         let servers: Vec<&Server> = processes.iter().filter_map(as_server).collect();
         let Some(leader) = current_leader(processes) else {
             return Some("There is no leader at the end of the run.".into());
         };
         // Without a no-op, a leader cannot commit entries from earlier terms until a command
-        // arrives.
+        // arrives. Until then, the followers may differ from it.
         let knows_commit = knows_commit_index(ctx, leader);
         let has_uncommitted = ctx.setup.noop && leader.commit < leader.log.last_index();
         if has_uncommitted {
@@ -179,6 +181,7 @@ impl NotStuck {
         None
     }
 
+    /// Describes the first sign that a client is stuck, if there is one.
     fn check_clients(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> Option<String> {
         let leader = current_leader(processes)?;
         if !knows_commit_index(ctx, leader) {

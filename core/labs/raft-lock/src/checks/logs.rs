@@ -36,7 +36,7 @@ impl DiskLogs {
                 term,
                 installed: true,
             }) => log.install(index, term, None),
-            // The check keeps entries that the server compacts into its own snapshot.
+            // When a server compacts its own log, keep the entries for later checks.
             Some(SavedSnapshot {
                 installed: false, ..
             }) => return,
@@ -125,8 +125,9 @@ impl Check<RaftLock> for LeaderAppendOnly {
         let last = self.logs.log_of(record.node).last_index();
         self.logs.write(record.node, saved);
         let term = self.roles.leader_term(record.node)?;
-        // A write in a higher term means that the leader has just stepped down.
-        if saved.from > last || saved.snapshot.is_some() || saved.term != Some(term) {
+        let overwrites_entries = saved.from <= last && saved.snapshot.is_none();
+        // A write in a higher term means that the leader has just stepped down, so it is allowed.
+        if !overwrites_entries || saved.term != Some(term) {
             return None;
         }
         let name = cx.ctx.name(record.node);
@@ -146,6 +147,7 @@ impl Check<RaftLock> for LeaderAppendOnly {
 #[derive(Clone, Debug)]
 pub(super) struct LogMatching {
     logs: DiskLogs,
+    /// For each server, the record of its last disk write; 0 if it has written nothing.
     last_write: Vec<RecordId>,
 }
 
@@ -188,9 +190,8 @@ impl LogMatching {
 
     /// Compares a server's log with all others, starting at `from`.
     fn find_mismatch(&self, node: NodeId, from: Index) -> Option<(NodeId, Index)> {
-        let others = (0..self.logs.0.len() as NodeId).filter(|other| *other != node);
-        others
-            .into_iter()
+        (0..self.logs.0.len() as NodeId)
+            .filter(|other| *other != node)
             .find_map(|other| self.find_pair_mismatch(node, other, from))
     }
 
@@ -328,18 +329,16 @@ impl LeaderCompleteness {
             term: verified_term,
             until,
         } = self.verified[usize::from(node)];
-        let missing = self.first_missing_entry(
-            self.logs.log_of(node),
-            term,
-            if verified_term == term { until } else { 0 },
-        );
-        if missing.is_none() {
+        // Which entries a leader must have depends on its term, so start again in a new term.
+        let from = if verified_term == term { until } else { 0 };
+        let missing = self.first_missing_entry(self.logs.log_of(node), term, from);
+        let Some((index, record_id)) = missing else {
             self.verified[usize::from(node)] = VerifiedPrefix {
                 term,
                 until: self.committed.len() as Index,
             };
-        }
-        let (index, record_id) = missing?;
+            return None;
+        };
         let explain = format!(
             "{} is the leader of term {term} but is missing entry {index}, which was committed in \
              an earlier term.",
@@ -382,17 +381,23 @@ impl LeaderCompleteness {
             (commit_term <= current_term && logs.log_of(node).term_at(index) == Some(term))
                 .then_some((index, record_id))
         };
-        let before: Vec<(Index, RecordId)> = (saved.from..=last)
+
+        // Note the committed entries that the write could replace, then apply it.
+        let held_before: Vec<(Index, RecordId)> = (saved.from..=last)
             .filter_map(|index| committed_entry(&self.logs, index))
             .collect();
         self.logs.write(node, saved);
+
+        // The part of the log that the write changed has to be verified again.
         let verified = &mut self.verified[usize::from(node)].until;
         *verified = if saved.snapshot.is_some() {
             0
         } else {
             (*verified).min(saved.from.saturating_sub(1))
         };
-        before.into_iter().find(|(index, _)| {
+
+        // An entry that is now covered by the snapshot does not count as erased.
+        held_before.into_iter().find(|(index, _)| {
             *index > self.logs.log_of(node).base() && committed_entry(&self.logs, *index).is_none()
         })
     }
@@ -477,16 +482,16 @@ pub(super) fn describe_mismatch(
     first: (NodeId, &AppliedEffects),
     other: (NodeId, &AppliedEffects),
 ) -> String {
-    let (first, other_applied) = first;
-    let (node, own_applied) = other;
+    let (first_node, first_applied) = first;
+    let (other_node, other_applied) = other;
     let index = position + 1;
-    let one = cx.ctx.name(node);
-    let two = cx.ctx.name(first);
-    let own_term = own_applied.entry.term;
+    let other_name = cx.ctx.name(other_node);
+    let first_name = cx.ctx.name(first_node);
     let other_term = other_applied.entry.term;
+    let first_term = first_applied.entry.term;
     format!(
-        "At index {index}, {one} applies an entry from term {own_term}, but {two} applied a \
-         different one from term {other_term}."
+        "At index {index}, {other_name} applies an entry from term {other_term}, but {first_name} \
+         applied a different one from term {first_term}."
     )
 }
 
@@ -495,6 +500,7 @@ pub(super) fn describe_mismatch(
 pub(super) struct CommitCurrentTerm {
     logs: DiskLogs,
     roles: ReportedRoles,
+    /// For each server, its commit index when it last applied an entry.
     commits: Vec<Index>,
 }
 
@@ -623,13 +629,13 @@ impl Check<RaftLock> for CommitMonotonic {
         ) {
             return None;
         }
-        let (commit, index) = self.reported_indices(cx, record)?;
+        let (commit, applied) = self.reported_indices(cx, record)?;
         let previous = &mut self.indices[usize::from(record.node)];
         let name = cx.ctx.name(record.node);
         let before = *previous;
         *previous = ServerIndices {
             commit,
-            applied: index.unwrap_or(before.applied),
+            applied: applied.unwrap_or(before.applied),
         };
         if commit < before.commit {
             let explain = format!(
@@ -641,7 +647,10 @@ impl Check<RaftLock> for CommitMonotonic {
                 events: vec![id],
             });
         }
-        let index = index.filter(|index| *index != before.applied + 1)?;
+        let index = applied?;
+        if index == before.applied + 1 {
+            return None;
+        }
         let explain = format!(
             "{name} applies entry {index} directly after entry {}.",
             before.applied

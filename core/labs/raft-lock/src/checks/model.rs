@@ -24,6 +24,7 @@ pub(super) struct ModelLock {
 #[derive(Clone, Debug, Default)]
 pub(super) struct LockModel {
     pub(super) locks: BTreeMap<Rc<str>, ModelLock>,
+    /// The age of each client's latest transaction.
     ages: BTreeMap<NodeId, Age>,
 }
 
@@ -77,6 +78,8 @@ impl LockModel {
             }
             LockEffectKind::Queued => {
                 let holds = |client| lock.holders.iter().any(|h| h.client == client);
+                // A waiter that already holds the lock is upgrading. It queues behind earlier
+                // upgrades, but ahead of all other waiters.
                 let upgrades = lock.queue.iter().take_while(|w| holds(w.client)).count();
                 let position = if holds(client) {
                     upgrades
@@ -86,6 +89,7 @@ impl LockModel {
                 lock.queue.insert(position, claim);
             }
             LockEffectKind::Released => remove_client(&mut lock.holders),
+            // An effect with a token ends a grant. One without a token concerns a waiter.
             LockEffectKind::Aborted | LockEffectKind::Expired if token > 0 => {
                 remove_client(&mut lock.holders)
             }
@@ -119,7 +123,7 @@ impl LockModel {
             .collect()
     }
 
-    /// The wait-for graph.
+    /// For each waiting client, the clients that block it.
     pub(super) fn wait_for_graph(&self) -> BTreeMap<NodeId, BTreeSet<NodeId>> {
         let mut graph: BTreeMap<NodeId, BTreeSet<NodeId>> = BTreeMap::new();
         for (resource, lock) in &self.locks {

@@ -1,5 +1,8 @@
 //! Sorts records into elections, requests, catch-ups and other episodes, and notes the [`Fact`]s of
 //! each. [`wording`] turns those into clauses.
+//!
+//! To *tell* a fact is to add it to an episode. A record's *owner* is the episode that it is
+//! assigned to. The *input* is the boot, message, request or timeout that a process is handling.
 
 mod cluster;
 mod elections;
@@ -26,12 +29,15 @@ type Cx<'a> = CheckContext<'a, RaftLock>;
 /// Something to tell about a record. It holds only what the record itself does not say.
 #[derive(Clone)]
 enum Fact {
+    /// A server's election timer is the first to expire in the run.
     FirstTimeout,
+    /// A server's election timer expires because a leader's message to it was lost.
     TimeoutAfterLoss,
     Campaign {
         term: Term,
         is_prevote: bool,
     },
+    /// A candidate cannot reach a majority.
     NoMajority,
     Win(Term, Tally),
     /// The best campaign of an election that has failed.
@@ -43,6 +49,7 @@ enum Fact {
     /// A candidate becomes a follower.
     Withdrawal(Term),
     StepDown(StepDown),
+    /// A follower stores `new` entries that it lacked, and deletes `dropped` of its own.
     CatchUp {
         new: u32,
         dropped: u32,
@@ -59,22 +66,29 @@ enum Fact {
     BackUp(Index),
     /// A follower stores this many entries from a leader without a majority.
     MinorityAppend(u32),
+    /// A leader commits this entry of an earlier term, which only a broken protocol allows.
     OldTermCommit(Index),
     ServerRequest,
     ServerReply,
+    /// A configuration is committed.
     Members(Config),
     TimeoutNow,
     Request,
     /// What a client must do before it can send its request.
     Postponed(&'static str),
+    /// A client sends a request that it could not send at once.
     SentLate,
+    /// A client sends its request to a paused server.
     PausedServer,
+    /// A server tells a client that it knows no leader.
     NoLeader,
+    /// A request arrives at a leader that cannot reach a majority.
     ReachesMinorityLeader,
     /// A leader gets a request that was sent again after a setback.
     Retry,
     /// A leader needs a retransmission to commit.
     SlowReplication,
+    /// A message is lost. One that the user drops has its own step instead.
     Loss,
     /// A command takes effect again, which only a broken protocol allows.
     Duplicate,
@@ -85,6 +99,7 @@ enum Fact {
     PausedHolder(NodeId),
     /// A lock is granted to the session that a client had before it crashed.
     OldSession(NodeId),
+    /// A client gets its answer after an earlier one was lost, or as it resumes from a pause.
     LateAnswer,
     Read {
         server: NodeId,
@@ -93,6 +108,7 @@ enum Fact {
     LeaseEnd {
         belief: Option<RecordId>,
     },
+    /// A client abandons its request because its session has expired.
     RequestExpired,
 }
 
@@ -135,12 +151,13 @@ pub(crate) struct RaftNarrator {
     effects: EpisodeMap<ActionEffect>,
     /// The record of the latest fault, repair or change of the network.
     last_fault: RecordId,
-    /// The latest election that could reach a majority, and the latest that was won.
+    /// The latest election that could reach a majority.
     last_election: Option<EpisodeId>,
+    /// The latest election that was won.
     last_win: Option<EpisodeId>,
-    /// The input of the current step, and the episode that its remaining effects go to instead of
-    /// the input's.
+    /// The input of the current step.
     input: RecordId,
+    /// If set, the step's remaining records go to this episode instead of the input's.
     effects_owner: Option<EpisodeId>,
 }
 
@@ -198,6 +215,7 @@ impl RaftNarrator {
         (0..self.servers.len() as NodeId).filter(|&node| self.server(node).role == Role::Leader)
     }
 
+    /// The leader with the highest term.
     fn leader(&self) -> Option<NodeId> {
         self.leaders().max_by_key(|&node| self.server(node).term)
     }
@@ -259,15 +277,15 @@ impl<'b> Observer<'_, 'b> {
             .is_some_and(|episode| self.first_of(episode) == id)
     }
 
-    /// Moves a record, unless it is the first of its episode, as an action is.
+    /// Moves a record to an episode. A record that begins an episode, such as an action, stays.
     fn assign(&mut self, id: RecordId, episode: Option<EpisodeId>) {
         if !self.begins_episode(id) {
             self.log.assign(id, episode);
         }
     }
 
-    /// Begins an episode at the step's input or, if that is needed elsewhere, at the current
-    /// record.
+    /// Begins an episode at the step's input if that is a timeout that begins no other episode.
+    /// Otherwise it begins at the current record.
     fn begin_at_input(&mut self, kind: &'static EpisodeKind) -> EpisodeId {
         let input = self.state.input;
         let is_free = !self.begins_episode(input) && self.at(input).kind == RecordKind::Timeout;
@@ -288,6 +306,8 @@ impl<'b> Observer<'_, 'b> {
 
     /// For the receipt of a server's reply: the `send` record of the message that it answers.
     fn answered_send(&self, receipt: &Record) -> RecordId {
+        // Follow the reply back to its send, to the receipt that caused it, and to that message's
+        // send.
         self.at(self
             .at(self.cx.history.trace.message(receipt.message).send)
             .cause)

@@ -32,6 +32,7 @@ pub enum Message {
         /// The sender's election round.
         round: u32,
         vote: Vote,
+        /// The sender's role.
         stands: ServerState,
     },
     /// Between a leader and its followers.
@@ -127,7 +128,7 @@ pub struct SyncData {
     /// The follower's last zxid, which this message was computed from.
     pub(crate) follower_last: Zxid,
     pub(crate) mode: SyncMode,
-    /// Appended after `how` is applied.
+    /// The entries that the follower appends after preparing its log as `mode` says.
     pub(crate) entries: Vec<Entry>,
 }
 

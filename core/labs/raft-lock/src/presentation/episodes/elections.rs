@@ -1,4 +1,8 @@
 //! Elections, won or failed, and leaders that step down.
+//!
+//! A *campaign* is one server's attempt to win a term, including its PreVote. An *election* is the
+//! episode that holds the campaigns which compete for a term. It has *failed* when it has no winner
+//! and each campaign has ended or can no longer get a majority.
 
 use super::{Fact, Observer};
 use crate::protocol::{Config, Note, Role, SERVERS_MAX, StatusNote, Term, VoteReason};
@@ -6,7 +10,7 @@ use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{DropReason, NodeId, RecordId, RecordKind, drop_reason};
 
-/// So many failed elections may share the step of the election that follows them.
+/// At most this many failed elections share the step of the election that follows them.
 const FAILURES_TOLD_SINGLY: usize = 3;
 
 static FIRST_ELECTION: EpisodeKind = EpisodeKind::new("election", "elections");
@@ -40,6 +44,7 @@ pub(super) enum MissingVote {
     StaleTerm,
 }
 
+/// How many votes a candidate has, out of how many voters.
 #[derive(Clone, Copy)]
 pub(super) struct Tally {
     pub(super) votes: u32,
@@ -50,19 +55,23 @@ pub(super) struct Tally {
 #[derive(Clone, Default)]
 pub(super) struct Campaign {
     pub(super) server: NodeId,
+    /// The record in which the campaign sent its vote requests.
     send: RecordId,
     config: Option<Config>,
     pub(super) is_prevote: bool,
-    /// Bit masks of the servers that may vote, that got the request, and whose vote was counted.
+    /// A bit for each server that may vote.
     voters: u16,
+    /// A bit for each server that has received the vote request.
     heard: u16,
+    /// A bit for each server whose vote was counted, including the candidate.
     votes: u16,
+    /// For each server, why its vote is missing; `None` if it has voted or still may.
     pub(super) missing: [Option<MissingVote>; SERVERS_MAX],
     has_ended: bool,
 }
 
 impl Campaign {
-    /// The servers whose vote is missing for one of these reasons.
+    /// The servers whose vote is missing for a reason that satisfies `is_reason`, as a bit mask.
     pub(super) fn missing_voters(&self, is_reason: impl Fn(MissingVote) -> bool) -> u16 {
         self.missing.iter().rev().fold(0, |mask, reason| {
             mask << 1 | u16::from(reason.is_some_and(&is_reason))
@@ -71,8 +80,10 @@ impl Campaign {
 
     /// Whether too few votes remain for a majority.
     pub(super) fn is_lost(&self) -> bool {
-        self.config
-            .is_some_and(|config| !config.is_quorum(self.votes | !self.missing_voters(|_| true)))
+        self.config.is_some_and(|config| {
+            let possible_votes = self.votes | !self.missing_voters(|_| true);
+            !config.is_quorum(possible_votes)
+        })
     }
 
     pub(super) fn tally(&self) -> Tally {
@@ -114,11 +125,13 @@ impl Election {
             let candidates = self.candidates().map(|campaign| 1 << campaign.server).sum();
             return Some(Fact::SplitVote { term, candidates });
         }
+        // Report the campaign that got furthest: past PreVote if any did, then with the most votes.
         let progress = |campaign: &&Campaign| (!campaign.is_prevote, campaign.tally().votes);
         let best = self.campaigns.iter().max_by_key(progress)?;
         Some(Fact::Defeat(term, Box::new(best.clone())))
     }
 
+    /// Whether the election fails because several candidates took votes from each other.
     fn is_split(&self) -> bool {
         let has_rival =
             |campaign: &Campaign| campaign.missing.contains(&Some(MissingVote::AlreadyVoted));
@@ -140,9 +153,11 @@ impl Election {
     }
 }
 
+/// Why a leader steps down.
 #[derive(Clone, Copy)]
 pub(super) enum StepDown {
     NoMajority,
+    /// A message from this server revealed this higher term.
     HigherTerm(NodeId, u32),
     Removed,
 }
@@ -159,11 +174,12 @@ impl Observer<'_, '_> {
         Some((episode, election.term, campaign))
     }
 
+    /// Starts a campaign of the current record's server, in a new or an existing election.
     pub(super) fn on_campaign(&mut self, term: Term, is_prevote: bool, is_transfer: bool) {
         let server = self.record.node;
         let input = self.state.input;
         let config = self.server(server).config;
-        let fresh = Campaign {
+        let new_campaign = Campaign {
             server,
             send: self.id,
             config: Some(config),
@@ -192,8 +208,8 @@ impl Observer<'_, '_> {
                 .iter_mut()
                 .find(|campaign| campaign.server == server)
             {
-                Some(prevote) => *prevote = fresh,
-                None => election.campaigns.push(fresh),
+                Some(prevote) => *prevote = new_campaign,
+                None => election.campaigns.push(new_campaign),
             }
         }
         self.server(server).election = Some(episode);
@@ -223,6 +239,8 @@ impl Observer<'_, '_> {
                     .obstacle(campaign.server, server)
                     .is_none()
         };
+        // An election can be joined if it began after the latest fault and less than the longest
+        // election timeout ago, has not failed, and has only candidates that can reach this server.
         let episode = self
             .state
             .servers
@@ -291,14 +309,16 @@ impl Observer<'_, '_> {
     fn cause_of_election(&self) -> Option<EpisodeId> {
         let state = &*self.state;
         let latest = self.log.current_action().max(state.last_election)?;
-        let own = state
+        let own_election = state
             .server(self.record.node)
             .election
             .and_then(|own| state.elections.get(own));
         let is_cause = match state.effects.get(latest) {
             Some(effect) => {
                 let ends_leadership = effect.leader.is_some() && !effect.leader_has_majority;
-                ends_leadership || !effect.had_majority || own.is_some_and(|own| own.is_in_minority)
+                ends_leadership
+                    || !effect.had_majority
+                    || own_election.is_some_and(|own| own.is_in_minority)
             }
             None => !state.elections.get(latest)?.is_won,
         };
@@ -348,6 +368,7 @@ impl Observer<'_, '_> {
         }
     }
 
+    /// Classifies the election of a candidate's campaign again, unless the campaign has ended.
     pub(super) fn review_campaign(&mut self, candidate: NodeId) {
         if let Some((episode, ..)) = self.campaign(candidate) {
             self.classify(episode);
@@ -369,13 +390,18 @@ impl Observer<'_, '_> {
         }
     }
 
-    fn loss(&self) -> Option<MissingVote> {
-        (self.record.kind == RecordKind::Drop).then(|| match drop_reason(self.record) {
+    /// If the current record drops a message, the reason why the vote is missing as a result.
+    fn drop_cause(&self) -> Option<MissingVote> {
+        if self.record.kind != RecordKind::Drop {
+            return None;
+        }
+        Some(match drop_reason(self.record) {
             DropReason::Loss | DropReason::Act => MissingVote::Lost,
             DropReason::Partition | DropReason::Crashed => MissingVote::Unreachable,
         })
     }
 
+    /// Handles the arrival or loss of a vote request that was sent in record `send`.
     pub(super) fn on_vote_request(
         &mut self,
         candidate: NodeId,
@@ -383,7 +409,7 @@ impl Observer<'_, '_> {
         send: RecordId,
         note: Option<&Note>,
     ) {
-        let loss = self.loss();
+        let loss = self.drop_cause();
         let Some((episode, _, campaign)) = self
             .campaign(candidate)
             .filter(|(.., campaign)| campaign.send == send)
@@ -392,6 +418,8 @@ impl Observer<'_, '_> {
         };
         let missing = &mut campaign.missing[usize::from(voter)];
         let Some(Note::Voted(vote)) = note else {
+            // The voter made no decision in this record. A drop counts against the campaign only if
+            // no other copy of the request has arrived.
             let was_heard = campaign.heard & 1 << voter != 0;
             if !was_heard {
                 *missing = missing.or(loss);
@@ -409,27 +437,29 @@ impl Observer<'_, '_> {
         };
         campaign.heard |= 1 << voter;
 
-        // Classify now, because these refusals may get no reply. Others are classified at theirs.
+        // A server that has a leader or is not a voter may send no reply, so classify the election
+        // now. After any other refusal, it is classified when the reply is handled.
         if matches!(vote.reason, VoteReason::HasLeader(_) | VoteReason::NotVoter) {
             self.classify(episode);
         }
     }
 
-    /// `grant` has the term of a granted vote, and whether it is a PreVote.
+    /// Handles the arrival or loss of a reply to a vote request. If the vote is granted, `grant`
+    /// holds its term and whether it is a PreVote.
     pub(super) fn on_vote(
         &mut self,
         voter: NodeId,
         candidate: NodeId,
         grant: Option<(Term, bool)>,
     ) {
-        let loss = self.loss();
+        let loss = self.drop_cause();
         let send = self.answered_send(self.record);
         let Some((episode, term, campaign)) = self.campaign(candidate) else {
             return;
         };
         let is_current = grant == Some((term, campaign.is_prevote));
-        let counts = is_current && campaign.votes & 1 << voter == 0;
-        if counts {
+        let is_new_vote = is_current && campaign.votes & 1 << voter == 0;
+        if is_new_vote {
             campaign.missing[usize::from(voter)] = loss;
         }
         let is_outdated = !is_current && campaign.send != send;
@@ -439,7 +469,7 @@ impl Observer<'_, '_> {
 
         if is_current {
             campaign.votes |= 1 << voter;
-            let tally = counts.then(|| campaign.tally());
+            let tally = is_new_vote.then(|| campaign.tally());
             self.state.votes.push((self.id, tally));
             self.log.cite(self.id);
         }
@@ -479,7 +509,8 @@ impl Observer<'_, '_> {
         let cause = self.log.owner(self.state.input);
         let rival = cause.filter(|&cause| self.state.elections.get(cause).is_some());
         let mut episode = rival.unwrap_or(own);
-        // An election before the latest fault is a finished step, so begin a new episode.
+        // If the election began before the latest fault, its step is already finished. Report the
+        // withdrawal in a new episode instead.
         if self.first_of(episode) < self.state.last_fault {
             episode = self.log.begin(&WITHDRAWAL, self.id);
             self.join_latest_cause(episode);

@@ -1,4 +1,7 @@
 //! The sentences about repetitions, the effects of actions, and the end of a run.
+//!
+//! A *repetition* is a series of similar episodes that is summarised as one. A *claim* is a
+//! client's own view of a lock that it holds or waits for. The tree may disagree with it.
 
 use super::wording::{lock_name, note_at, subject_of};
 use super::{Cx, Episodes, Event, Fact, Grant, RECONNECTION, REQUEST, WRITE, is_turn};
@@ -45,7 +48,8 @@ pub(super) fn describe_repetition(
     episode_count: usize,
     facts: &[&(RecordId, Fact)],
 ) -> Wording {
-    // Several clients may share the episode of a turn or of a lost connection.
+    // Several clients may share the episode of a turn or of a lost connection. For those kinds,
+    // count the grants and suspensions instead of the episodes.
     let is_shared = is_turn(kind) || *kind == RECONNECTION;
     let main = facts.iter().filter(|(_, fact)| match fact {
         Fact::Granted(_) | Fact::Suspended => true,
@@ -136,6 +140,7 @@ impl Episodes {
         Some(text.into())
     }
 
+    /// What a client's crash, pause or resumption means for its lock and its work.
     fn client_effect(&self, node: NodeId, kind: RecordKind) -> Option<String> {
         let client = &self.clients[usize::from(node)];
         let is_crash = kind == RecordKind::Crash;
@@ -161,6 +166,8 @@ impl Episodes {
         Some(text)
     }
 
+    /// Whether the leader still reaches a majority, if the partition splits the servers. Otherwise,
+    /// describes a holder that reaches no server.
     fn partition_effect(&self, event: &Event<'_, '_>) -> Option<String> {
         let ctx = event.cx.ctx;
         let faults = event.log.faults();
@@ -193,7 +200,7 @@ impl Episodes {
         })
     }
 
-    /// A verb and what follows it.
+    /// Describes a claim as a verb and the rest of the clause, such as "wait" and "behind c1".
     fn describe_claim(
         &self,
         cx: &Cx<'_>,
@@ -221,6 +228,7 @@ impl Episodes {
         ("wait", rest)
     }
 
+    /// Says who holds each lock and who waits at the end of a run.
     pub(super) fn describe_locks(&self, cx: &Cx<'_>) -> String {
         let mut holders = BTreeSet::new();
         let mut waiters = BTreeSet::new();
