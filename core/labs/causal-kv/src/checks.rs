@@ -2,6 +2,10 @@
 //!
 //! The checkers do not trust a write's own dependencies. They derive its causal past from the
 //! writes its node had applied and from what its client had written and read.
+//!
+//! A write's *origin* is the node that accepted it. Its *causal past* is a clock that covers every
+//! write that happened before it. Of two versions of a key, the one with the higher *rank* wins. A
+//! client's *session* lasts until the client crashes.
 
 use crate::presentation::labels::{format_id, format_ids, format_missing};
 use crate::protocol::node::missing_dependencies;
@@ -19,8 +23,14 @@ pub(super) fn all(ctx: &Ctx) -> Vec<RuleCheck<CausalKv>> {
     let nodes = ctx.setup.nodes.count();
     vec![
         RuleCheck::new("causal-order", CausalOrder::new(nodes)),
-        RuleCheck::new("read-your-writes", SessionGuarantee::new(false)),
-        RuleCheck::new("monotonic-reads", SessionGuarantee::new(true)),
+        RuleCheck::new(
+            "read-your-writes",
+            SessionGuarantee::new(Guarantee::ReadYourWrites),
+        ),
+        RuleCheck::new(
+            "monotonic-reads",
+            SessionGuarantee::new(Guarantee::MonotonicReads),
+        ),
         RuleCheck::new("fitting-reads", ConsistentReads::new(nodes)),
         RuleCheck::new("equal-clocks-equal-stores", EqualStores::new(nodes)),
         RuleCheck::new("convergence", Convergence::default()),
@@ -106,6 +116,8 @@ impl CausalOrder {
             .or_insert_with(|| vec![0; nodes])
     }
 
+    /// Records that `node` applies `version`. Reports a duplicate, a client's writes in the wrong
+    /// order, or a missing dependency, in that order of priority.
     fn check_apply(
         &mut self,
         ctx: &Ctx,
@@ -116,7 +128,7 @@ impl CausalOrder {
         let replica = usize::from(node);
         let origin = usize::from(version.origin);
         if version.is_injected() {
-            // Its past is whatever the user says.
+            // The user supplied this write and its dependencies, so take those as its causal past.
             self.causal_pasts
                 .entry(version.id())
                 .or_insert((version.deps.to_vec(), id));
@@ -130,6 +142,8 @@ impl CausalOrder {
             }
             self.causal_pasts.insert(version.id(), (past, id));
         }
+
+        // Has this node already applied a write that the same client requested later?
         let later = self
             .latest_client_writes
             .get(&(node, version.client))
@@ -141,16 +155,19 @@ impl CausalOrder {
                 (version.request_number, version.id()),
             );
         }
-        let (mut needs, origin_record) = self.causal_pasts.get(&version.id())?.clone();
-        needs[origin] = needs[origin].max(version.seq - 1);
+
+        // A write depends on its causal past and on its origin's previous write.
+        let (mut required, origin_record) = self.causal_pasts.get(&version.id())?.clone();
+        required[origin] = required[origin].max(version.seq - 1);
         let applied_clock = &self.applied[replica];
-        let missing: Vec<u32> = needs
+        let missing: Vec<u32> = required
             .iter()
             .zip(applied_clock)
-            .map(|(&n, &h)| if n > h { n } else { 0 })
+            .map(|(&needed, &applied)| if needed > applied { needed } else { 0 })
             .collect();
         let is_duplicate = applied_clock[origin] >= version.seq;
         self.applied[replica][origin] = self.applied[replica][origin].max(version.seq);
+
         let name = ctx.name(node);
         let write = format_id(ctx, version.id());
         let mut events = vec![origin_record, id];
@@ -178,8 +195,9 @@ impl CausalOrder {
             events.sort();
             return Some(RuleViolation { explain, events });
         }
-        let k = missing.iter().position(|&n| n > 0)?;
-        let cause = (k as NodeId, missing[k]);
+
+        let missing_origin = missing.iter().position(|&seq| seq > 0)?;
+        let cause = (missing_origin as NodeId, missing[missing_origin]);
         if let Some((_, earlier)) = self.causal_pasts.get(&cause) {
             events.insert(0, *earlier);
             events.sort();
@@ -200,7 +218,9 @@ impl Check<CausalKv> for CausalOrder {
         record: &Record,
     ) -> Option<RuleViolation> {
         match record.kind {
-            RecordKind::Crash => drop(self.client_pasts.remove(&record.node)),
+            RecordKind::Crash => {
+                self.client_pasts.remove(&record.node);
+            }
             RecordKind::Send => {
                 if let Message::Ask { n, .. } = cx.history.messages.at(record.message as usize) {
                     let known = self.client_past_mut(record.node).clone();
@@ -235,17 +255,22 @@ impl Check<CausalKv> for CausalOrder {
 /// higher-ranked one.
 #[derive(Clone, Debug)]
 struct SessionGuarantee {
-    /// True for monotonic reads, false for read-your-writes.
-    is_monotonic_reads: bool,
+    guarantee: Guarantee,
     /// The highest-ranked version that each client has written (or read) for each key, with its
     /// record.
     highest_seen: BTreeMap<(NodeId, Arc<str>), (Arc<Version>, RecordId)>,
 }
 
+#[derive(Clone, Copy, Debug)]
+enum Guarantee {
+    ReadYourWrites,
+    MonotonicReads,
+}
+
 impl SessionGuarantee {
-    fn new(is_monotonic_reads: bool) -> SessionGuarantee {
+    fn new(guarantee: Guarantee) -> SessionGuarantee {
         SessionGuarantee {
-            is_monotonic_reads,
+            guarantee,
             highest_seen: BTreeMap::new(),
         }
     }
@@ -263,10 +288,9 @@ impl SessionGuarantee {
             return None;
         }
         let name = ctx.name(client);
-        let verb = if self.is_monotonic_reads {
-            "read"
-        } else {
-            "written"
+        let verb = match self.guarantee {
+            Guarantee::ReadYourWrites => "written",
+            Guarantee::MonotonicReads => "read",
         };
         let actual = actual.map_or_else(
             || "nothing".into(),
@@ -300,10 +324,14 @@ impl Check<CausalKv> for SessionGuarantee {
             return None;
         }
         let reply = reply_of(cx, record)?;
-        let read = reply.operation.as_write().is_none();
+        let is_read = reply.operation.as_write().is_none();
+        let is_remembered = match self.guarantee {
+            Guarantee::ReadYourWrites => !is_read,
+            Guarantee::MonotonicReads => is_read,
+        };
         let mut violation = None;
         for KeyVersion { key, version } in reported_versions(reply) {
-            if read && violation.is_none() {
+            if is_read && violation.is_none() {
                 violation = self.check_read(
                     cx.ctx,
                     ReadEvent {
@@ -316,7 +344,7 @@ impl Check<CausalKv> for SessionGuarantee {
                 );
             }
             if let Some(version) = version
-                && read == self.is_monotonic_reads
+                && is_remembered
             {
                 let highest = self
                     .highest_seen
@@ -353,7 +381,7 @@ impl ConsistentReads {
         }
     }
 
-    /// The highest-ranked write to `key` that the clock `clock` covers, if it outranks `actual`.
+    /// The highest-ranked write to `key` that `clock` covers, if it outranks `actual`.
     fn missed_write(
         &self,
         key: &Arc<str>,
@@ -381,34 +409,35 @@ impl ConsistentReads {
         client: NodeId,
         found: &[KeyVersion<'_>],
     ) -> Option<RuleViolation> {
-        found.iter().find_map(|entry| {
-            let newer = entry.version?;
-            let (past, _) = self.order.causal_pasts.get(&newer.id())?;
-            found.iter().find_map(
-                |KeyVersion {
-                     key,
-                     version: actual,
-                 }| {
-                    let missed = self
-                        .missed_write(key, *actual, past)
-                        .filter(|missed| missed.id() != newer.id())?;
-                    let actual = actual
-                        .map_or_else(|| "nothing".into(), |actual| format_id(ctx, actual.id()));
-                    let newer = format_id(ctx, newer.id());
-                    let missed = format_id(ctx, missed.id());
-                    let name = ctx.name(client);
-                    let explain = format!(
-                        "{name} reads {newer} but gets {actual} for key {key}, although {newer} \
-                         depends on the newer write {missed} to that key.",
-                        key = quote_name(key)
-                    );
-                    Some(RuleViolation {
-                        explain,
-                        events: vec![id],
-                    })
-                },
-            )
-        })
+        for newer in found.iter().filter_map(|entry| entry.version) {
+            let Some((past, _)) = self.order.causal_pasts.get(&newer.id()) else {
+                continue;
+            };
+            for &KeyVersion { key, version } in found {
+                let Some(missed) = self.missed_write(key, version, past) else {
+                    continue;
+                };
+                if missed.id() == newer.id() {
+                    continue;
+                }
+
+                let actual =
+                    version.map_or_else(|| "nothing".into(), |actual| format_id(ctx, actual.id()));
+                let newer = format_id(ctx, newer.id());
+                let missed = format_id(ctx, missed.id());
+                let name = ctx.name(client);
+                let explain = format!(
+                    "{name} reads {newer} but gets {actual} for key {key}, although {newer} \
+                     depends on the newer write {missed} to that key.",
+                    key = quote_name(key)
+                );
+                return Some(RuleViolation {
+                    explain,
+                    events: vec![id],
+                });
+            }
+        }
+        None
     }
 
     /// Reports a value older than a write in the client's causal past.
@@ -425,6 +454,8 @@ impl ConsistentReads {
                  key,
                  version: actual,
              }| {
+                // If the client has itself written or read a higher-ranked version of this key,
+                // leave the report to `SessionGuarantee`.
                 let rank = actual.map(|actual| actual.rank());
                 if self
                     .highest_ranks
@@ -463,6 +494,8 @@ impl Check<CausalKv> for ConsistentReads {
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
+        // Only the causal pasts are needed here. The rule `causal-order` reports violations of the
+        // order.
         self.order.observe(cx, id, record);
         if let Some(Note::Applied { version, .. }) = cx.history.note(record)
             && version.origin == record.node
@@ -484,20 +517,19 @@ impl Check<CausalKv> for ConsistentReads {
         }
         let client = record.node;
         let found = reported_versions(reply);
-        let violation = reply.operation.as_write().is_none().then(|| {
-            let within_read = self.check_within_read(cx.ctx, id, client, &found);
-            within_read.or_else(|| {
-                self.check_against_session(
-                    cx.ctx,
-                    ReadEvent {
-                        id,
-                        client,
-                        node: reply.node,
-                    },
-                    &found,
-                )
-            })
-        });
+        let is_read = reply.operation.as_write().is_none();
+        let violation = if is_read {
+            let read = ReadEvent {
+                id,
+                client,
+                node: reply.node,
+            };
+            self.check_within_read(cx.ctx, id, client, &found)
+                .or_else(|| self.check_against_session(cx.ctx, read, &found))
+        } else {
+            None
+        };
+
         for KeyVersion { key, version } in found {
             if let Some(version) = version {
                 let own = self
@@ -507,16 +539,18 @@ impl Check<CausalKv> for ConsistentReads {
                 *own = version.rank().max(*own);
             }
         }
-        violation?
+        violation
     }
 }
 
 /// Nodes with the same clock have the same store.
 #[derive(Clone, Debug)]
 struct EqualStores {
+    /// Each node's clock.
     clocks: Vec<Vec<u32>>,
     /// The winning version of each key at each node.
     stores: Vec<BTreeMap<Arc<str>, VersionId>>,
+    /// The record of the last write that each node has applied.
     last_apply_records: Vec<RecordId>,
 }
 
@@ -553,9 +587,13 @@ impl Check<CausalKv> for EqualStores {
         self.clocks[replica] = clock.to_vec();
         self.stores[replica].insert(Arc::clone(&version.key), *stored);
         self.last_apply_records[replica] = id;
-        let same = |&peer: &usize| peer != replica && self.clocks[peer] == self.clocks[replica];
-        let differs = |peer: &usize| self.stores[*peer] != self.stores[replica];
-        let peer = (0..self.clocks.len()).filter(same).find(differs)?;
+
+        let has_same_clock =
+            |&peer: &usize| peer != replica && self.clocks[peer] == self.clocks[replica];
+        let has_other_store = |peer: &usize| self.stores[*peer] != self.stores[replica];
+        let peer = (0..self.clocks.len())
+            .filter(has_same_clock)
+            .find(has_other_store)?;
         let own_store = &self.stores[replica];
         let peer_store = &self.stores[peer];
         let key = own_store
@@ -631,19 +669,24 @@ impl Check<CausalKv> for Convergence {
             .iter()
             .map(|s| &s.durable.replica.clock)
             .collect();
-        let mut all = clocks[0].clone();
-        clocks
-            .iter()
-            .for_each(|other| clock::merge(&mut all, other));
-        let behind = clocks.iter().position(|other| **other != all)?;
-        let first_missing =
-            |k: usize| (all[k] > clocks[behind][k]).then_some((k as NodeId, clocks[behind][k] + 1));
-        let missing: Vec<VersionId> = (0..all.len()).filter_map(first_missing).collect();
+        let mut merged = clocks[0].clone();
+        for other in &clocks {
+            clock::merge(&mut merged, other);
+        }
+
+        // Report the first node that is behind, with the next write that it needs from each origin.
+        let behind = clocks.iter().position(|other| **other != merged)?;
+        let mut missing: Vec<VersionId> = Vec::new();
+        for (origin, &applied) in clocks[behind].iter().enumerate() {
+            if applied < merged[origin] {
+                missing.push((origin as NodeId, applied + 1));
+            }
+        }
         let explain = format!(
             "{} ends with clock {} instead of {}: it is missing {}.",
             ctx.name(behind as NodeId),
             clock::format_vector(clocks[behind]),
-            clock::format_vector(&all),
+            clock::format_vector(&merged),
             format_ids(ctx, &missing)
         );
         Some(RuleViolation {

@@ -1,4 +1,7 @@
 //! Episodes: each write with its replication and repair, each read, and each conflict.
+//!
+//! An *item* is a write that the tracker follows. A *conflict* is a pair of concurrent writes to
+//! one key. The `Option<()>` results have no meaning; they only allow early returns with `?`.
 
 mod requests;
 #[cfg(test)]
@@ -27,13 +30,15 @@ static CONFLICT: EpisodeKind = EpisodeKind::new("conflict", "conflicts")
 #[derive(Clone, Default)]
 pub(crate) struct Episodes {
     tracker: ItemTracker,
-    /// Indexed by process.
+    /// Each client's session, indexed by process.
     sessions: Vec<Session>,
+    /// For each request's episode, the stages that the request has passed, with their records.
     requests: EpisodeMap<Vec<(RecordId, Progress)>>,
     /// The write that will win each key.
     newest: BTreeMap<Arc<str>, ItemIndex>,
     /// The winner and the loser of each conflict.
     conflicts: BTreeMap<EpisodeId, [ItemIndex; 2]>,
+    /// The losers in `conflicts`, so that each one is reported only once.
     losers: BTreeSet<VersionId>,
     /// For a `crash` record, the writes that were in the node's buffer.
     discarded: BTreeMap<RecordId, Vec<ItemIndex>>,
@@ -129,6 +134,8 @@ impl Episodes {
                     .receive(item, Route::AntiEntropy, id, record, log);
             }
         }
+
+        // Add the anti-entropy messages that led to this repair to its episode.
         let mut cause = record.cause;
         while cause != NONE && log.owner(cause).is_none() {
             log.assign(cause, log.owner(id));
@@ -157,18 +164,21 @@ impl Episodes {
             .find(version.id())
             .unwrap_or_else(|| self.add_write(cx, version, id, record, log));
         self.tracker.deliver(item, id, record, log);
+
+        // Begin a conflict episode if a write loses to a concurrent one for the first time.
         let loser = *concurrent
             .iter()
             .rfind(|loser| !self.losers.contains(loser))?;
-        let pair = [self.tracker.find(*stored)?, self.tracker.find(loser)?];
-        let first = self.version(cx, pair[0])?;
-        let second = self.version(cx, pair[1])?;
-        if !first.is_after(second) && !second.is_after(first) {
+        let winner_item = self.tracker.find(*stored)?;
+        let loser_item = self.tracker.find(loser)?;
+        let winning = self.version(cx, winner_item)?;
+        let losing = self.version(cx, loser_item)?;
+        if !winning.is_after(losing) && !losing.is_after(winning) {
             let cause = log.owner(id)?;
             let conflict = log.begin(&CONFLICT, id);
             log.join(conflict, cause);
             self.losers.insert(loser);
-            self.conflicts.insert(conflict, pair);
+            self.conflicts.insert(conflict, [winner_item, loser_item]);
         }
         Some(())
     }
@@ -269,12 +279,12 @@ impl Narrator<CausalKv> for Episodes {
         } else {
             "Anti-entropy has to make up for it."
         };
-        let own = if has_sequel {
+        let store_effect = if has_sequel {
             None
         } else {
             self.describe_fault(cx, log.episode(action).first)
         };
-        own.or_else(|| {
+        store_effect.or_else(|| {
             self.writer(cx).describe_effect(
                 log,
                 action,

@@ -30,11 +30,16 @@ fn request_hint(request: &ClientRequest, hue: Hue) -> MessageHint {
 
 impl Hints {
     fn introduce(&mut self, version: &Version) -> Item {
-        self.held.introduce(version.id(), || match &version.value {
-            // The key alone names its first write. Later ones have to be told apart.
-            _ if self.written_keys.insert(version.key.to_string()) => short_name(&version.key),
-            Some(value) => format!("{}={}", short_name(&version.key), value.display_text()),
-            None => format!("{} deleted", short_name(&version.key)),
+        self.held.introduce(version.id(), || {
+            // The key alone names its first write. Later writes need the value to tell them apart.
+            let is_first_write = self.written_keys.insert(version.key.to_string());
+            if is_first_write {
+                return short_name(&version.key);
+            }
+            match &version.value {
+                Some(value) => format!("{}={}", short_name(&version.key), value.display_text()),
+                None => format!("{} deleted", short_name(&version.key)),
+            }
         })
     }
 

@@ -1,4 +1,8 @@
 //! The labels and `data` of messages and events.
+//!
+//! A *label* is the short text that the page shows, and `data` is the JSON object in the trace.
+//! Each `describe_` function adds fields to `data` and returns the label. A *tombstone* is the
+//! version that a delete writes. A key's *winner* is the version that a read returns.
 
 use crate::protocol::{
     ClientRequest, Ctx, Message, Note, Outcome, Reply, Version, VersionId, Versions,
@@ -89,12 +93,8 @@ pub(crate) fn describe_message(
     quoting: Quoting,
 ) -> String {
     match message {
-        Message::Ask {
-            n,
-            question: request,
-            deps,
-        } => {
-            let label = match request {
+        Message::Ask { n, question, deps } => {
+            let label = match question {
                 ClientRequest::Put { key, value } => {
                     data.text("ask", "put")
                         .text("key", key)
@@ -107,19 +107,19 @@ pub(crate) fn describe_message(
                 }
                 ClientRequest::Delete { key } => {
                     data.text("ask", "delete").text("key", key);
-                    format_request(request)
+                    format_request(question)
                 }
                 ClientRequest::Get { key } => {
                     data.text("ask", "get").text("key", key);
-                    format_request(request)
+                    format_request(question)
                 }
                 ClientRequest::GetAll { keys } => {
                     data.text("ask", "get_all")
                         .list("keys", keys.iter().map(|key| quote(key)));
-                    format_request(request)
+                    format_request(question)
                 }
                 ClientRequest::Keys | ClientRequest::Status => {
-                    let request_text = format_request(request);
+                    let request_text = format_request(question);
                     data.text("ask", &request_text);
                     request_text
                 }
@@ -182,6 +182,7 @@ fn add_all_values(ctx: &Ctx, all: &[(Arc<str>, Versions)], data: &mut JsonObject
         .raw("writes", &writes.end());
 }
 
+/// Label and `data` of a node's answer to a client.
 fn describe_outcome(
     ctx: &Ctx,
     outcome: &Outcome,
@@ -215,14 +216,15 @@ fn describe_outcome(
         Outcome::FoundAll(all) => {
             data.bool("ok", true);
             add_all_values(ctx, all, data);
-            match all
+            let writes: Vec<String> = all
                 .iter()
                 .filter_map(live_version)
                 .map(|version| format_write(version, quoting))
-                .collect::<Vec<_>>()
-            {
-                pairs if pairs.is_empty() => "no value".into(),
-                pairs => pairs.join(", "),
+                .collect();
+            if writes.is_empty() {
+                "no value".into()
+            } else {
+                writes.join(", ")
             }
         }
         Outcome::Missing(missing) => {
@@ -250,19 +252,16 @@ pub(crate) fn describe_note(
 ) -> Option<String> {
     match note {
         Note::Nothing => None,
-        Note::Arrived {
-            fate: arrival,
-            clock,
-        } => {
-            let held = |(id, missing): &(VersionId, Vec<u32>)| {
+        Note::Arrived { fate, clock } => {
+            let held_json = |(id, missing): &(VersionId, Vec<u32>)| {
                 JsonObject::new()
                     .raw("write", &id_json(ctx, *id))
                     .raw("missing", &missing_json(ctx, missing))
                     .end()
             };
-            data.int("applied", arrival.applied)
-                .int("known", arrival.duplicates)
-                .list("held", arrival.held.iter().map(held));
+            data.int("applied", fate.applied)
+                .int("known", fate.duplicates)
+                .list("held", fate.held.iter().map(held_json));
             data.raw("clock_after", &vector_json(ctx, clock));
             None
         }
@@ -281,14 +280,14 @@ pub(crate) fn describe_note(
             clock,
             stored,
             concurrent,
-            late: was_held,
+            late,
         } => {
             add_version(ctx, version, data);
             data.raw("clock", &vector_json(ctx, clock))
                 .raw("stored", &id_json(ctx, *stored));
             data.list("concurrent", concurrent.iter().map(|id| id_json(ctx, *id)))
-                .bool("was_held", *was_held);
-            let verb = if *was_held { "released" } else { "applied" };
+                .bool("was_held", *late);
+            let verb = if *late { "released" } else { "applied" };
             let winner_suffix = if *stored == version.id() {
                 String::new()
             } else {
@@ -300,14 +299,14 @@ pub(crate) fn describe_note(
                 format_write(version, quoting)
             ))
         }
-        Note::Replied {
-            said: reply,
-            context,
-        } if kind == RecordKind::Reply => Some(describe_reply(ctx, reply, context, data, quoting)),
+        Note::Replied { said, context } if kind == RecordKind::Reply => {
+            Some(describe_reply(ctx, said, context, data, quoting))
+        }
         Note::Replied { .. } => None,
     }
 }
 
+/// Label and `data` of a client's reply to the user.
 fn describe_reply(
     ctx: &Ctx,
     reply: &Reply,
@@ -315,66 +314,86 @@ fn describe_reply(
     data: &mut JsonObject,
     quoting: Quoting,
 ) -> String {
-    let mut answered = JsonObject::new();
-    let label = reply
-        .outcome
-        .as_ref()
-        .map(|outcome| describe_outcome(ctx, outcome, &mut answered, quoting));
     data.text("node", ctx.name(reply.node)).int("n", reply.n);
-    if let ClientRequest::Put { key, .. }
-    | ClientRequest::Delete { key }
-    | ClientRequest::Get { key } = &reply.operation
-    {
-        data.text("key", key);
-        match (&reply.operation, &reply.outcome) {
-            (ClientRequest::Put { value, .. }, _) => {
-                data.raw("value", value.json());
-            }
-            (ClientRequest::Get { .. }, Some(Outcome::Found(Some(versions)))) => {
-                add_value(&versions[0], data)
-            }
-            _ => _ = data.raw("value", "null"),
+    add_key_and_value(reply, data);
+
+    let label = match &reply.outcome {
+        Some(outcome) => {
+            add_reply_outcome(ctx, &reply.operation, outcome, data);
+            // The reply has the same label as the node's answer, but different fields. So discard
+            // the answer's fields.
+            describe_outcome(ctx, outcome, &mut JsonObject::new(), quoting)
         }
-    }
-    match &reply.outcome {
-        None => data.text("ok", "unknown"),
-        Some(outcome) => data.bool("ok", !matches!(outcome, Outcome::Missing(_))),
+        None => {
+            data.text("ok", "unknown").raw("write", "null");
+            "unknown: no reply".into()
+        }
     };
-    match &reply.outcome {
-        Some(Outcome::Written(version)) => {
+    data.raw("context", &vector_json(ctx, context));
+    label
+}
+
+/// For a request about a single key, adds the key and the value that was put or read.
+fn add_key_and_value(reply: &Reply, data: &mut JsonObject) {
+    match (&reply.operation, &reply.outcome) {
+        (ClientRequest::Put { key, value }, _) => {
+            data.text("key", key).raw("value", value.json());
+        }
+        (ClientRequest::Get { key }, Some(Outcome::Found(Some(versions)))) => {
+            data.text("key", key);
+            add_value(&versions[0], data);
+        }
+        (ClientRequest::Get { key } | ClientRequest::Delete { key }, _) => {
+            data.text("key", key).raw("value", "null");
+        }
+        (ClientRequest::GetAll { .. } | ClientRequest::Keys | ClientRequest::Status, _) => {}
+    }
+}
+
+/// Adds the fields of a reply that come from the node's answer.
+fn add_reply_outcome(
+    ctx: &Ctx,
+    operation: &ClientRequest,
+    outcome: &Outcome,
+    data: &mut JsonObject,
+) {
+    let is_refused = matches!(outcome, Outcome::Missing(_));
+    data.bool("ok", !is_refused);
+    match outcome {
+        Outcome::Written(version) => {
             data.raw("write", &id_json(ctx, version.id()));
         }
-        Some(Outcome::Found(Some(versions))) => {
+        Outcome::Found(Some(versions)) => {
             data.raw("write", &id_json(ctx, versions[0].id()));
             data.list(
                 "concurrent",
                 versions[1..].iter().map(|v| id_json(ctx, v.id())),
             );
         }
-        Some(Outcome::FoundAll(all)) => {
+        Outcome::FoundAll(all) => {
             let keys: Vec<String> = all
                 .iter()
                 .filter(|pair| live_version(pair).is_some())
                 .map(|(key, _)| quote(key))
                 .collect();
-            if matches!(reply.operation, ClientRequest::Keys) {
+            if matches!(operation, ClientRequest::Keys) {
                 data.list("keys", keys);
             }
             add_all_values(ctx, all, data);
         }
-        Some(Outcome::Missing(missing)) => {
+        Outcome::Missing(missing) => {
             data.raw("write", "null")
                 .raw("missing", &missing_json(ctx, missing));
         }
-        Some(Outcome::Status { clock, keys, held }) => {
+        Outcome::Status { clock, keys, held } => {
             data.raw("clock", &vector_json(ctx, clock))
                 .int("keys", *keys)
                 .int("held", *held);
         }
-        Some(Outcome::Found(None)) | None => _ = data.raw("write", "null"),
+        Outcome::Found(None) => {
+            data.raw("write", "null");
+        }
     }
-    data.raw("context", &vector_json(ctx, context));
-    label.unwrap_or_else(|| "unknown: no reply".into())
 }
 
 pub(crate) fn format_request(request: &ClientRequest) -> String {

@@ -79,13 +79,13 @@ pub(crate) fn rule_for_event(
 
 fn arrival_reason(ctx: &Ctx, name: &str, arrival: &ArrivalResult, clock: &[u32]) -> String {
     let clock = clock::format_vector(clock);
+    if ctx.setup.no_buffer && arrival.applied > 0 {
+        return format!(
+            "Broken on purpose: {name} applies incoming writes immediately, ignoring their \
+             dependencies."
+        );
+    }
     match arrival.held.first() {
-        _ if ctx.setup.no_buffer && arrival.applied > 0 => {
-            format!(
-                "Broken on purpose: {name} applies incoming writes immediately, ignoring their \
-                 dependencies."
-            )
-        }
         Some((id, missing)) => format!(
             "{name}'s clock is {clock}, so write {} must wait for {}. Otherwise, a client could \
              see an effect without its cause.",

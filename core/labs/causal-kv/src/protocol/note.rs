@@ -1,4 +1,8 @@
 //! The notes that the protocol attaches to events.
+//!
+//! A *clock* counts the writes of each node that have been applied. A client's *context* is a clock
+//! that covers what it has written and read. A vector of *missing dependencies* holds, for each
+//! node, the count that the clock must reach, or 0 if none of that node's writes are missing.
 
 use super::{ClientRequest, Outcome, Version, VersionId};
 use borsh::BorshSerialize;
@@ -8,7 +12,9 @@ use std::sync::Arc;
 /// What became of the writes in a message.
 #[derive(Clone, Debug, Default, BorshSerialize)]
 pub struct ArrivalResult {
+    /// The number of new writes that did not have to stay in the buffer.
     pub(crate) applied: u32,
+    /// The number of writes that the node already had.
     pub(crate) duplicates: u32,
     /// The buffered writes, each with its missing dependencies.
     pub(crate) held: Vec<(VersionId, Vec<u32>)>,
@@ -17,7 +23,9 @@ pub struct ArrivalResult {
 /// A client's reply to the user.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Reply {
+    /// The node to which the request was sent.
     pub(crate) node: NodeId,
+    /// The client's request number, or 0 if a node replies to `replicate`.
     pub(crate) n: u32,
     pub(crate) operation: ClientRequest,
     /// `None` when no answer came.
@@ -29,6 +37,7 @@ pub struct Reply {
 pub enum Note {
     /// A node has received writes from a peer.
     Arrived {
+        /// How many of the writes were applied, already known or held back.
         fate: ArrivalResult,
         /// The node's clock afterwards.
         clock: Arc<[u32]>,
@@ -42,6 +51,7 @@ pub enum Note {
         /// The node's clock on arrival.
         clock: Arc<[u32]>,
     },
+    /// A node has applied a write.
     Applied {
         version: Arc<Version>,
         /// The node's clock afterwards.
@@ -55,6 +65,7 @@ pub enum Note {
     },
     /// A client has received an answer or given up.
     Replied {
+        /// What the client tells the user.
         said: Reply,
         /// The client's context afterwards.
         context: Arc<[u32]>,

@@ -13,15 +13,25 @@ use std::sync::Arc;
 pub struct Setup {
     pub(crate) nodes: Servers,
     pub(crate) clients: usize,
+    /// How long a node waits for a request's dependencies before it refuses the request.
     pub(crate) max_wait_us: u64,
+    /// How often a node rechecks its buffer.
     pub(crate) recheck_interval_us: u64,
+    /// How often a node compares clocks with its next peer.
     pub(crate) anti_entropy_us: u64,
+    /// How long a client waits before it resends a request.
     pub(crate) retry_us: u64,
+    /// How long a client waits for an answer, in addition to `max_wait_us`.
     pub(crate) reply_timeout_us: u64,
+    /// Broken on purpose: a node applies its peers' writes at once, ignoring their dependencies.
     pub(crate) no_buffer: bool,
+    /// Broken on purpose: requests do not carry the client's dependencies.
     pub(crate) no_client_context: bool,
+    /// Broken on purpose: a node ranks its peers' writes by origin alone.
     pub(crate) origin_tiebreak: bool,
+    /// Broken on purpose: nodes never compare clocks.
     pub(crate) no_anti_entropy: bool,
+    /// Broken on purpose: a client reads several keys with one request each.
     pub(crate) one_by_one: bool,
 }
 
@@ -42,6 +52,7 @@ impl Setup {
             one_by_one: broken.contains(&"one-by-one"),
         };
 
+        // A node contacts its peers in turn, so a full round takes one interval for each peer.
         let nodes = setup.nodes.count();
         let peers = setup.nodes.count() as u64 - 1;
         let round_us = setup.anti_entropy_us * peers;

@@ -43,7 +43,7 @@ fn verb_and_object(request: &ClientRequest) -> (&'static str, String) {
     }
 }
 
-/// "to write x = 1".
+/// The purpose of a request, such as "to write x = 1" or "for the keys".
 pub(super) fn purpose(request: &ClientRequest) -> String {
     match (request, verb_and_object(request)) {
         (ClientRequest::Keys | ClientRequest::Status, (_, object)) => format!("for {object}"),
@@ -330,6 +330,8 @@ impl Episodes {
         ))
     }
 
+    /// Counts the requests that met each kind of problem. Each count comes with its noun in the
+    /// singular and the plural.
     pub(super) fn count_troubles(
         &self,
         episodes: &[EpisodeId],
@@ -384,6 +386,7 @@ impl Episodes {
 
     /// What a reader of each key gets at a node.
     fn store(&self, cx: &Cx<'_>, node: NodeId) -> Vec<String> {
+        // Going backwards, the first note about a key names its current winner.
         let mut winners = BTreeMap::new();
         for &(_, id) in self.tracker.deliveries(node).iter().rev() {
             if winners.len() == self.newest.len() {
@@ -447,7 +450,9 @@ impl Episodes {
             .filter(|(_, session)| !session.open.is_empty());
         let waiting: Vec<String> = waiting.map(|(name, _)| name.clone()).collect();
         if !waiting.is_empty() {
-            let separator = if backlog.pop().is_some() { "; " } else { "" };
+            // If there is a sentence about the backlog, remove its full stop and continue it.
+            let has_backlog = backlog.pop().is_some();
+            let separator = if has_backlog { "; " } else { "" };
             let verb = agree(waiting.len(), "waits", "wait");
             backlog += &format!(
                 "{separator}{} still {verb} for an answer.",
