@@ -34,7 +34,9 @@ impl Check<Queue> for StaysInvisible {
         record: &Record,
     ) -> Option<RuleViolation> {
         match record.kind {
-            RecordKind::Receive => drop(self.received_us.insert(record.node, record.at_us)),
+            RecordKind::Receive => {
+                self.received_us.insert(record.node, record.at_us);
+            }
             RecordKind::Crash => self.promises.retain(|(owner, _), _| *owner != record.node),
             _ => {}
         }

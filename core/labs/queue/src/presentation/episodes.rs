@@ -1,4 +1,8 @@
 //! The queue's episodes: clients' requests, expired deliveries, and changes of owners and replicas.
+//!
+//! A *job* is a client's request with its retries and its automatic ack. A *fact* is something that
+//! a step says about a job. A *rebalancing* is an episode in which queues or copies move between
+//! brokers.
 
 mod facts;
 mod rebalancing;
@@ -39,17 +43,19 @@ static LEAVE: EpisodeKind = EpisodeKind::new("departure", "departures").headline
 #[derive(Clone, Default)]
 pub(crate) struct QueueNarrator {
     jobs: Vec<Job>,
-    /// Both are indexed by process.
+    /// What is known about each client, indexed by process.
     clients: Vec<Client>,
+    /// What is known about each broker, indexed by process.
     brokers: Vec<BrokerView>,
     queues: BTreeMap<Rc<str>, Ownership>,
-    /// The brokers that are on the ring, by their own account.
+    /// The brokers whose own membership tables put them on the ring.
     members: Vec<NodeId>,
     /// Deliveries that a broker has recorded but not yet sent.
     unsent: BTreeSet<Receipt>,
     job_facts: EpisodeMap<JobFacts>,
     rebalancings: BTreeMap<EpisodeId, Rebalancing>,
-    /// What each fault or repair means. It is worded at once, since it depends on all messages.
+    /// The sentence about each fault or repair. It depends on the state of all messages at that
+    /// moment, so it is written when the fault is observed.
     effects: BTreeMap<EpisodeId, Option<String>>,
     /// The arrivals of answers for which the client was no longer waiting.
     stale_answers: BTreeSet<RecordId>,
@@ -66,6 +72,7 @@ struct Event<'a> {
 }
 
 impl Event<'_> {
+    /// Whether the record is the first one of an action's episode, such as a crash.
     fn is_action(&self, id: RecordId) -> bool {
         let episode = self.log.owner(id).map(|episode| self.log.episode(episode));
         episode.is_some_and(|episode| episode.first == id && *episode.kind == EpisodeKind::ACTION)
@@ -79,14 +86,16 @@ impl Event<'_> {
         }
     }
 
+    /// The timeout that caused the record, unless that timeout already belongs to an episode.
     fn unassigned_timeout(&self) -> Option<RecordId> {
-        let is_timeout = |cause| self.cx.history.trace.record(cause).kind == RecordKind::Timeout;
-        Some(self.record.cause).filter(|&cause| {
-            cause < self.id && self.log.owner(cause).is_none() && is_timeout(cause)
-        })
+        let cause = self.record.cause;
+        let is_unassigned_timeout = cause < self.id
+            && self.log.owner(cause).is_none()
+            && self.cx.history.trace.record(cause).kind == RecordKind::Timeout;
+        is_unassigned_timeout.then_some(cause)
     }
 
-    /// What the record's process does.
+    /// A clause whose subject is the record's process.
     fn clause(&self, verb: &'static str, rest: impl Into<String>) -> Clause {
         Clause::new(self.id, self.cx.ctx.name(self.record.node), verb, rest)
     }
@@ -164,16 +173,18 @@ impl Narrator<Queue> for QueueNarrator {
             RecordKind::Timeout => {}
             RecordKind::Request => self.observe_request(event),
             RecordKind::Send => self.observe_send(event),
+            // The arrival or loss of a heartbeat belongs to no episode.
             _ if matches!(cx.history.message(record), Some(Message::Heartbeat { .. })) => {
                 event.log.assign(id, None)
             }
             RecordKind::Receive => self.observe_receive(event),
             RecordKind::Drop => self.observe_loss(event),
             _ => match cx.history.note(record) {
-                Some(Note::Saved(saved)) => saved
-                    .items
-                    .iter()
-                    .for_each(|item| self.observe_write(event, item)),
+                Some(Note::Saved(saved)) => {
+                    for item in saved.items.iter() {
+                        self.observe_write(event, item);
+                    }
+                }
                 Some(Note::Moved(transition)) => self.observe_transition(event, transition),
                 Some(note) if usize::from(record.node) < cx.ctx.setup.brokers.count() => {
                     self.observe_broker(event, note)

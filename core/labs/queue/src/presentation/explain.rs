@@ -226,6 +226,7 @@ fn explain_handover(
     me: NodeId,
     process: &ProcessView<'_, Queue>,
 ) -> Option<Explanation> {
+    // Give no explanation unless the process is a running broker.
     as_broker(process)?;
     let state = match process.durable.membership.status(me) {
         MemberStatus::Joining => {
@@ -258,12 +259,24 @@ fn produce_request(past: &PastSearch<'_, Queue>, id: Id) -> Option<MessageId> {
 }
 
 fn latest_ack(past: &PastSearch<'_, Queue>, message_id: Id) -> Option<MessageId> {
-    past.last_sent(&|_, x| matches!(x, Message::Ask { ask: ClientRequest::Ack { id, .. }, .. } if *id == message_id))
+    past.last_sent(&|_, message| match message {
+        Message::Ask {
+            ask: ClientRequest::Ack { id, .. },
+            ..
+        } => *id == message_id,
+        _ => false,
+    })
 }
 
 /// The latest deliveries of a message, newest first.
 fn latest_deliveries(past: &PastSearch<'_, Queue>, id: Id) -> Vec<Option<MessageId>> {
-    let is_delivery = |x: &Message| matches!(x, Message::Answer { answer: BrokerReply::Delivered { item, .. }, .. } if item.id == id);
+    let is_delivery = |message: &Message| match message {
+        Message::Answer {
+            answer: BrokerReply::Delivered { item, .. },
+            ..
+        } => item.id == id,
+        _ => false,
+    };
     past.messages()
         .filter(|&message| is_delivery(past.message(message).1))
         .take(ARROWS_MAX)

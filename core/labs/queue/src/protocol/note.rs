@@ -1,4 +1,11 @@
 //! Notes on events: the values from which labels, `data` and explanations are built.
+//!
+//! A queue's *owner* is the broker that *serves* it, that is, answers its requests. A delivered
+//! message is *in flight* until it is acknowledged, returned or timed out. A *dead letter* is a
+//! message that has reached `max_receives`, and a *tombstone* is what remains of an acknowledged
+//! one.
+//!
+//! Notes are hashed, so the order of their fields and variants must not change.
 
 use super::{
     ClientRequest, ControlCall, ControlResult, Delivery, Id, MemberStatus, MembershipTable,
@@ -12,7 +19,9 @@ use std::rc::Rc;
 /// The protocol's annotation of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
+    /// A broker or the shared store has started.
     Booted(Box<BootNote>),
+    /// A broker has received a client's request.
     Asked(Box<RequestNote>),
     /// A broker has received a `Copy` or an `Offer`.
     Copied {
@@ -21,31 +30,38 @@ pub enum Note {
         /// Messages that it already had in the same or a later phase.
         known: u32,
     },
+    /// A broker or the shared store has written messages to disk.
     Saved(Box<SaveNote>),
-    /// Copies were deleted because they are safe on other brokers.
+    /// Copies were deleted because they are safe on other brokers. Holds the queue and the ids.
     Dropped(Rc<str>, Rc<[Id]>),
+    /// A message has changed its delivery state at its queue's owner.
     Moved(Box<TransitionNote>),
-    /// A broker starts (`from_now`) or stops serving a queue.
+    /// A broker starts or stops serving a queue.
     Serves {
         queue: Rc<str>,
+        /// True if the broker starts serving the queue, false if it stops.
         from_now: bool,
+        /// Messages that are ready for delivery; 0 if the broker stops serving.
         ready: u32,
         /// Messages in flight. Their visibility timeouts restart.
         in_flight: u32,
         /// The new owner, if it is another broker.
         instead: Option<NodeId>,
     },
+    /// A broker's status or its view of the membership has changed.
     Stands(Box<StatusNote>),
+    /// A process replies to a user's request.
     Replied(Box<ReplyNote>),
-    /// A consumer has received a message.
+    /// A delivery has arrived at a consumer.
     Came {
-        /// Time from `born_us` to arrival; `None` if `late`.
+        /// The time since a broker first accepted the message; `None` if `late`.
         latency_us: Option<u64>,
         /// The consumer was no longer waiting for this delivery, or it is a duplicate.
         late: bool,
-        /// The queue's depth and lag, as reported by the broker.
+        /// The queue's depth (ready messages) and lag (unacknowledged messages), as reported by the
+        /// broker; `None` if `late`.
         levels: Option<(u32, u32)>,
-        /// How often it was delivered.
+        /// How many times the message has been delivered.
         count: u32,
     },
     /// A consumer has processed a message.
@@ -57,10 +73,7 @@ pub enum Note {
         times: u32,
     },
     /// A consumer has failed to process a message and will not acknowledge it.
-    Failed {
-        id: Id,
-        queue: Rc<str>,
-    },
+    Failed { id: Id, queue: Rc<str> },
     /// A consumer has received the answer to its acknowledgement.
     AckAnswered {
         id: Id,
@@ -95,11 +108,13 @@ impl PhaseCounts {
 /// A process has started.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct BootNote {
+    /// How many times the process has started, including this time.
     pub(crate) incarnation: u32,
     /// The messages on its disk.
     pub(crate) phase_counts: PhaseCounts,
-    /// Number of torn writes, and whether they were accepted as complete (broken on purpose).
+    /// The number of writes that a crash left unfinished.
     pub(crate) torn_writes: u32,
+    /// Broken on purpose: the unfinished writes were accepted as complete.
     pub(crate) torn_accepted: bool,
     /// Largest share of the ring over the mean share, in percent.
     pub(crate) balance_percent: u64,
@@ -110,8 +125,9 @@ pub struct BootNote {
 pub struct RequestNote {
     pub(crate) request: ClientRequest,
     pub(crate) result: RequestResult,
-    /// The queue's owner and replicas, in this broker's view.
+    /// The queue's owner, in this broker's view.
     pub(crate) owner: Option<NodeId>,
+    /// The queue's replicas, in this broker's view.
     pub(crate) replicas: Vec<NodeId>,
 }
 
@@ -156,6 +172,7 @@ pub struct SaveNote {
     pub(crate) items: Rc<[StoredMessage]>,
     /// Live messages on this disk before the write.
     pub(crate) live_before: u64,
+    /// Live messages on this disk after the write.
     pub(crate) live_after: u64,
 }
 
@@ -165,7 +182,9 @@ pub struct TransitionNote {
     pub(crate) id: Id,
     pub(crate) queue: Rc<str>,
     pub(crate) to: DeliveryState,
+    /// How many times the message has been delivered.
     pub(crate) receive_count: u32,
+    /// The message's latest delivery, if any.
     pub(crate) delivery: Option<Delivery>,
     pub(crate) reason: MoveReason,
 }
@@ -239,10 +258,12 @@ impl MoveReason {
 pub struct StatusNote {
     pub(crate) status: MemberStatus,
     pub(crate) is_serving: bool,
+    /// The brokers that this one suspects of having failed.
     pub(crate) suspects: Vec<NodeId>,
     pub(crate) table: MembershipTable,
     /// The table has changed since the last such note.
     pub(crate) table_changed: bool,
+    /// Largest share of the ring over the mean share, in percent.
     pub(crate) balance_percent: u64,
     /// How much of the ring the last membership change moved.
     pub(crate) ring_movement: Option<RingMovement>,
@@ -251,6 +272,7 @@ pub struct StatusNote {
 /// The fraction of the ring that changes owner in a membership change, in parts per million.
 #[derive(Clone, Copy, Debug, BorshSerialize)]
 pub(crate) struct RingMovement {
+    /// The fraction that has moved.
     pub(crate) actual_ppm: u64,
     /// The fraction that would move if all brokers had equal shares.
     pub(crate) ideal_ppm: u64,
@@ -289,10 +311,13 @@ pub enum ReplyNote {
         receipt: Option<Receipt>,
         result: Result<(), RefusalReason>,
     },
+    /// The result of `status`.
     Status {
+        /// The broker's own status in the membership table.
         standing: MemberStatus,
         /// Whether the broker has caught up.
         serves: bool,
+        /// The brokers on the ring.
         members: Vec<NodeId>,
         suspects: Vec<NodeId>,
         queues: Vec<QueueStatus>,
@@ -302,12 +327,14 @@ pub enum ReplyNote {
         /// True for `join`, false for `leave`.
         joins: bool,
         ok: bool,
+        /// The broker's status in the membership table afterwards.
         standing: MemberStatus,
-        /// The result in words, or the reason for a refusal.
+        /// The text for the user: the result if `ok`, otherwise the reason for the refusal.
         says: &'static str,
-        /// Number of messages handed over.
+        /// The number of messages received while joining, or of live messages held when leaving.
         items: u32,
     },
+    /// The result of a control call: `nack`, `extend`, `dead_letters` or `redrive`.
     Called(ControlCall, ControlResult),
     /// The request refers to a delivery that this consumer has not received.
     NotReceived,

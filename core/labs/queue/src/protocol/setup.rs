@@ -32,15 +32,21 @@ pub struct Setup {
     pub(crate) acks_all: bool,
     /// All brokers use one durable store.
     pub(crate) shared_storage: bool,
+    /// How long a delivered message is invisible to other consumers.
     pub(crate) visibility_us: u64,
+    /// Deliveries before a message moves to the dead-letter queue; 0 means no limit.
     pub(crate) max_receives: u32,
+    /// How long a consumer takes to process a message.
     pub(crate) process_us: u64,
     pub(crate) auto_ack: bool,
     /// The newest receipt stays valid after the visibility timeout, until the next delivery.
     pub(crate) accept_late_ack: bool,
+    /// How long a write to disk takes.
     pub(crate) disk_us: u64,
     pub(crate) heartbeat_us: u64,
+    /// How long a broker can be silent before it is suspected.
     pub(crate) suspect_us: u64,
+    /// How long to wait for a reply before retrying.
     pub(crate) retry_us: u64,
     pub(crate) broken: Switches,
 }
@@ -48,15 +54,25 @@ pub struct Setup {
 /// Rules that are switched off on purpose.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Switches {
+    /// A message is deleted on delivery, before it is processed.
     pub(crate) ack_on_delivery: bool,
+    /// A message is confirmed before it is on any disk.
     pub(crate) ack_before_disk: bool,
+    /// The owner confirms messages without replicating them.
     pub(crate) no_replication: bool,
+    /// An acknowledgement may use the receipt of an earlier delivery.
     pub(crate) stale_ack_accepted: bool,
+    /// The visibility timeout never expires.
     pub(crate) no_redelivery: bool,
+    /// Replicas go to the next R points on the ring, even if several belong to one broker.
     pub(crate) points_not_brokers: bool,
+    /// After a restart, a partially written record counts as complete.
     pub(crate) no_checksum: bool,
+    /// A nack may use the receipt of an earlier delivery.
     pub(crate) stale_nack_accepted: bool,
+    /// `extend` is confirmed, but the old timer keeps running.
     pub(crate) extend_ignored: bool,
+    /// The owner waits only for the replicas that it can reach, even if there are none.
     pub(crate) no_min_replicas: bool,
 }
 
@@ -93,7 +109,7 @@ impl Setup {
     }
 
     /// What follows a queue's name on a ring of a given size, such as ` (77)`. Empty if the name
-    /// says it already.
+    /// is the position itself.
     pub(crate) fn position_suffix(&self, queue: &str) -> String {
         let position = self
             .positions

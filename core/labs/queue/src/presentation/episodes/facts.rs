@@ -6,6 +6,7 @@ use lightcone_protocol::episodes::EpisodeId;
 use lightcone_trace::{MessageId, NodeId, RecordId};
 use std::collections::VecDeque;
 
+/// An index into the narrator's jobs.
 pub(super) type JobId = usize;
 
 /// A client's request with its retries and its automatic ack. A drain has a job for each message.
@@ -31,7 +32,7 @@ pub(super) struct MessageHistory {
     /// Its latest transition at any owner. An acknowledgement is final.
     pub(super) state: Option<(DeliveryState, MoveReason)>,
     pub(super) last_delivery: Option<SentDelivery>,
-    /// Who has made it visible again since then, and why.
+    /// The broker that has made the message visible again since `last_delivery`, and why.
     pub(super) requeued: Option<(NodeId, MoveReason)>,
     /// Its latest transition, with the broker and the receipt. It explains a refusal.
     pub(super) last_move: Option<(NodeId, DeliveryState, MoveReason, Option<Receipt>)>,
@@ -72,9 +73,11 @@ pub(super) struct Client {
     /// The jobs without a reply. Control calls run alongside the others, and are in the second
     /// queue.
     pub(super) unanswered: [VecDeque<JobId>; 2],
+    /// The job of each request, indexed by request number. `None` for a number without a job.
     pub(super) jobs_by_number: Vec<Option<JobId>>,
     /// The delivery that it is processing, or about to acknowledge automatically.
     pub(super) processing: Option<(JobId, Id, Delivery)>,
+    /// The record of the client's latest crash.
     pub(super) last_crash: RecordId,
 }
 
@@ -98,26 +101,30 @@ pub(super) enum Fact {
     /// The client resends the request with this number, for the first time or a later one.
     Retried(u32),
     KeepsRetrying(u32),
-    /// A kind of message is on its way to this process.
+    /// A message is lost. Holds the name of its kind and its receiver.
     Lost(&'static str, NodeId),
+    /// A message is sent to a paused process. Holds the name of its kind and its receiver.
     SentToPaused(&'static str, NodeId),
     /// An answer arrives after a loss, a pause or a retry.
     Answered {
         follows_loss: bool,
     },
+    /// A broker finds no owner for the request.
     Unroutable,
     TooFewReplicas,
     Duplicate {
         is_stored: bool,
     },
     Stored,
-    /// It comes with what a switch has made the owner skip.
+    /// The owner confirms a message to its producer. If a switch has made the owner skip a
+    /// safeguard, holds the words that say which.
     Confirmed(Option<&'static str>),
     Delayed,
     Empty,
     /// The broker lacks a message of the queue, which this other broker has.
     Missing(NodeId),
     Reserved,
+    /// The owner delivers a message. Holds the cause if this is a redelivery.
     Delivered(Option<RedeliveryCause>),
     Corrupted,
     Ignored,
@@ -135,6 +142,7 @@ pub(super) enum Fact {
     NoDelivery,
     Expired(Option<(NodeId, Progress)>),
     DelayEnded,
+    /// A message moves to the dead-letter queue after this many deliveries.
     Dead(u32),
 }
 

@@ -21,9 +21,11 @@ const COPIES_TOLD_MAX: usize = 3;
 #[derive(Clone, Default)]
 pub(super) struct BrokerView {
     suspects: Vec<NodeId>,
+    /// The broker has crashed and has not yet reported that it serves again.
     is_catching_up: bool,
-    /// Its latest arrival of copies, and the latest message that it has accepted from a producer.
+    /// The latest record in which the broker received copies.
     pub(super) last_copy: Option<RecordId>,
+    /// The job of the latest message that the broker has accepted from a producer.
     pub(super) last_accepted: Option<JobId>,
     /// The acknowledgements that it is writing to disk.
     pub(super) acks: BTreeMap<Id, JobId>,
@@ -66,17 +68,23 @@ pub(super) struct Move {
     from: NodeId,
     pub(super) to: NodeId,
     kind: MoveKind,
+    /// The record that triggered the handler.
     input: RecordId,
+    /// The handler's last record about one of these queues.
     last: RecordId,
+    /// The new owner suspects the old one.
     is_takeover: bool,
 }
 
 #[derive(Clone, Default)]
 pub(super) struct Rebalancing {
     pub(super) moves: Vec<Move>,
-    /// All but the moves. They are few, so they are worded at once.
+    /// The clauses about everything except the moves. There are few, so they are worded when the
+    /// event is observed.
     clauses: Vec<Clause>,
+    /// How many copies each broker has stored during this rebalancing.
     copy_counts: BTreeMap<NodeId, usize>,
+    /// The brokers that already have a clause about deleting spare copies.
     deleting: BTreeSet<NodeId>,
 }
 
@@ -99,22 +107,19 @@ impl QueueNarrator {
             is_catching_up: true,
             ..BrokerView::default()
         };
-        self.queues
-            .values_mut()
-            .for_each(|queue| queue.serving.retain(|broker| *broker != node));
+        for ownership in self.queues.values_mut() {
+            ownership.serving.retain(|broker| *broker != node);
+        }
     }
 
-    /// A rebalancing ends at a fault, or after the time it takes to detect one.
+    /// The latest rebalancing, unless it has ended. It ends at a fault, or after the time it takes
+    /// to detect one.
     fn current_rebalancing(&self, event: &Event<'_>) -> Option<EpisodeId> {
-        self.rebalancings
-            .keys()
-            .next_back()
-            .copied()
-            .filter(|&episode| {
-                let first = event.log.episode(episode).first;
-                let age_us = event.record.at_us - event.cx.history.trace.record(first).at_us;
-                first > self.last_fault && age_us <= event.cx.ctx.setup.suspect_us
-            })
+        let &episode = self.rebalancings.keys().next_back()?;
+        let first = event.log.episode(episode).first;
+        let age_us = event.record.at_us - event.cx.history.trace.record(first).at_us;
+        let is_current = first > self.last_fault && age_us <= event.cx.ctx.setup.suspect_us;
+        is_current.then_some(episode)
     }
 
     /// Adds the record to the current rebalancing, or to a new one.
@@ -122,21 +127,9 @@ impl QueueNarrator {
         let episode = self.current_rebalancing(event).unwrap_or_else(|| {
             let first = event.unassigned_timeout().unwrap_or(event.id);
             let episode = event.log.begin(&HANDOVER, first);
-            // Only a fault or a repair of a broker or the network moves queues.
+            let action = event.log.current_action();
             event.log.episode_mut(episode).joined_to =
-                event.log.current_action().filter(|&action| {
-                    let record = event
-                        .cx
-                        .history
-                        .trace
-                        .record(event.log.episode(action).first);
-                    let is_broker = usize::from(record.node) < event.cx.ctx.setup.brokers.count();
-                    match record.kind {
-                        RecordKind::Partition | RecordKind::Heal => true,
-                        RecordKind::Drop | RecordKind::Act => false,
-                        _ => is_broker,
-                    }
-                });
+                action.filter(|&action| can_move_queues(event, action));
             episode
         });
         event.assign(episode);
@@ -157,11 +150,16 @@ impl QueueNarrator {
                     return;
                 };
                 ownership.serving.retain(|broker| *broker != node);
-                // The broker's own view of its successor may be out of date.
+                // The broker's own view of its successor may be out of date, so prefer a broker
+                // that is already serving the queue.
                 let remaining = ownership.serving.last().copied();
                 if let Some(to) = remaining.or(*instead) {
                     ownership.latest = to;
-                    let kind = remaining.map_or(MoveKind::HandOver, |_| MoveKind::StepDown);
+                    let kind = if remaining.is_some() {
+                        MoveKind::StepDown
+                    } else {
+                        MoveKind::HandOver
+                    };
                     self.add_move(event, queue, (node, to), kind);
                 }
             }
@@ -177,10 +175,13 @@ impl QueueNarrator {
                         .holders
                         .retain(|holder| *holder != node);
                 }
-                // Cleaning up is not worth a step of its own.
-                if self.current_rebalancing(event).is_some()
-                    && self.rebalancing(event).deleting.insert(node)
-                {
+                // Deleting copies does not start a rebalancing. If one is in progress, mention the
+                // deletion there, once for each broker.
+                if self.current_rebalancing(event).is_none() {
+                    return;
+                }
+                let is_first_deletion = self.rebalancing(event).deleting.insert(node);
+                if is_first_deletion {
                     let clause = event.clause("delete", "spare copies").shared();
                     self.rebalancing(event).clauses.push(clause);
                 }
@@ -219,7 +220,9 @@ impl QueueNarrator {
             Some(ownership) if ownership.latest == node => ownership.serving.push(node),
             Some(_) => self.add_owner(event, queue),
             None if unreachable_first_owner(event, queue).is_some() => self.add_owner(event, queue),
-            None => drop(self.queues.insert(Rc::clone(queue), Ownership::new(node))),
+            None => {
+                self.queues.insert(Rc::clone(queue), Ownership::new(node));
+            }
         }
     }
 
@@ -279,8 +282,8 @@ impl QueueNarrator {
         }
     }
 
-    /// A move is a takeover if the new owner suspects the old one. It notes that only at the end of
-    /// its step.
+    /// Marks the current handler's moves as takeovers if the new owner suspects the old one. A
+    /// broker notes its suspects only at the end of its step, so `observe_status` calls this again.
     fn detect_takeover(&mut self, event: &mut Event<'_>) {
         let Some((&episode, rebalancing)) = self.rebalancings.iter_mut().next_back() else {
             return;
@@ -308,15 +311,16 @@ impl QueueNarrator {
         }
         let broker = &mut self.brokers[usize::from(event.record.node)];
         broker.suspects.clone_from(&status.suspects);
-        if status.is_serving
-            && std::mem::take(&mut broker.is_catching_up)
-            && status.status.is_on_ring()
-        {
+        let has_caught_up = status.is_serving && broker.is_catching_up;
+        if has_caught_up {
+            broker.is_catching_up = false;
+        }
+        if has_caught_up && status.status.is_on_ring() {
             let clause = event
                 .clause("be", "ready to serve again")
                 .headed("Recovery");
             let rebalancing = self.rebalancing(event);
-            // Taking a queue says the same.
+            // If the same handler has moved a queue, that already shows that the broker serves.
             if rebalancing
                 .moves
                 .last()
@@ -352,7 +356,12 @@ impl QueueNarrator {
                 .push(event.clause("now also store", rest).shared());
         }
         *count += 1;
-        let (Some(arrival), Some(episode), 1) = (arrival, event.log.owner(event.id), *count) else {
+
+        // Show an arrow only for the first copy that each broker stores.
+        if *count > 1 {
+            return;
+        }
+        let (Some(arrival), Some(episode)) = (arrival, event.log.owner(event.id)) else {
             return;
         };
         // Only the write shows that the copy was needed, so its arrow is added afterwards.
@@ -385,7 +394,20 @@ impl Rebalancing {
     }
 }
 
-/// A queue can be taken over before its first owner has handled any request.
+/// Whether an action can cause a rebalancing. Only a fault or a repair of a broker or the network
+/// can.
+fn can_move_queues(event: &Event<'_>, action: EpisodeId) -> bool {
+    let first = event.log.episode(action).first;
+    let record = event.cx.history.trace.record(first);
+    match record.kind {
+        RecordKind::Partition | RecordKind::Heal => true,
+        RecordKind::Drop | RecordKind::Act => false,
+        _ => usize::from(record.node) < event.cx.ctx.setup.brokers.count(),
+    }
+}
+
+/// The queue's owner on the initial ring, if the record's broker cannot reach it. Such a queue can
+/// be taken over before its first owner has handled any request.
 fn unreachable_first_owner(event: &Event<'_>, queue: &str) -> Option<NodeId> {
     let ring = event.cx.ctx.setup.initial_ring();
     let owner = ring.owner(ring.position(queue))?;
@@ -425,12 +447,14 @@ fn describe_ranges(event: &Event<'_>, previous_members: &[NodeId]) -> Option<Cla
         .positions
         .as_ref()?
         .ranges(broker, previous_members);
+    if ranges.is_empty() {
+        return None;
+    }
     let noun = agree(ranges.len(), "range", "ranges");
     let mut texts = ranges
         .iter()
         .map(|(range, other)| format!("{range} {preposition} {}", ctx.name(*other)));
-    (!ranges.is_empty())
-        .then(|| event.clause(verb, format!("the {noun} {}", short_list(&mut texts))))
+    Some(event.clause(verb, format!("the {noun} {}", short_list(&mut texts))))
 }
 
 fn describe_move(cx: &Cx<'_>, moved: &Move) -> Vec<Clause> {

@@ -19,9 +19,13 @@ use std::rc::Rc;
 /// With more owners than this, the outcome only counts the queues.
 const OWNERS_LISTED_MAX: usize = 3;
 
-/// What a repetition counts: its place in the sentence, the subject in both numbers, and the rest.
+/// One clause of the sentence about a repetition, such as "two messages are confirmed".
+///
+/// Holds the clause's sort key (lowest first), its subject and verb in the singular and the plural,
+/// and its remaining words.
 type Counter = (u8, [&'static str; 2], &'static str);
 
+/// The clause that counts a fact, or `None` if summaries omit the fact.
 fn counter_of(fact: Fact) -> Option<Counter> {
     const MESSAGES: [&str; 2] = ["message is", "messages are"];
     const REQUESTS: [&str; 2] = ["request is", "requests are"];
@@ -50,8 +54,8 @@ fn counter_of(fact: Fact) -> Option<Counter> {
 }
 
 impl QueueNarrator {
-    /// A message's state in words, with its place in the closing sentence. `None` if no broker has
-    /// answered for it.
+    /// A message's state in words, with its sort key in the closing sentence (lowest first). `None`
+    /// if the message is unfinished, unconfirmed and on no disk.
     fn final_state(&self, cx: &Cx<'_>, log: &EpisodeLog, job: JobId) -> Option<(u8, String)> {
         let message = &self.jobs[job].message;
         let holders = &self.jobs[job].message.holders;
@@ -61,6 +65,8 @@ impl QueueNarrator {
             let owners = queue.map_or(&[][..], |queue| &queue.serving);
             !owners.is_empty() && owners.iter().all(|owner| !holders.contains(owner))
         };
+        // The order of the arms is their priority. For an unfinished message, a problem with its
+        // copies matters more than its delivery state.
         let (place, words) = match message.state {
             Some((DeliveryState::Acked, MoveReason::RemovedOnDelivery)) => (1, "deleted"),
             Some((DeliveryState::Acked, _)) => (0, "acknowledged"),
@@ -111,6 +117,7 @@ impl QueueNarrator {
         })
     }
 
+    /// What a crash interrupts or makes unavailable, as a predicate: "forgets two open requests".
     fn crash_damage(&self, event: &Event<'_>) -> Option<String> {
         let cx = event.cx;
         let node = event.record.node;
@@ -121,6 +128,7 @@ impl QueueNarrator {
                 self.list_messages(cx, &[self.producing_job(id)?])
             ));
         }
+
         let unanswered = client.unanswered.iter().map(|jobs| jobs.len()).sum();
         if unanswered > 0 {
             return Some(format!(
@@ -128,6 +136,7 @@ impl QueueNarrator {
                 count_in_words(unanswered, "open request", "open requests")
             ));
         }
+
         let accepted = if cx.ctx.setup.shared_storage {
             None
         } else {
@@ -139,6 +148,8 @@ impl QueueNarrator {
                 self.list_messages(cx, &[job])
             ));
         }
+
+        // A message is stranded if it is unfinished and every process that stores it is down.
         let is_down = |holder: &NodeId| event.log.faults().status(*holder) == Status::Crashed;
         let is_stranded = |job: &JobId| {
             let message = &self.jobs[*job].message;
@@ -147,6 +158,9 @@ impl QueueNarrator {
                 && !message.is_finished()
         };
         let jobs: Vec<JobId> = (0..self.jobs.len()).filter(is_stranded).collect();
+        if jobs.is_empty() {
+            return None;
+        }
         let is_sole_holder = jobs
             .iter()
             .all(|&job| self.jobs[job].message.holders.len() == 1);
@@ -155,9 +169,10 @@ impl QueueNarrator {
         } else {
             "had the last available"
         };
-        (!jobs.is_empty()).then(|| format!("{words} copy of {}", self.list_messages(cx, &jobs)))
+        Some(format!("{words} copy of {}", self.list_messages(cx, &jobs)))
     }
 
+    /// One heading and one sentence for a series of episodes of the same kind.
     pub(super) fn summarise(
         &self,
         cx: &Cx<'_>,
@@ -169,6 +184,8 @@ impl QueueNarrator {
             "",
             log.episode(episodes[0]).kind.plural,
         ));
+
+        // If queues have changed owner, name the queues and the last new owner.
         let moves = episodes
             .iter()
             .filter_map(|episode| self.rebalancings.get(episode))
@@ -182,6 +199,8 @@ impl QueueNarrator {
             );
             return Some(Wording::new(heading, text));
         }
+
+        // Otherwise, count what has happened to the requests.
         let mut counts: BTreeMap<Counter, usize> = BTreeMap::new();
         for facts in episodes.iter().filter_map(|&id| self.job_facts.get(id)) {
             for (position, entry) in facts.entries.iter().enumerate() {
@@ -191,7 +210,7 @@ impl QueueNarrator {
                 let is_counted = match entry.fact {
                     Fact::Delivered(_) => true,
                     Fact::Queued => facts.entries.len() == 1,
-                    // Two owners may answer the same request.
+                    // Two owners may answer the same request, so count each clause only once.
                     _ => facts.entries[..position]
                         .iter()
                         .all(|earlier| counter_of(earlier.fact) != Some(counter)),
@@ -207,6 +226,7 @@ impl QueueNarrator {
         (!text.is_empty()).then(|| Wording::new(heading, capitalised(&text) + "."))
     }
 
+    /// Says which brokers own which queues. `None` if there are no queues.
     fn describe_owners(&self, cx: &Cx<'_>, log: &EpisodeLog) -> Option<String> {
         let mut queues_by_owners: BTreeMap<Vec<NodeId>, Vec<&Rc<str>>> = BTreeMap::new();
         for (queue, ownership) in &self.queues {
@@ -235,9 +255,12 @@ impl QueueNarrator {
                     list_queues(cx, queues)
                 ),
             });
-        Some(clauses.collect::<Vec<_>>().join("; ")).filter(|text| !text.is_empty())
+        let text = clauses.collect::<Vec<_>>().join("; ");
+        if text.is_empty() { None } else { Some(text) }
     }
 
+    /// The closing sentences: the state of each message, the queues' owners, and the clients that
+    /// are still waiting.
     pub(super) fn describe_outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
         let mut jobs_by_state: BTreeMap<_, Vec<JobId>> = BTreeMap::new();
         for id in 0..self.jobs.len() {
@@ -255,22 +278,20 @@ impl QueueNarrator {
         } else {
             capitalised(&states.join("; "))
         };
+
         let waiting = (0..)
             .zip(&self.clients)
             .filter(|(_, client)| client.unanswered.iter().any(|jobs| !jobs.is_empty()));
         let waiting: Vec<NodeId> = waiting.map(|(node, _)| node).collect();
-        let predicate = agree(
-            waiting.len(),
-            "has an unfinished request",
-            "have unfinished requests",
-        );
-        let waiting =
-            (!waiting.is_empty()).then(|| format!("{} {predicate}", list_names(cx, waiting)));
-        let rest: Vec<String> = self
-            .describe_owners(cx, log)
-            .into_iter()
-            .chain(waiting)
-            .collect();
+        let mut rest = Vec::from_iter(self.describe_owners(cx, log));
+        if !waiting.is_empty() {
+            let predicate = agree(
+                waiting.len(),
+                "has an unfinished request",
+                "have unfinished requests",
+            );
+            rest.push(format!("{} {predicate}", list_names(cx, waiting)));
+        }
         if rest.is_empty() {
             states + "."
         } else {

@@ -15,9 +15,10 @@ use lightcone_spec::Values;
 use lightcone_trace::{MessageId, NodeId, RecordId, RequestAction};
 use std::rc::Rc;
 
-/// Longer lists of messages or queues are counted.
+/// A longer list of messages or queues is replaced by their number.
 const LISTED_MAX: usize = 3;
-/// In an exercise with given positions, the list of queues is the answer.
+/// The limit for queues on a ring with given positions. It is higher because the list of queues is
+/// the answer to the exercise.
 const POSITIONED_LISTED_MAX: usize = 8;
 /// A heading has this much room for a message.
 const HEADING_BODY_CHARS_MAX: usize = 12;
@@ -161,7 +162,8 @@ impl QueueNarrator {
                 entry.message
             };
             let part = writer.heading(entry);
-            // These stages of a send name only a step of their own.
+            // Storing, confirming and finding a duplicate are stages of a send. They give the
+            // episode its heading only if they come first.
             let is_stage = matches!(
                 entry.fact,
                 Fact::Stored | Fact::Confirmed(_) | Fact::Duplicate { .. }
@@ -174,7 +176,7 @@ impl QueueNarrator {
         Wording::of(heading, clauses)
     }
 
-    /// What comes of a message whose handler has no fact.
+    /// What the receiver does with a message, for an arrival that has produced no fact.
     pub(super) fn describe_arrival(&self, cx: &Cx<'_>, id: RecordId) -> Option<Clause> {
         use RequestResult::*;
         let record = cx.history.trace.record(id);
@@ -201,7 +203,8 @@ impl QueueNarrator {
     }
 }
 
-/// `None` for the operations on a delivered message, whose arguments say which it is.
+/// The purpose of a send or a poll, such as "to poll orders". `None` for other operations, such as
+/// those on a delivered message, whose arguments say which message it is.
 pub(super) fn request_purpose(cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
     let args = Values::new(request.operation.args, &request.args);
     let queue = || queue_text(cx, &args.text("queue"));
@@ -239,6 +242,7 @@ pub(super) fn describe_status(cx: &Cx<'_>, id: RecordId) -> Wording {
     Wording::of("Status", vec![clause])
 }
 
+/// Writes the headings and clauses about one job.
 struct JobWriter<'a> {
     narrator: &'a QueueNarrator,
     cx: &'a Cx<'a>,
@@ -248,7 +252,7 @@ struct JobWriter<'a> {
 }
 
 impl JobWriter<'_> {
-    /// "Send tea", "Deliver tea", "No message".
+    /// The heading for an entry, such as "Send tea", "Deliver tea" or "No message".
     fn heading(&self, entry: &Entry) -> String {
         let verb = match (entry.fact, self.operation) {
             (Fact::Empty | Fact::Missing(_), _) => return "No message".into(),
@@ -279,7 +283,8 @@ impl JobWriter<'_> {
         format!("{verb} {}", format::shorten(&body, HEADING_BODY_CHARS_MAX))
     }
 
-    /// If `is_named`, the previous clause has named the entry's message.
+    /// The clause for an entry. `is_named` means that the previous clause has named the entry's
+    /// message, so this one may use a pronoun.
     fn clause(&self, entry: &Entry, is_named: bool) -> Clause {
         let cx = self.cx;
         let message = self.narrator.quote(self.cx, entry.message);

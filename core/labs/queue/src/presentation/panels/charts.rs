@@ -12,6 +12,17 @@ use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+// Indices into `SERIES`.
+const PRODUCED: usize = 0;
+const PROCESSED: usize = 1;
+const LATENCY: usize = 2;
+const DEPTH: usize = 3;
+const LAG: usize = 4;
+const LIVE_COPIES: usize = 5;
+const REDELIVERED: usize = 6;
+const PROCESSED_AGAIN: usize = 7;
+const BALANCE: usize = 8;
+
 pub(crate) static SERIES: [Series; 9] = [
     running_total("Messages so far", "answered"),
     running_total("Messages so far", "processed"),
@@ -40,33 +51,36 @@ pub(crate) static SERIES: [Series; 9] = [
     ),
 ];
 
-/// The samples that a note contributes. Series are identified by their index in `SERIES`.
-pub(crate) fn samples(note: &Note) -> Vec<Sample> {
-    let sample = |series, value| Sample {
+fn sample(series: usize, value: u64) -> Sample {
+    Sample {
         series,
         value,
         of: 0,
-    };
+    }
+}
+
+/// The samples that follow from a note alone. `QueueMeter` adds the others.
+pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     match note {
         Note::Replied(replied) => match &**replied {
-            ReplyNote::Produced { .. } => vec![sample(0, 1)],
+            ReplyNote::Produced { .. } => vec![sample(PRODUCED, 1)],
             _ => Vec::new(),
         },
-        Note::Processed { .. } => vec![sample(1, 1)],
+        Note::Processed { .. } => vec![sample(PROCESSED, 1)],
         Note::Came {
-            latency_us,
-            levels: depth_and_lag,
-            ..
+            latency_us, levels, ..
         } => {
-            let depth_and_lag = depth_and_lag
-                .map(|(depth, lag)| [sample(3, u64::from(depth)), sample(4, u64::from(lag))]);
-            latency_us
-                .map(|us| sample(2, us))
-                .into_iter()
-                .chain(depth_and_lag.into_iter().flatten())
-                .collect()
+            let mut samples = Vec::new();
+            if let Some(latency_us) = *latency_us {
+                samples.push(sample(LATENCY, latency_us));
+            }
+            if let Some((depth, lag)) = *levels {
+                samples.push(sample(DEPTH, u64::from(depth)));
+                samples.push(sample(LAG, u64::from(lag)));
+            }
+            samples
         }
-        Note::Stands(status_note) => vec![sample(8, status_note.balance_percent)],
+        Note::Stands(status_note) => vec![sample(BALANCE, status_note.balance_percent)],
         _ => Vec::new(),
     }
 }
@@ -79,15 +93,20 @@ pub(crate) struct QueueMeter {
     delivered: BTreeSet<Id>,
     redeliveries: u64,
     processed: BTreeSet<Id>,
+    /// How many times a message was processed that had already been processed.
     duplicates: u64,
+    /// The deliveries whose latencies are summed in `total_latency_us`.
     arrivals: u64,
     total_latency_us: u64,
+    /// The highest number of messages that were produced but not yet processed.
     peak_lag: u64,
     /// For each queue, the messages that wait for a consumer.
     ready: BTreeMap<Rc<str>, BTreeSet<Id>>,
+    /// The highest number of ready messages in any one queue.
     peak_depth: u64,
     last_processed_us: u64,
     acks_refused: u64,
+    /// The stage of each copy on disk, by process and message.
     copies: BTreeMap<(NodeId, Id), MessageStage>,
 }
 
@@ -111,16 +130,11 @@ impl Meter<Queue> for QueueMeter {
         record: &Record,
         samples: &mut Vec<Sample>,
     ) {
-        let sample = |series, value| Sample {
-            series,
-            value,
-            of: 0,
-        };
         let live = |stage: Option<MessageStage>| {
             u64::from(stage.is_some_and(|stage| stage.phase == MessagePhase::Live))
         };
         let copy_change = |before, after| Sample {
-            series: 5,
+            series: LIVE_COPIES,
             value: live(after),
             of: live(before),
         };
@@ -139,22 +153,26 @@ impl Meter<Queue> for QueueMeter {
                 }
             }
             Some(Note::Dropped(_, ids)) => {
-                samples.extend(
-                    ids.iter()
-                        .map(|id| copy_change(self.copies.remove(&(record.node, *id)), None)),
-                );
+                for id in ids.iter() {
+                    let before = self.copies.remove(&(record.node, *id));
+                    samples.push(copy_change(before, None));
+                }
             }
             Some(Note::Moved(moved))
-                if moved.to == DeliveryState::InFlight
-                    && moved.reason == MoveReason::Delivered
-                    && !self.delivered.insert(moved.id) =>
+                if moved.to == DeliveryState::InFlight && moved.reason == MoveReason::Delivered =>
             {
-                self.redeliveries += 1;
-                samples.push(sample(6, 1));
+                let is_first = self.delivered.insert(moved.id);
+                if !is_first {
+                    self.redeliveries += 1;
+                    samples.push(sample(REDELIVERED, 1));
+                }
             }
-            Some(Note::Processed { id, .. }) if !self.processed.insert(*id) => {
-                self.duplicates += 1;
-                samples.push(sample(7, 1));
+            Some(Note::Processed { id, .. }) => {
+                let is_first = self.processed.insert(*id);
+                if !is_first {
+                    self.duplicates += 1;
+                    samples.push(sample(PROCESSED_AGAIN, 1));
+                }
             }
             Some(Note::Replied(reply)) if matches!(**reply, ReplyNote::Produced { .. }) => {
                 self.produced += 1;
@@ -182,9 +200,9 @@ impl Meter<Queue> for QueueMeter {
                 self.arrivals += 1;
                 self.total_latency_us += us;
             }
-            // The shared store knows no ring.
+            // The shared store also has a boot note, but no ring. Sample only the brokers.
             Some(Note::Booted(booted)) if cx.ctx.setup.brokers.has(record.node) => {
-                samples.push(sample(8, booted.balance_percent))
+                samples.push(sample(BALANCE, booted.balance_percent))
             }
             _ => {}
         }
@@ -223,8 +241,8 @@ impl Meter<Queue> for QueueMeter {
     }
 }
 
-/// The state of a live message. One that no running owner knows has the state that the next owner
-/// would give it.
+/// The state of a live message. If no running owner knows the message, returns the state that the
+/// next owner would give it.
 fn delivery_state(
     item: &StoredMessage,
     processes: &[ProcessView<'_, Queue>],
