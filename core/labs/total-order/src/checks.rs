@@ -71,7 +71,7 @@ type NodeValue<'a, T> = (NodeId, &'a T);
 
 fn describe_message_mismatch(
     cx: &CheckContext<'_, TotalOrder>,
-    k: usize,
+    index: usize,
     (first, expected): NodeValue<'_, (NodeId, u32)>,
     (node, actual): NodeValue<'_, (NodeId, u32)>,
 ) -> String {
@@ -79,7 +79,7 @@ fn describe_message_mismatch(
     let name = |&(origin, seq): &(NodeId, u32)| labels::multicast_name(cx.ctx, (origin, seq));
     let node_name = ctx.name(node);
     let first_name = ctx.name(first);
-    match k {
+    match index {
         0 => format!(
             "{node_name} delivered {} first, but {first_name} delivered {} first.",
             name(actual),
@@ -88,7 +88,7 @@ fn describe_message_mismatch(
         _ => format!(
             "{node_name} delivered {} in position {}, but {first_name} delivered {}.",
             name(actual),
-            k + 1,
+            index + 1,
             name(expected)
         ),
     }
@@ -104,7 +104,7 @@ fn delivered_balance(
 
 fn describe_balance_mismatch(
     cx: &CheckContext<'_, TotalOrder>,
-    k: usize,
+    index: usize,
     (first, first_value): NodeValue<'_, i64>,
     (node, own_value): NodeValue<'_, i64>,
 ) -> String {
@@ -115,7 +115,7 @@ fn describe_balance_mismatch(
     format!(
         "After delivery {}, the balance is {own_value} at {node_name} but {first_value} at \
          {first_name}.",
-        k + 1
+        index + 1
     )
 }
 
@@ -158,17 +158,18 @@ impl Check<TotalOrder> for NothingPending {
         processes: &[ProcessView<'_, TotalOrder>],
     ) -> Option<RuleViolation> {
         let ctx = cx.ctx;
-        for (me, s) in processes.iter().enumerate() {
-            let Some(message) = s.durable.queue.values().next() else {
+        // First look for a multicast that is stuck at the head of a queue.
+        for (me, process) in processes.iter().enumerate() {
+            let Some(message) = process.durable.queue.values().next() else {
                 continue;
             };
-            let view = QueueView::of(s.durable);
+            let view = QueueView::of(process.durable);
             let missing = view.awaited_processes(ctx, me as NodeId, message);
             let sent = self.undelivered.get(&message.id()).map(|(id, _)| *id);
             let name = labels::multicast_name(ctx, message.id());
             let me = &ctx.names[me];
             let explain = if ctx.setup.sequencer
-                && let Some(blocker) = describe_blocker(ctx, s.durable)
+                && let Some(blocker) = describe_blocker(ctx, process.durable)
             {
                 format!("{me} never delivers {name}: it is still waiting for {blocker}.")
             } else if missing.is_empty() {
@@ -186,6 +187,8 @@ impl Check<TotalOrder> for NothingPending {
                 events: sent.into_iter().collect(),
             });
         }
+
+        // All queues are empty, but a process may never have received a multicast.
         let (&(origin, seq), (id, remaining)) = self.undelivered.iter().next()?;
         let remaining: Vec<NodeId> = remaining.iter().copied().collect();
         let explain = format!(

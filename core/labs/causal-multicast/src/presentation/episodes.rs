@@ -17,7 +17,8 @@ use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAc
 
 type Cx<'a> = CheckContext<'a, CausalMulticast>;
 
-/// A multicast is compared with this many before it, which keeps a long run's story linear.
+/// How many earlier items are searched for concurrent multicasts. The limit keeps the time to
+/// narrate a run linear in its length.
 const COMPARED_MAX: u32 = 64;
 
 #[derive(Clone)]
@@ -65,6 +66,8 @@ impl Episodes {
         )
     }
 
+    /// Passes an event to the tracker. The result has no meaning; it only allows early returns with
+    /// `?`.
     fn observe_event(
         &mut self,
         cx: &Cx<'_>,
@@ -98,7 +101,7 @@ impl Episodes {
                 );
             }
             EventKind::Delivered(message, _) => {
-                // In a group of one, nothing is sent.
+                // In a group of one, nothing is sent, so the delivery has to create the item.
                 let item = tracker
                     .find(message.id())
                     .unwrap_or_else(|| tracker.create_for_group(message.id(), id, record, log));
@@ -150,6 +153,7 @@ impl Episodes {
     fn concurrency_remark(&self, cx: &Cx<'_>, send: &Record) -> Option<String> {
         let message = message_of(cx, send)?;
         let item = self.tracker.find(message.id())?;
+        // Whether `b` is a multicast that the timestamp of `a` does not cover.
         let is_unaware = |a: &Message, b: &Message| {
             b.is_multicast() && a.timestamp[usize::from(b.origin)] < b.seq()
         };
@@ -170,15 +174,11 @@ impl Episodes {
     /// What the oldest message in a process's buffer waits for.
     fn current_blocker(&self, cx: &Cx<'_>, node: NodeId) -> Option<Blocker> {
         let trace = cx.history.trace;
-        let vector = &cx
-            .history
-            .note(trace.record(self.latest_events[usize::from(node)]?))?
-            .after;
+        let latest_event = trace.record(self.latest_events[usize::from(node)]?);
+        let vector = &cx.history.note(latest_event)?.after;
         let oldest = self.tracker.item(*self.tracker.held(node).first()?);
-        blocker(&missing_dependencies(
-            vector,
-            message_of(cx, trace.record(oldest.record))?,
-        ))
+        let message = message_of(cx, trace.record(oldest.record))?;
+        blocker(&missing_dependencies(vector, message))
     }
 }
 

@@ -1,4 +1,6 @@
 //! The notes that the protocol attaches to events.
+//!
+//! *V* is a process's vector: for each process, the number of its multicasts delivered so far.
 
 use super::Message;
 use borsh::BorshSerialize;
@@ -10,7 +12,9 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(crate) struct MissingDependency {
     pub(crate) component: NodeId,
+    /// The receiver's value of the component.
     pub(crate) actual: u32,
+    /// The value that the component must reach before the message can be delivered.
     pub(crate) required: u32,
 }
 
@@ -18,6 +22,7 @@ pub(crate) struct MissingDependency {
 #[derive(Clone, Debug, BorshSerialize)]
 pub(crate) enum ArrivalResult {
     Ready,
+    /// The message waits in the buffer for these components of V.
     Held(Vec<MissingDependency>),
     Duplicate,
 }
@@ -25,7 +30,9 @@ pub(crate) enum ArrivalResult {
 #[derive(Clone, Debug, BorshSerialize)]
 pub(crate) enum EventKind {
     Local,
+    /// A multicast was sent.
     Sent,
+    /// A message was sent to a single process.
     SentDirect,
     Received(Arc<Message>, ArrivalResult),
     Delivered(Arc<Message>, DeliveryTiming),

@@ -11,11 +11,17 @@ pub struct Setup {
     /// Initial V of each process.
     pub(crate) clocks: Vec<Vector>,
     pub(crate) unordered_links: bool,
+    /// Broken on purpose: a lost message is never resent.
     pub(crate) raw_links: bool,
+    /// Broken on purpose: a message is delivered on arrival, whatever its timestamp.
     pub(crate) no_buffer: bool,
+    /// Broken on purpose: a process increments its own component on each receive.
     pub(crate) tick_on_receive: bool,
+    /// Broken on purpose: a process increments its own component on each local event.
     pub(crate) tick_on_local: bool,
+    /// Broken on purpose: the buffer is scanned only once for each arrival.
     pub(crate) single_pass: bool,
+    /// Broken on purpose: a delivery is saved too late, so a crash can repeat it.
     pub(crate) deliver_before_disk: bool,
 }
 

@@ -17,7 +17,7 @@ impl ItemWriter<'_> {
         self.describe_with(log, id, remark, &|_| Vec::new())
     }
 
-    /// The same, with the lab's `comments` after each fact.
+    /// Like [`Self::describe`], with the lab's `comments` after each fact.
     pub fn describe_with(
         &self,
         log: &EpisodeLog,
@@ -96,6 +96,7 @@ impl ItemWriter<'_> {
         clauses
     }
 
+    /// Whether a fact deserves a clause, given the `earlier` facts of its episode.
     fn is_news(&self, fact: &Fact, earlier: &[Fact]) -> bool {
         let mut earlier_here = earlier
             .iter()
@@ -109,15 +110,17 @@ impl ItemWriter<'_> {
             }
             FactKind::Lost | FactKind::ControlLost => {
                 match drop_reason(self.trace.record(fact.record)) {
-                    // The engine tells the user's actions.
+                    // The user dropped the message, and the engine describes that action itself.
                     DropReason::Act => false,
                     DropReason::Loss => true,
                     _ if fact.kind == FactKind::Lost => true,
-                    // One loss shows that a process is out of reach.
+                    // One loss is enough to show that a process is unreachable, so omit further
+                    // losses of control messages.
                     _ => !earlier_here
                         .any(|kind| matches!(kind, FactKind::Lost | FactKind::ControlLost)),
                 }
             }
+            // Mention a control message only if its arrival causes the process's next delivery.
             FactKind::ControlReceived(_) => {
                 let deliveries = self.tracker.deliveries(fact.node);
                 let next = deliveries.partition_point(|&(_, id)| id < fact.record);
@@ -191,7 +194,8 @@ impl ItemWriter<'_> {
                     Blocker::Dependencies { .. } | Blocker::Number(_) => {
                         act("hold", &format!(" back, {reason}"))
                     }
-                    // Without a list that differs for each, the processes share a sentence.
+                    // Each process awaits a different list of others. Omit the list, so that the
+                    // processes can share a sentence.
                     Blocker::Processes(awaited) if awaited.len() > 1 => act("queue", "").shared(),
                     _ => act("queue", &format!(" ({reason})")).shared(),
                 };
@@ -202,7 +206,8 @@ impl ItemWriter<'_> {
                 act(deliver, &format!(" as no. {position}")).shared(),
             ),
             FactKind::Delivered(_) if deliver == "apply" => {
-                // A list of nodes would hide which one has accepted the write.
+                // The node that accepts the write gets its own clause. A shared list of nodes would
+                // hide which one it is.
                 let is_first = self.tracker.item(fact.item).record == fact.record;
                 let clause = act(deliver, "");
                 (
@@ -216,7 +221,7 @@ impl ItemWriter<'_> {
         Some(clause.headed(heading))
     }
 
-    /// "P2's acknowledgement for A".
+    /// Names a control message, such as "P2's acknowledgement for A".
     fn control(&self, fact: &Fact) -> String {
         let message = self.trace.message(self.trace.record(fact.record).message);
         let noun = self.words.control.unwrap_or("message");
@@ -232,14 +237,13 @@ impl ItemWriter<'_> {
             |loss: &Fact| loss_reason(self.trace, self.names, self.trace.record(loss.record));
         let node = self.name(fact.node);
         let reason = reason_for(fact);
-        let subject = match self.item(fact.item) {
-            _ if fact.kind == FactKind::ControlLost => {
-                format!("On the way to {node}, {}", self.control(fact))
-            }
-            item if self.tracker.item(fact.item).recipients.len() == 1 => {
-                format!("On the way to {node}, {item}")
-            }
-            item => format!("The copy of {item} for {node}"),
+        let item = self.item(fact.item);
+        let subject = if fact.kind == FactKind::ControlLost {
+            format!("On the way to {node}, {}", self.control(fact))
+        } else if self.tracker.item(fact.item).recipients.len() == 1 {
+            format!("On the way to {node}, {item}")
+        } else {
+            format!("The copy of {item} for {node}")
         };
         let clause = Clause::sentence(fact.record, format!("{subject} is lost {reason}."));
         match previous {
@@ -253,7 +257,8 @@ impl ItemWriter<'_> {
         }
     }
 
-    /// A message that waits at a paused process leaves no record there, so its send has to tell.
+    /// Names the recipients that are paused. A message that waits at a paused process leaves no
+    /// record there, so the clause is attached to the send.
     fn pause_clause(&self, fact: &Fact) -> Option<Clause> {
         let item = self.tracker.item(fact.item);
         let send = item.send?;

@@ -48,7 +48,9 @@ pub fn group_nodes<T: PartialEq>(
             continue;
         };
         match groups.iter_mut().find(|(_, known)| *known == value) {
-            Some((members, _)) => drop(members.insert(node)),
+            Some((members, _)) => {
+                members.insert(node);
+            }
             None => groups.push((NodeSet::of(node), value)),
         }
     }

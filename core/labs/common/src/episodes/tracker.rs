@@ -235,7 +235,9 @@ impl ItemTracker {
             Some(Action::Message {
                 surgery: MessageChange::Duplicate,
                 ..
-            }) => drop(self.duplications.insert(id)),
+            }) => {
+                self.duplications.insert(id);
+            }
             _ => {}
         }
     }

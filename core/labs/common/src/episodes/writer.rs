@@ -11,10 +11,11 @@ pub(super) const GROUPS_MAX: usize = 3;
 /// More items than this are only counted.
 pub(super) const ITEMS_NAMED_MAX: usize = 9;
 
-/// Later items are not compared for equal names, which would take quadratic time.
+/// Only this many items, from the first, are compared for equal names. Comparing all would take
+/// quadratic time.
 const ITEMS_COMPARED_MAX: ItemIndex = 32;
 
-/// A lab's words.
+/// The nouns and verbs that a lab uses for its items and their delivery.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Vocabulary {
@@ -181,7 +182,7 @@ impl<'a> ItemWriter<'a> {
         format!("{relation} {}", self.awaited(blocker, at))
     }
 
-    /// A verb, with its object if there is room.
+    /// An episode's heading: the verb, followed by the object if there is room.
     pub fn heading(episode: &Episode, verb: &str, object: &str) -> String {
         const CHARS_MAX: usize = 16;
         if episode.joined_to.is_none() && verb.len() + object.chars().count() < CHARS_MAX {
@@ -191,7 +192,7 @@ impl<'a> ItemWriter<'a> {
         }
     }
 
-    /// "P1 delivers A; P2 and P3 deliver B".
+    /// Lists the items of each group, as in "P1 delivers A; P2 and P3 deliver B".
     pub(super) fn list_by_process(
         &self,
         groups: &[(NodeSet, Vec<ItemIndex>)],

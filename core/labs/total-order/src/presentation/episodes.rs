@@ -1,5 +1,8 @@
 //! Episodes: each multicast with its acknowledgements or its number, who holds it back, and its
 //! place in the order.
+//!
+//! An *item* is a multicast or a plain message that the tracker follows. A *blocker* is what keeps
+//! a process from delivering an item.
 
 use super::labels::multicast_name;
 use crate::protocol::sequencer::SEQUENCER;
@@ -18,7 +21,8 @@ use std::collections::BTreeMap;
 
 type Cx<'a> = CheckContext<'a, TotalOrder>;
 
-/// A multicast is compared with this many before it, which keeps a long run's story linear.
+/// How many earlier items are searched for an equal timestamp. The limit keeps the time to narrate
+/// a run linear in its length.
 const COMPARED_MAX: u32 = 64;
 
 #[derive(Clone, Default)]
@@ -30,9 +34,10 @@ pub(crate) struct Episodes {
     numbers: BTreeMap<(NodeId, ItemIndex), u32>,
     /// The sequencer's highest number so far.
     highest_number: u32,
-    /// The multicasts that get a number which is taken, with the record and the number.
+    /// The multicasts that get an already used number, each with the numbering record and the
+    /// number.
     reused_numbers: BTreeMap<ItemIndex, (RecordId, u32)>,
-    /// The numbers of the deliveries that skip a lower one.
+    /// For each delivery that skips a lower sequence number, the number that it delivers.
     skips: BTreeMap<RecordId, u32>,
 }
 
@@ -61,29 +66,28 @@ impl Episodes {
             &cx.ctx.names,
             words,
             |record| {
-                Some(name_in_sentence(
-                    &match (cx.history.note(record)?, cx.history.message(record)) {
-                        (Note::Multicast { message, .. }, _) => message.name(&cx.ctx.names),
-                        (_, Some(Message::Plain { payload, .. })) => {
-                            shorten_message(&payload.display_text())
-                        }
-                        _ => return None,
-                    },
-                ))
+                let name = match (cx.history.note(record)?, cx.history.message(record)) {
+                    (Note::Multicast { message, .. }, _) => message.name(&cx.ctx.names),
+                    (_, Some(Message::Plain { payload, .. })) => {
+                        shorten_message(&payload.display_text())
+                    }
+                    _ => return None,
+                };
+                Some(name_in_sentence(&name))
             },
         )
     }
 
     fn multicast<'a>(&self, cx: &Cx<'a>, item: ItemIndex) -> Option<&'a Multicast> {
-        match cx
-            .history
-            .note(cx.history.trace.record(self.tracker.item(item).record))?
-        {
+        let creation = cx.history.trace.record(self.tracker.item(item).record);
+        match cx.history.note(creation)? {
             Note::Multicast { message, .. } => Some(message),
             _ => None,
         }
     }
 
+    /// Passes an event to the tracker, and notes what blocks its item. The result has no meaning;
+    /// it only allows early returns with `?`.
     fn observe_event(
         &mut self,
         cx: &Cx<'_>,
@@ -96,29 +100,23 @@ impl Episodes {
         let (item, blocker) = match cx.history.note(record)? {
             Note::Multicast { message, .. } => {
                 let item = self.tracker.create_for_group(message.id(), id, record, log);
-                // Its timestamp exceeds all that its sender has heard.
+                // The new timestamp exceeds all that the sender has received, so the multicast
+                // waits for every other process.
                 let others = self.tracker.group().without(NodeSet::of(node));
                 self.awaited[usize::from(node)].get_or_insert(others);
                 let needs_acks = !setup.no_acks && !setup.deliver_on_receive && !others.is_empty();
-                (
-                    item,
-                    if setup.sequencer {
-                        self.missing_number(cx, node, item)
-                    } else {
-                        needs_acks.then_some(Blocker::Processes(others))
-                    },
-                )
+                let blocker = if setup.sequencer {
+                    self.missing_number(cx, node, item)
+                } else {
+                    needs_acks.then_some(Blocker::Processes(others))
+                };
+                (item, blocker)
             }
-            Note::Plain { .. } => (
-                self.tracker.create(
-                    None,
-                    ItemTracker::receivers(cx.history.trace, record),
-                    id,
-                    record,
-                    log,
-                ),
-                None,
-            ),
+            Note::Plain { .. } => {
+                let receivers = ItemTracker::receivers(cx.history.trace, record);
+                let item = self.tracker.create(None, receivers, id, record, log);
+                (item, None)
+            }
             Note::Receive { head, .. } => {
                 self.awaited[usize::from(node)] = head
                     .as_ref()
@@ -196,12 +194,14 @@ impl Episodes {
 
     /// What stops a multicast that the sequencer orders.
     fn missing_number(&self, cx: &Cx<'_>, node: NodeId, item: ItemIndex) -> Option<Blocker> {
+        if node == SEQUENCER || cx.ctx.setup.deliver_on_receive {
+            return None;
+        }
         let next = self.tracker.deliveries(node).len() as u32 + 1;
         match self.numbers.get(&(node, item)) {
-            _ if node == SEQUENCER || cx.ctx.setup.deliver_on_receive => None,
             None => Some(Blocker::OwnNumber(SEQUENCER)),
             Some(&number) => {
-                // A number that was given twice waits for nothing that could come.
+                // A reused number can be lower than `next`. Only a higher one leaves a gap.
                 (number > next && !cx.ctx.setup.skip_gaps).then_some(Blocker::Number(next))
             }
         }
@@ -288,25 +288,22 @@ impl Episodes {
 
     /// The balances, if the account is in use and everything is delivered.
     fn describe_balances(&self, cx: &Cx<'_>) -> Option<String> {
-        let deliveries = self.tracker.deliveries(SEQUENCER);
-        deliveries
-            .iter()
-            .find_map(|(item, _)| self.multicast(cx, *item)?.change)?;
-        if self
-            .tracker
-            .items()
-            .iter()
-            .any(|item| item.delivered != item.recipients)
-        {
+        let uses_account = self.tracker.deliveries(SEQUENCER).iter().any(|(item, _)| {
+            self.multicast(cx, *item)
+                .is_some_and(|multicast| multicast.change.is_some())
+        });
+        let mut items = self.tracker.items().iter();
+        if !uses_account || items.any(|item| item.delivered != item.recipients) {
             return None;
         }
-        let groups = group_nodes(self.tracker.group(), &|node| match cx.history.note(
-            cx.history
-                .trace
-                .record(self.tracker.deliveries(node).last()?.1),
-        )? {
-            Note::Deliver { balance, .. } => Some(account::format_cents(*balance)),
-            _ => None,
+
+        // A process's final balance is in the note of its last delivery.
+        let groups = group_nodes(self.tracker.group(), &|node| {
+            let &(_, last_delivery) = self.tracker.deliveries(node).last()?;
+            match cx.history.note(cx.history.trace.record(last_delivery))? {
+                Note::Deliver { balance, .. } => Some(account::format_cents(*balance)),
+                _ => None,
+            }
         });
         let place = |nodes: NodeSet| {
             if groups.len() == 1 {
@@ -329,8 +326,10 @@ impl Episodes {
 /// What a fault means for the algorithm.
 fn describe_dependence(cx: &Cx<'_>, fault: &Record) -> Option<&'static str> {
     let setup = &cx.ctx.setup;
+    if setup.no_acks || setup.deliver_on_receive || setup.processes == 1 {
+        return None;
+    }
     match fault.kind {
-        _ if setup.no_acks || setup.deliver_on_receive || setup.processes == 1 => None,
         RecordKind::Crash | RecordKind::Pause => Some(match (setup.sequencer, fault.node) {
             (false, _) => {
                 "Each delivery still needs a message from it with a late enough timestamp."
@@ -446,7 +445,8 @@ impl Narrator<TotalOrder> for Episodes {
         })
     }
 
-    /// A check knows a multicast only by its sender and its number.
+    /// A check names a multicast by its sender and its number. Replaces those names with the ones
+    /// that the steps use.
     fn reword_violation(&self, cx: &Cx<'_>, explanation: &str) -> Option<String> {
         let writer = self.writer(cx);
         let mut names = Vec::new();

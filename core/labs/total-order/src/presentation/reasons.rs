@@ -116,13 +116,14 @@ fn sequencer_reason(ctx: &Ctx, node: NodeId, note: &Note) -> Option<String> {
             has_message,
             ..
         } => {
-            let effect = match has_message {
-                _ if order.number <= *delivered => "is already past that number and ignores it",
-                false => "has not received that message yet, so later numbers must wait too",
-                true if order.number > delivered + 1 => {
-                    "has the message, but an earlier number is still missing"
-                }
-                true => "has the message and can deliver it next",
+            let effect = if order.number <= *delivered {
+                "is already past that number and ignores it"
+            } else if !has_message {
+                "has not received that message yet, so later numbers must wait too"
+            } else if order.number > delivered + 1 {
+                "has the message, but an earlier number is still missing"
+            } else {
+                "has the message and can deliver it next"
             };
             format!(
                 "{} is number {}. {me} {effect}.",

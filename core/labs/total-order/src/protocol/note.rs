@@ -1,4 +1,6 @@
 //! The notes that the protocol attaches to events.
+//!
+//! Multicasts wait in a process's hold-back *queue*, whose *head* is the next one to be delivered.
 
 use super::{Multicast, Order};
 use borsh::BorshSerialize;
@@ -20,32 +22,38 @@ pub enum Note {
         before: u32,
         after: u32,
     },
+    /// A process sends a multicast.
     Multicast {
         before: u32,
         after: u32,
         message: Arc<Multicast>,
     },
+    /// A process acknowledges a multicast to all others.
     Ack {
         before: u32,
         after: u32,
     },
+    /// A process sends a message to a single process, outside the total order.
     Plain {
         before: u32,
         after: u32,
     },
-    /// `head` is the first message that is still blocked afterwards.
+    /// A process receives a message.
     Receive {
         before: u32,
         after: u32,
+        /// The first multicast in the queue that is still blocked afterwards.
         head: Option<Arc<BlockedHead>>,
     },
-    /// `position` counts from 1, `balance` is the new balance, and `heard` is the highest timestamp
-    /// from each process.
+    /// A process delivers a multicast.
     Deliver {
         clock: u32,
+        /// The multicast's position among the process's deliveries, from 1.
         position: u32,
+        /// The account's balance afterwards, in cents.
         balance: i64,
         message: Arc<Multicast>,
+        /// The highest timestamp received from each process.
         heard: Arc<[u32]>,
     },
     /// A multicast joins the queue, to be ordered by the sequencer.
@@ -59,12 +67,14 @@ pub enum Note {
         after: u32,
         order: Order,
     },
-    /// An order message arrives at a process that has made `delivered` deliveries.
+    /// An order message arrives.
     Ordered {
         before: u32,
         after: u32,
         order: Order,
+        /// The number of multicasts that the process has delivered so far.
         delivered: u32,
+        /// Whether the numbered multicast is in the process's queue.
         has_message: bool,
     },
 }

@@ -10,13 +10,21 @@ pub struct Setup {
     pub(crate) processes: usize,
     /// Initial clock of each process.
     pub(crate) clocks: Vec<u32>,
+    /// Messages such as "deposit 100" change the account.
     pub(crate) text_amounts: bool,
+    /// Broken on purpose: links may lose, duplicate and reorder messages.
     pub(crate) raw_links: bool,
+    /// Broken on purpose: processes send no acknowledgements and deliver at once.
     pub(crate) no_acks: bool,
+    /// Broken on purpose: equal timestamps are ordered by arrival, not by process number.
     pub(crate) no_tiebreak: bool,
+    /// Broken on purpose: a message is delivered on arrival, or at its sender when it is sent.
     pub(crate) deliver_on_receive: bool,
+    /// A sequencer orders the multicasts, instead of Lamport's algorithm.
     pub(crate) sequencer: bool,
+    /// Broken on purpose: a numbered message is delivered even if a lower number is missing.
     pub(crate) skip_gaps: bool,
+    /// Broken on purpose: the sequencer loses its counter in a crash.
     pub(crate) counter_in_memory: bool,
 }
 
@@ -26,7 +34,7 @@ impl Setup {
         let skip_gaps = broken.contains(&"skip-gaps");
         let counter_in_memory = broken.contains(&"counter-in-memory");
         Ok(Setup {
-            // These two switches break the sequencer, so they also turn it on.
+            // `skip-gaps` and `counter-in-memory` break the sequencer, so they also turn it on.
             sequencer: values.text("algorithm") == "sequencer" || skip_gaps || counter_in_memory,
             skip_gaps,
             counter_in_memory,
