@@ -1,4 +1,8 @@
 //! Evaluates a program's rules, and reports its errors as violations.
+//!
+//! A *step* is one run of a handler, which may produce several records, and its *actor* is the
+//! process that runs it. *Safety* rules are evaluated after each step or crash, and *liveness*
+//! rules once the run has settled.
 
 mod assumptions;
 mod linearizability;
@@ -41,8 +45,8 @@ pub(crate) struct ProgramRuleCheck {
     /// Whether a process has done anything but start.
     has_events: bool,
     linearizability: LinearizabilityCheck,
-    /// Waits for the end of its step, so that the program's own rules, which say more about the
-    /// cause, come first.
+    /// A violation of linearizability that is not reported until its step ends. The program's own
+    /// rules say more about the cause, so they are reported first.
     not_linearizable: Option<RuleViolation>,
     observer: Observer,
     faults: FaultCheck,
@@ -50,7 +54,7 @@ pub(crate) struct ProgramRuleCheck {
     broken_assumptions: Vec<BrokenAssumption>,
     /// Set once an `assuming_` function is false or has failed.
     are_assumptions_finished: bool,
-    /// Of the run so far, if the tests file has a recorded verdict.
+    /// The fingerprint of the run so far, if the tests file has a recorded verdict.
     fingerprint: Option<u64>,
 }
 
@@ -66,7 +70,9 @@ impl StateCheck<Python> for ProgramRuleCheck {
         self.latest_record = id;
         self.now_us = record.at_us;
         self.observer.observe(cx, record);
-        // A tests file's `FAULTS` says what to add to its scenarios, which may well have others.
+
+        // Report only the first fault that the program does not expect. In a tests file, `FAULTS`
+        // lists the faults to add to its scenarios, which may contain others, so skip the check.
         if cx.ctx.setup.lab.tests.is_none()
             && self
                 .broken_assumptions
@@ -96,44 +102,45 @@ impl StateCheck<Python> for ProgramRuleCheck {
         }
         self.has_events |=
             note.is_some() && !matches!(record.kind, RecordKind::Boot | RecordKind::Restart);
-        if let Some((line, NoteContent::Error(error))) = note.map(|note| (note.line, &note.content))
+
+        // Report an exception in a handler, followed by any violation that was waiting.
+        if let Some(note) = note
+            && let NoteContent::Error(error) = &note.content
         {
+            let line = note.line;
             let explain = format!(
                 "{} failed on line {line}: {error}",
                 cx.ctx.name(record.node)
             );
-            let earlier = self
-                .not_linearizable
-                .take()
-                .map(|violation| (LINEARIZABLE, violation));
-            return [(
+            let mut findings = vec![(
                 NO_ERRORS,
                 RuleViolation {
                     explain,
                     events: vec![id],
                 },
-            )]
-            .into_iter()
-            .chain(earlier)
-            .collect();
+            )];
+            if let Some(violation) = self.not_linearizable.take() {
+                findings.push((LINEARIZABLE, violation));
+            }
+            return findings;
         }
-        let has_changed = record.kind == RecordKind::Crash || note.is_some_and(|note| note.is_last);
+
+        let has_step_ended =
+            record.kind == RecordKind::Crash || note.is_some_and(|note| note.is_last);
         let all_started = processes.iter().all(|process| process.durable.starts > 0);
         let mut findings = Vec::new();
-        if has_changed && all_started {
+        if has_step_ended && all_started {
             self.has_evaluated = true;
             findings = self.evaluate(cx.ctx, processes, Some(record.node));
             findings.extend(self.evaluate_assumptions(cx.ctx, processes));
         }
-        self.not_linearizable = self
-            .linearizability
-            .observe(cx, id)
-            .or(self.not_linearizable.take());
-        findings.extend(
-            self.not_linearizable
-                .take_if(|_| has_changed)
-                .map(|violation| (LINEARIZABLE, violation)),
-        );
+
+        if let Some(violation) = self.linearizability.observe(cx, id) {
+            self.not_linearizable = Some(violation);
+        }
+        if has_step_ended && let Some(violation) = self.not_linearizable.take() {
+            findings.push((LINEARIZABLE, violation));
+        }
         findings
     }
 
@@ -337,6 +344,7 @@ impl ProgramRuleCheck {
         if description.assumptions.is_empty() || self.are_assumptions_finished {
             return None;
         }
+        // The assumptions are numbered after the safety and liveness rules.
         let first = (description.safety.len() + description.liveness.len()) as u32;
         let indices = (first..).take(description.assumptions.len()).collect();
         let verdicts = self.call_rules(
@@ -381,7 +389,8 @@ impl ProgramRuleCheck {
         None
     }
 
-    /// Leaving out a time that nothing reads lets the cache answer for events that change nothing.
+    /// The environment of a call. Unless the call reads the time, the time is set to 0, so that the
+    /// cache can answer after events that change nothing.
     fn environment(&self, ctx: &Context<Python>, reads_time: bool) -> Environment {
         Environment {
             now_us: if reads_time { self.now_us } else { 0 },
@@ -389,7 +398,8 @@ impl ProgramRuleCheck {
         }
     }
 
-    /// The rules of a tests file get copies without code. The error is a sentence.
+    /// The processes as the rules see them. The rules of a tests file get copies without code. If
+    /// copying fails, the error is the sentence to report.
     fn processes_for_rules(
         &self,
         ctx: &Context<Python>,
@@ -463,8 +473,11 @@ impl ProgramRuleCheck {
         )
     }
 
-    /// The latest marks of the processes that the report names or that are in the actor's state,
-    /// and the latest record.
+    /// The records to highlight for a violation.
+    ///
+    /// These are the latest changes of the other processes that the report names or, if it names
+    /// none, of those that have the same band as the actor. The latest record is added for a safety
+    /// rule, or if there is nothing else to highlight.
     fn blamed_records(
         &self,
         ctx: &Context<Python>,

@@ -64,8 +64,12 @@ impl FaultCheck {
                 .is_some_and(|note| matches!(note.content, NoteContent::Error(_)))
         };
         match record.kind {
-            RecordKind::Crash => _ = self.down.insert(record.node),
-            RecordKind::Restart => _ = self.down.remove(&record.node),
+            RecordKind::Crash => {
+                self.down.insert(record.node);
+            }
+            RecordKind::Restart => {
+                self.down.remove(&record.node);
+            }
             _ => {}
         }
         match record.kind {

@@ -90,7 +90,9 @@ impl Observer {
                     .take(record.count.into())
                     .map(|id| (id, record.at_us)),
             ),
-            RecordKind::Receive | RecordKind::Drop => _ = self.in_transit.remove(&record.message),
+            RecordKind::Receive | RecordKind::Drop => {
+                self.in_transit.remove(&record.message);
+            }
             _ => {}
         }
     }

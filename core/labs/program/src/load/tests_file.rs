@@ -12,7 +12,7 @@ use lightcone_spec::ProgramError;
 
 const ERROR_PREFIX: &str = "the tests have an error on line ";
 
-/// An error of the tests, as one of the program that is loaded with them.
+/// Wraps an error in the tests file as an error on the program's first line.
 pub(crate) fn in_tests(error: &ProgramError) -> ProgramError {
     ProgramError {
         line: 1,
@@ -71,6 +71,8 @@ pub(crate) fn describe_with_tests(
     // The tests have loaded once, so an error now comes from the operations' parameters.
     let (tests, tests_description) =
         describe_tests(tests, operations).map_err(|error| ProgramError { line: 1, ..error })?;
+
+    // Take these fields from the program, and everything else from the tests.
     let Description {
         help,
         processes,
@@ -112,6 +114,7 @@ pub(crate) fn missing_part(
     scenario: &Scenario,
     description: &Description,
 ) -> Option<String> {
+    // Without a tests file, the scenario is the program's own, and the error needs no rewording.
     description.tests.as_ref()?;
     let has_operation = |name: &&String| {
         description
@@ -124,7 +127,9 @@ pub(crate) fn missing_part(
             "The program has no operation {name}(), which this test needs."
         ));
     }
-    let part = [
+
+    // Otherwise, the path of the invalid key tells which part of the program does not fit.
+    let parts_by_key = [
         (".args", "parameters"),
         (".settings", "SETTINGS"),
         (".broken", "BREAK"),
@@ -134,10 +139,14 @@ pub(crate) fn missing_part(
     let is_role = error.path.ends_with(".node")
         && !error.what.contains("no process")
         && !error.what.contains("no such");
-    let (_, part) = part
+    let part = match parts_by_key
         .into_iter()
         .find(|(key, _)| error.path.contains(key))
-        .or(is_role.then_some(("", "operations")))?;
+    {
+        Some((_, part)) => part,
+        None if is_role => "operations",
+        None => return None,
+    };
     let key = error.path.rsplit('.').next().unwrap_or_default();
     Some(format!(
         "This test does not fit the program's {part} ({key}: {}).",

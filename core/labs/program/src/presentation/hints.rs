@@ -236,7 +236,9 @@ impl DiagramHints<Python> for Hints {
             RecordKind::Timeout => self.is_repeating = true,
             RecordKind::Receive => self.is_repeating = self.repeated.remove(&record.message),
             RecordKind::Request | RecordKind::Restart => self.is_repeating = false,
-            RecordKind::Drop => drop(self.repeated.remove(&record.message)),
+            RecordKind::Drop => {
+                self.repeated.remove(&record.message);
+            }
             _ => {}
         }
         if let Some(message) = cx.received() {

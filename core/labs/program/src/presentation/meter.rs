@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 #[derive(Clone)]
 pub(super) struct ProgramMeter {
     description: &'static Description,
-    /// In thousandths. `None` for a call without a usable number.
+    /// For each measure, the value of every call in thousandths. `None` for a call without a usable
+    /// number.
     values: BTreeMap<&'static str, SharedVec<Option<u64>>>,
 }
 
@@ -56,7 +57,8 @@ impl Meter<Python> for ProgramMeter {
                 continue;
             }
             let keys = Reading::STATISTICS.map(|(suffix, _)| intern(&format!("{name}{suffix}")));
-            // A mean of only the usable values would be wrong without saying so.
+            // If any call had no usable number, pass no values at all. Statistics of the remaining
+            // values would be misleading.
             let numbers: Option<Vec<u64>> = (0..values.len()).map(|i| *values.at(i)).collect();
             readings.extend(Reading::statistics(keys, numbers.unwrap_or_default()));
         }

@@ -100,8 +100,10 @@ fn messages_json(prefix: &TracePrefix<'_, Python>) -> String {
     let mut sent = Vec::new();
     let mut arrivals = BTreeMap::new();
     for (_, record, _) in prefix.recent().rev() {
+        if sent.len() >= MESSAGES_MAX {
+            break;
+        }
         match record.kind {
-            _ if sent.len() >= MESSAGES_MAX => break,
             RecordKind::Receive => {
                 arrivals.insert(record.message, record.at_us);
             }

@@ -6,11 +6,12 @@ use lightcone_base::format::shorten;
 use lightcone_protocol::Narration;
 use std::rc::Rc;
 
-/// A step has no room for more.
+/// Longer sentences and headings from `narrate` are shortened to fit into a step.
 const SENTENCE_CHARS_MAX: usize = 400;
 
 #[derive(Clone, Debug, BorshSerialize)]
 pub(crate) struct Note {
+    /// The line of the program that the event belongs to.
     pub(crate) line: u32,
     pub(crate) content: NoteContent,
     /// This is the step's last record, after which the rules are checked.
@@ -26,13 +27,15 @@ pub(crate) struct Note {
     /// the cut in it.
     #[borsh(skip)]
     pub(crate) memory: Option<Box<Memory>>,
-    /// On the last record, so that it is not told if a crash cuts the handler short.
+    /// What the handler has passed to `narrate`. Only the step's last record has it, so that it is
+    /// not shown if a crash cuts the handler short.
     #[borsh(skip)]
     pub(crate) narration: Option<Box<Narration>>,
-    /// Likewise the calls of `measure`.
+    /// The handler's calls of `measure`, each with its name and its value in thousandths. Only the
+    /// step's last record has them, so that they do not count if a crash cuts the handler short.
     #[borsh(skip)]
     pub(crate) measured: Box<[(String, Option<u64>)]>,
-    /// On a reply with `failed=True`.
+    /// The record is a reply with `failed=True`.
     #[borsh(skip)]
     pub(crate) is_failure: bool,
 }
@@ -41,7 +44,7 @@ pub(crate) struct Note {
 pub(crate) enum NoteContent {
     Nothing,
     Label(String),
-    /// As JSON.
+    /// A state, a delivered value or a reply, as JSON.
     Value(String),
     Error(String),
 }
@@ -63,7 +66,7 @@ pub(crate) fn new_note(line: u32, content: NoteContent) -> Note {
 #[derive(Clone, Debug)]
 pub(crate) struct Request {
     pub(crate) operation: String,
-    /// A JSON object.
+    /// The arguments, as a JSON object.
     pub(crate) args: String,
 }
 

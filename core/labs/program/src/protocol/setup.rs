@@ -13,12 +13,12 @@ use lightcone_spec::LabSpec;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ProgramLab {
     pub(crate) source: &'static ProgramSource,
-    /// The file with the rules and scenarios, if it is another one.
+    /// The file with the rules and scenarios, if they are not in the program itself.
     pub(crate) tests: Option<&'static ProgramSource>,
     pub(crate) recorded_verdict: Option<&'static RecordedVerdict>,
-    /// Of both files together.
+    /// What the program and the tests file declare, combined.
     pub(crate) description: &'static Description,
-    /// Those of the description, unless a setting has replaced them.
+    /// The run's processes: the description's, unless a setting has replaced them.
     pub(crate) processes: &'static [Process],
     pub(crate) spec: &'static LabSpec,
 }
