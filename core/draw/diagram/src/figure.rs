@@ -386,8 +386,8 @@ fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Sto
     reaches_end && !is_prepared && index.filter().is_none()
 }
 
-/// The messages, losses and faults that the view's automatic steps mention or need. A bar stands for
-/// those of its round, and a group's lane for those within the group.
+/// The messages, losses and faults that the view's automatic steps mention or need. A bar stands
+/// for those of its round, and a group's lane for those within the group.
 fn told_records(
     run: &Run,
     index: &DiagramIndex,

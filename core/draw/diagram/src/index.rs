@@ -51,7 +51,8 @@ struct Interval<T> {
 #[derive(Clone, Debug)]
 struct IntervalIndex<T> {
     intervals: Vec<Interval<T>>,
-    /// Earliest beginning in each block.
+    /// The earliest start in each block of `BLOCK_LEN` intervals. A query skips the blocks that
+    /// start after its range.
     block_starts_us: Vec<u64>,
 }
 
@@ -101,7 +102,9 @@ impl<T> IntervalIndex<T> {
 /// Lookup tables that grow with a run and are rebuilt when it loses records that they cover.
 #[derive(Clone, Debug, Default)]
 pub struct DiagramIndex {
+    /// The trace's revision at the last update.
     revision: u32,
+    /// The number of records that the tables cover.
     indexed_records: u32,
     arrows: IntervalIndex<Arrow>,
     pub(crate) retransmissions: retransmissions::Retransmissions,
@@ -114,9 +117,11 @@ pub struct DiagramIndex {
     /// The records that change the network's delay, each with the new mean in µs.
     pub(crate) delay_changes: Vec<(RecordId, u64)>,
     violations: Vec<RecordId>,
+    /// Actions, requests, faults, recoveries and violations.
     landmarks: Vec<RecordId>,
     /// Band changes per process.
     bands: Vec<Vec<(RecordId, Option<Band>)>>,
+    /// The number of the trace's band changes that `bands` and `phases` cover.
     indexed_band_changes: usize,
     phases: phases::PhaseTracker,
     /// Message kinds in order of first appearance.
@@ -142,7 +147,7 @@ pub(super) fn has_mark(kind: RecordKind) -> bool {
     )
 }
 
-/// Whether a record stops a process or lets it go on.
+/// Whether a record stops a process or starts it again.
 pub(crate) fn changes_status(kind: RecordKind) -> bool {
     use RecordKind::{Crash, Pause, Restart, Resume};
     matches!(kind, Crash | Restart | Pause | Resume)
@@ -178,7 +183,7 @@ pub(crate) fn arrow_ending_at(
     }
     let cause = trace.record(record.cause);
     // A retransmission is caused by a `send` on the same process, which needs no arrow.
-    let arrives = record.kind != RecordKind::Link || cause.node != record.node;
+    let has_arrow = record.kind != RecordKind::Link || cause.node != record.node;
     let link = record.kind == RecordKind::Link || cause.kind == RecordKind::Link;
     let copy = if record.kind == RecordKind::Link {
         1
@@ -192,7 +197,7 @@ pub(crate) fn arrow_ending_at(
         end: id,
         link,
     };
-    arrives.then_some((cause.at_us, arrow))
+    has_arrow.then_some((cause.at_us, arrow))
 }
 
 impl DiagramIndex {
@@ -220,6 +225,7 @@ impl DiagramIndex {
         self.filter.as_deref()
     }
 
+    /// Whether the filter leaves a record out.
     pub fn excludes(&self, id: RecordId) -> bool {
         self.filter
             .as_ref()
@@ -336,8 +342,8 @@ impl DiagramIndex {
 
     fn add_to_compressed_axis(&mut self, run: &Run, id: RecordId) {
         let record = run.trace().record(id);
-        let kept = !self.excludes(id);
-        self.compressed_axis.add_record(run, id, record, kept);
+        let is_kept = !self.excludes(id);
+        self.compressed_axis.add_record(run, id, record, is_kept);
     }
 
     /// A process's band changes in `first..end`, preceded by the last one before `first`.
@@ -351,7 +357,8 @@ impl DiagramIndex {
             return &[];
         };
         let from = all.partition_point(|(id, _)| *id < first).saturating_sub(1);
-        &all[from..all.partition_point(|(id, _)| *id < end).max(from)]
+        let to = all.partition_point(|(id, _)| *id < end);
+        &all[from..to.max(from)]
     }
 
     /// A process's band just after a record.

@@ -183,7 +183,10 @@ mod tests {
             RecordKind::Timeout,
         ];
         let marks = kinds.map(|kind| mark_shapes(kind, (0.0, 0.0), 5.0));
-        let is_triangle = |shape: &Shape| matches!(shape, Shape::Polygon(points) | Shape::Outline { points, .. } if points.len() == 3);
+        let is_triangle = |shape: &Shape| match shape {
+            Shape::Polygon(points) | Shape::Outline { points, .. } => points.len() == 3,
+            _ => false,
+        };
         assert!(is_triangle(&arrowhead((0.0, 0.0), (9.0, 9.0), 5.0)));
         for (i, shapes) in marks.iter().enumerate() {
             assert!(

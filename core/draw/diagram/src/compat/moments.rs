@@ -1,6 +1,10 @@
 //! Key moments of a run: faults, violations, first occurrences and election results.
 //!
-//! Only released links and code name them, so each query reads the whole trace.
+//! An *instant* is all records with the same time. A *moment* describes the notable events of one
+//! instant. Its *main event* is the one with the highest priority, where the cursor goes.
+//!
+//! Moments remain only so that released links and code keep working. They are therefore not
+//! indexed, and each query reads the whole trace.
 
 use crate::index::changes_status;
 use crate::tooltips::{band_label, describe_event};
@@ -22,17 +26,18 @@ const DESCRIPTION_CHARS_MAX: usize = 80;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyMoment {
     pub at_us: u64,
-    /// The record that it is mainly about; `None` for the end of the instant.
+    /// The record of the main event. `None` at time 0, where it stands for the end of the instant.
     pub record: Option<RecordId>,
+    /// The descriptions of the events, separated by semicolons.
     pub words: String,
 }
 
-/// What makes a record a moment.
+/// Why a record is notable.
 #[derive(Clone, Copy, Debug)]
 enum MomentKind {
     /// A fault, the end of one, or a broken rule.
     Fault,
-    /// The first event of a kind.
+    /// The first event that is called by this noun, such as "timer" or a kind of vote.
     First(&'static str),
     /// The first time a milestone of the lab is reached.
     Milestone(&'static str),
@@ -42,28 +47,33 @@ enum MomentKind {
     ElectionResult(Phase, Phases),
 }
 
-/// Follows the records and bands of a run.
+/// Collects the notable events among the records and band changes of a run.
 #[derive(Default)]
-struct MomentTracker {
-    moments: Vec<(RecordId, MomentKind)>,
+struct EventCollector {
+    events: Vec<(RecordId, MomentKind)>,
+    /// The number of faults in `events`.
     fault_count: usize,
-    seen_kinds: BTreeSet<&'static str>,
+    /// The milestones and the nouns of [`MomentKind::First`] that have occurred.
+    seen_words: BTreeSet<&'static str>,
+    /// Each process with each word that its band has shown.
     seen_bands: BTreeSet<(NodeId, &'static str)>,
 }
 
-impl MomentTracker {
+impl EventCollector {
     fn add_record(&mut self, run: &Run, id: RecordId, record: &Record, is_routine: bool) {
-        if let Some(word) = run.milestone(record)
-            && self.seen_kinds.insert(word)
-        {
-            self.moments.push((id, MomentKind::Milestone(word)));
+        if let Some(word) = run.milestone(record) {
+            let is_first = self.seen_words.insert(word);
+            if is_first {
+                self.events.push((id, MomentKind::Milestone(word)));
+            }
         }
+
         use RecordKind::{Heal, Partition, Violation};
         if changes_status(record.kind) || matches!(record.kind, Partition | Heal | Violation) {
-            // Only faults need a limit: there are few first occurrences.
+            // A run can have any number of faults, so limit them. First occurrences are few anyway.
             if self.fault_count < MOMENTS_MAX {
                 self.fault_count += 1;
-                self.moments.push((id, MomentKind::Fault));
+                self.events.push((id, MomentKind::Fault));
             }
         } else if !is_routine {
             let noun = match record.kind {
@@ -81,33 +91,30 @@ impl MomentTracker {
         }
     }
 
-    /// Handles a band change. Initial bands and changes already covered by the phases are not
-    /// moments.
+    /// Adds an event if a process's band shows a word for the first time.
     fn add_band_change(&mut self, run: &Run, change: &BandChange) {
         let Some(band) = change.band else { return };
-        let phases = run
-            .scenario()
-            .lab
-            .spec()
-            .phases
-            .filter(|p| p.is_phase_band(band.word));
-        let is_covered = phases.is_some_and(|p| !p.stands.contains(&band.word));
+        // The bands of leaders and followers are left out, since the phases already cover them.
+        let is_leader_or_follower = run.scenario().lab.spec().phases.is_some_and(|phases| {
+            phases.is_phase_band(band.word) && !phases.stands.contains(&band.word)
+        });
         let is_initial = run.trace().record(change.record).kind == RecordKind::Boot;
-        if self.seen_bands.insert((change.node, band.word)) && !is_covered && !is_initial {
-            self.moments
+        let is_first = self.seen_bands.insert((change.node, band.word));
+        if is_first && !is_leader_or_follower && !is_initial {
+            self.events
                 .push((change.record, MomentKind::BandChange(change.node, band)));
         }
     }
 
     fn add_if_first(&mut self, id: RecordId, noun: &'static str) {
-        if self.seen_kinds.insert(noun) {
-            self.moments.push((id, MomentKind::First(noun)));
+        if self.seen_words.insert(noun) {
+            self.events.push((id, MomentKind::First(noun)));
         }
     }
 }
 
 impl MomentKind {
-    /// Of several things in one instant, the cursor goes to the one with the highest rank.
+    /// The event with the highest priority in an instant is its main event.
     fn priority(self) -> u8 {
         match self {
             MomentKind::First(_) => 0,
@@ -131,7 +138,8 @@ impl MomentKind {
             }
             MomentKind::First(noun) => {
                 let event = describe_event(run, id);
-                // The label may be more exact than the kind: a prevote is not a vote.
+                // The description may have a more exact word that ends in the noun, such as
+                // "prevote" for "vote". If so, use that word.
                 let noun = event
                     .split(' ')
                     .find(|word| word.ends_with(noun))
@@ -155,17 +163,21 @@ impl MomentKind {
     }
 }
 
+/// Whether a record receives a message of a kind that the lab lists in its `moments`. This module
+/// calls such messages votes.
 fn is_vote(run: &Run, record: &Record) -> bool {
     let kinds = run.scenario().lab.spec().moments;
     record.kind == RecordKind::Receive && kinds.contains(&run.message_kind(record.message))
 }
 
 impl DiagramIndex {
+    /// The records that are both in the trace and indexed.
     fn known_records(&self, run: &Run) -> Range<RecordId> {
         let (_, indexed) = self.progress();
         run.trace().first()..indexed.min(run.trace().len())
     }
 
+    /// The last non-routine arrival of a vote in a time range.
     fn last_vote_in(&self, run: &Run, times_us: Range<u64>) -> Option<RecordId> {
         let known = self.known_records(run);
         let trace = run.trace();
@@ -175,31 +187,34 @@ impl DiagramIndex {
     }
 
     /// The record that decides a phase: the one that makes its leader, or the last vote if nobody
-    /// wins.
+    /// wins. `phase` is a position in [`DiagramIndex::phases`].
     pub fn deciding_record(&self, run: &Run, phase: usize) -> Option<RecordId> {
         let phases = self.phases();
         let current = phases.get(phase)?;
         if current.leader.is_some() {
-            // A leader that the run starts with is shown once all processes have started.
-            return Some(
-                current
-                    .record
-                    .max(run.trace().count_until(0).saturating_sub(1)),
-            );
+            // If the run starts with a leader, use the last record at time 0, by which all
+            // processes have started.
+            let last_at_start = run.trace().count_until(0).saturating_sub(1);
+            return Some(current.record.max(last_at_start));
         }
-        // For the latest phase, use the last vote so far.
+
+        // If the next phase has the same number, the election is decided in that phase.
         let next = phases.get(phase + 1);
         if next.is_some_and(|next| next.number <= current.number) {
             return None;
         }
-        let end_us = next.map_or(u64::MAX, |next| next.from_us);
-        // No election took place in the initial phase, or in one that only lost its leader.
-        let before = phase
+
+        // An election raises the number. So none took place in the initial phase, or in one that
+        // only lost its leader.
+        let previous_number = phase
             .checked_sub(1)
-            .map_or(0, |before| phases[before].number);
-        if before >= current.number {
+            .map_or(0, |previous| phases[previous].number);
+        if previous_number >= current.number {
             return None;
         }
+
+        // The latest phase has no end yet, so use its last vote so far.
+        let end_us = next.map_or(u64::MAX, |next| next.from_us);
         self.last_vote_in(run, current.from_us..end_us)
     }
 
@@ -216,35 +231,40 @@ impl DiagramIndex {
     fn described_moments(&self, run: &Run, max_chars: usize) -> Vec<KeyMoment> {
         let at_us = |id: RecordId| run.trace().record(id).at_us;
         let known = self.known_records(run);
-        let mut tracker = MomentTracker::default();
+        let mut collector = EventCollector::default();
         for id in known.clone() {
-            tracker.add_record(run, id, run.trace().record(id), self.is_routine(id));
+            collector.add_record(run, id, run.trace().record(id), self.is_routine(id));
         }
         for change in run.trace().bands.iter_from(0) {
             if known.contains(&change.record) {
-                tracker.add_band_change(run, change);
+                collector.add_band_change(run, change);
             }
         }
-        let mut all = tracker.moments;
+        let mut events = collector.events;
+
         if let Some(spec) = run.scenario().lab.spec().phases {
             let last_vote = self.last_vote_in(run, 0..u64::MAX);
-            let decided = |(i, phase): (usize, &Phase)| {
-                let record = self.deciding_record(run, i)?;
-                // Links number the moments, and count a split vote only if no later vote follows.
-                let is_last_split = Some(record) == last_vote && i + 1 < self.phases().len();
-                let is_listed = phase.leader.is_some() || is_last_split;
-                is_listed.then_some((record, MomentKind::ElectionResult(*phase, spec)))
-            };
-            all.extend(
-                self.phases()
-                    .iter()
-                    .enumerate()
-                    .filter_map(decided)
-                    .take(MOMENTS_MAX),
-            );
+            let mut result_count = 0;
+            for (position, phase) in self.phases().iter().enumerate() {
+                let Some(record) = self.deciding_record(run, position) else {
+                    continue;
+                };
+                // Released links refer to a moment by its position, so this rule must stay: a split
+                // vote is listed only if its phase has ended and no later vote follows.
+                let has_ended = position + 1 < self.phases().len();
+                let is_last_split = Some(record) == last_vote && has_ended;
+                if phase.leader.is_some() || is_last_split {
+                    events.push((record, MomentKind::ElectionResult(*phase, spec)));
+                    result_count += 1;
+                }
+                if result_count == MOMENTS_MAX {
+                    break;
+                }
+            }
         }
-        sort_by_key(&mut all, |(id, _)| at_us(*id));
-        let instants = all.chunk_by(|a, b| at_us(a.0) == at_us(b.0));
+
+        sort_by_key(&mut events, |(id, _)| at_us(*id));
+        let instants = events.chunk_by(|(a, _), (b, _)| at_us(*a) == at_us(*b));
         instants
             .filter_map(|instant| merge_instant(run, instant, max_chars))
             .take(MOMENTS_MAX)
@@ -258,26 +278,30 @@ fn merge_instant(
     instant: &[(RecordId, MomentKind)],
     max_chars: usize,
 ) -> Option<KeyMoment> {
-    let (main, &(record, _)) = instant
+    let (main_position, &(main_record, _)) = instant
         .iter()
         .enumerate()
         .max_by_key(|(_, (id, kind))| (kind.priority(), *id))?;
     let mut description = String::new();
     for (i, &(id, kind)) in instant.iter().enumerate() {
-        let next = kind.describe(run, id);
-        if !description.contains(&next) && (i == main || description.chars().count() < max_chars) {
+        let text = kind.describe(run, id);
+        if description.contains(&text) {
+            continue;
+        }
+        if i == main_position || description.chars().count() < max_chars {
             description = if description.is_empty() {
-                next
+                text
             } else {
-                format!("{description}; {next}")
+                format!("{description}; {text}")
             };
         }
     }
-    let at_us = run.trace().record(record).at_us;
-    // Within the first instant, some processes have not started yet.
+    let at_us = run.trace().record(main_record).at_us;
+    // At a record of time 0, some processes may not have started yet. So a moment at that time
+    // names no record, and stands for the end of the instant.
     Some(KeyMoment {
         at_us,
-        record: (at_us > 0).then_some(record),
+        record: (at_us > 0).then_some(main_record),
         words: description,
     })
 }

@@ -17,7 +17,8 @@ pub struct HoldBack {
     pub to: Option<RecordId>,
 }
 
-/// Grows with the index, because [`DiagramIndex::holds_between`] has no run to read.
+/// Collects the holds of a run. It grows with the index, because
+/// [`DiagramIndex::holds_between`] has no run to read.
 #[derive(Clone, Debug, Default)]
 pub(super) struct HoldTracker {
     finished: IntervalIndex<HoldBack>,
@@ -40,24 +41,24 @@ impl HoldTracker {
         ) {
             return;
         }
-        let Some((origin, n)) = run.application_message(id) else {
+        let Some((origin, number)) = run.application_message(id) else {
             return;
         };
-        let key = (node, origin, n);
+        let key = (node, origin, number);
         if kind == RecordKind::Deliver {
             let last = self.delivered.entry((node, origin)).or_insert(0);
-            *last = n.max(*last);
+            *last = number.max(*last);
             if let Some(mut hold) = self.waiting.remove(&key) {
                 hold.to = Some(id);
                 self.finished
                     .push(run.trace().record(hold.from).at_us, record.at_us, hold);
             }
-        } else if (kind == RecordKind::Receive || node == origin)
-            && self
-                .delivered
-                .get(&(node, origin))
-                .is_none_or(|last| n > *last)
-        {
+        } else if kind == RecordKind::Receive || node == origin {
+            // A message that arrives again after its delivery does not wait.
+            let last_delivered = self.delivered.get(&(node, origin));
+            if last_delivered.is_some_and(|last| number <= *last) {
+                return;
+            }
             self.waiting.entry(key).or_insert(HoldBack {
                 node,
                 origin,

@@ -6,6 +6,9 @@
 //! a minimum distance apart, even at the same instant. Routine events are placed by their time and
 //! do not stretch the axis.
 //!
+//! An *anchor* is a non-routine event. Every time is placed relative to the anchor before it. A
+//! *position* is measured in µs of uncompressed time, so one unit spans `unit` positions.
+//!
 //! A position never depends on later events, so the picture stays still while a run grows.
 
 use super::routine::RoutineClassifier;
@@ -23,12 +26,12 @@ const HALF_SATURATION_UNITS: f64 = 4.0;
 const GAP_MIN_UNITS: f64 = 5.0;
 /// Minimum distance between two marks of a process, in units.
 const MARK_SPACING_UNITS: f64 = 0.4;
-/// Units of the gap after the last beat that map back to a time.
+/// Units of the gap after the last anchor that map back to a time.
 const FINAL_GAP_UNITS: f64 = 0.99;
 /// Bounds of the unit, so that even a network without delay has one.
 const UNIT_BOUNDS_US: (u64, u64) = (1_000, 1_000_000);
 
-/// A non-routine event. Times are placed relative to the preceding beat.
+/// A non-routine event, with its position.
 #[derive(Clone, Copy, Debug)]
 struct AxisAnchor {
     id: RecordId,
@@ -54,7 +57,9 @@ pub struct IdleGap {
 /// Positions on the compressed axis, extended record by record.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CompressedAxis {
+    /// The mean message delay in µs. 0 until the first record is added.
     unit: f64,
+    /// Each record's position, by record id. Positions never decrease.
     positions: Vec<f64>,
     anchors: Vec<AxisAnchor>,
     gaps: Vec<IdleGap>,
@@ -74,8 +79,8 @@ impl CompressedAxis {
         }
     }
 
-    /// Places the next record. It takes up no space unless `kept`.
-    pub(crate) fn add_record(&mut self, run: &Run, id: RecordId, record: &Record, kept: bool) {
+    /// Places the next record. It takes up no space unless `is_kept`.
+    pub(crate) fn add_record(&mut self, run: &Run, id: RecordId, record: &Record, is_kept: bool) {
         if self.positions.is_empty() {
             let unit_us = run
                 .scenario()
@@ -86,13 +91,15 @@ impl CompressedAxis {
             self.unit = unit_us as f64;
             self.last_mark_positions = vec![f64::MIN; run.names().len()];
         }
-        let before = self.positions.last().copied().unwrap_or(0.0);
-        let measured = self.anchors.last().map_or(record.at_us as f64, |anchor| {
+        let previous = self.positions.last().copied().unwrap_or(0.0);
+        let by_time = self.anchors.last().map_or(record.at_us as f64, |anchor| {
             self.position_after_anchor(anchor, record.at_us as f64)
         });
-        let mut position = measured.max(before);
-        if !self.routine.add_record(run, record) && kept {
-            // A reply is drawn above the event that produced it.
+        let mut position = by_time.max(previous);
+        let is_routine = self.routine.add_record(run, record);
+        if !is_routine && is_kept {
+            // Keep the marks of a process apart. A reply needs no room, since it is drawn above the
+            // event that produced it.
             if super::takes_step(record.kind)
                 && record.kind != RecordKind::Reply
                 && let Some(node) = record.node_id()
@@ -102,18 +109,18 @@ impl CompressedAxis {
                 *last = position;
             }
             self.gaps.extend(self.trailing_gap(record.at_us, position));
-            let open = self.expanded_gaps.contains(&record.at_us);
+            let expanded = self.expanded_gaps.contains(&record.at_us);
             self.anchors.push(AxisAnchor {
                 id,
                 at_us: record.at_us,
                 position,
-                expanded: open,
+                expanded,
             });
         }
         self.positions.push(position);
     }
 
-    /// The gap from the last beat to time `to_us` at position `to`, if it is long enough for a
+    /// The gap from the last anchor to time `to_us` at position `to`, if it is long enough for a
     /// label.
     pub(super) fn trailing_gap(&self, to_us: u64, to: f64) -> Option<IdleGap> {
         let anchor = self.anchors.last().filter(|anchor| {
@@ -135,10 +142,8 @@ impl CompressedAxis {
             return anchor.position + self.unit * units;
         }
         let excess = (units - TO_SCALE_UNITS).max(0.0);
-        anchor.position
-            + self.unit
-                * (units.min(TO_SCALE_UNITS)
-                    + COMPRESSED_UNITS_MAX * excess / (excess + HALF_SATURATION_UNITS))
+        let compressed = COMPRESSED_UNITS_MAX * excess / (excess + HALF_SATURATION_UNITS);
+        anchor.position + self.unit * (units.min(TO_SCALE_UNITS) + compressed)
     }
 
     /// The mean message delay in µs.
@@ -165,12 +170,13 @@ impl CompressedAxis {
         }
     }
 
-    /// Position of a time between record `id` and the next beat.
+    /// Position of a time between record `id` and the next anchor.
     pub(crate) fn position_after_record(&self, id: RecordId, us: f64) -> f64 {
         let next = self.anchors.partition_point(|anchor| anchor.id <= id);
         self.position_before_anchor(next, us).unwrap_or(us)
     }
 
+    /// Position of a time just before the anchor at index `next`. `None` if no anchor precedes it.
     fn position_before_anchor(&self, next: usize, us: f64) -> Option<f64> {
         let last = self.anchors[..next].last()?;
         let limit = self

@@ -9,8 +9,9 @@ const DELAYS_MAX: usize = 8;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Delays {
-    /// Each with the number of its copy.
+    /// The delayed messages, each with the number of its copy.
     messages: Vec<(MessageId, u16)>,
+    /// The number of messages that the indexed records have sent.
     sent_count: MessageId,
 }
 
@@ -24,7 +25,7 @@ impl Delays {
         }
         let Some(&Action::Message {
             which,
-            surgery: MessageChange::DeliverIn(us),
+            surgery: MessageChange::DeliverIn(wait_us),
         }) = run.action_of(id)
         else {
             return;
@@ -40,9 +41,10 @@ impl Delays {
                 (found.expect("a rescheduled message has been sent"), 1)
             }
         };
-        // The last action decides, and it may also bring the arrival forward.
+        // An action replaces any earlier one on the same copy. It counts as a delay only if the
+        // message now arrives later than it was due.
         self.messages.retain(|known| *known != (message, copy));
-        if message < self.sent_count && record.at_us + us > trace.message(message).due_us {
+        if message < self.sent_count && record.at_us + wait_us > trace.message(message).due_us {
             self.messages.push((message, copy));
         }
     }

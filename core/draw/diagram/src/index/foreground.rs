@@ -1,4 +1,5 @@
-//! Lists the records that are more than background traffic, so that idle time costs nothing to draw.
+//! Lists the *foreground*: the records that are more than background traffic such as heartbeats.
+//! With this list, idle time costs nothing to draw.
 
 use super::{DiagramIndex, sent_messages};
 use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
@@ -12,7 +13,8 @@ impl DiagramIndex {
             .copied()
     }
 
-    /// Call this once a record has its hints and its arrow.
+    /// Adds a record to the foreground if it belongs there. Call this once the record has its hints
+    /// and its arrow.
     pub(super) fn update_foreground(&mut self, trace: &Trace, id: RecordId, changes_band: bool) {
         let record = trace.record(id);
         let is_drawn = match record.kind {
@@ -27,6 +29,7 @@ impl DiagramIndex {
         if is_drawn || changes_band || self.hints.record(id).is_some() {
             self.foreground.push(id);
         }
+        // The record may have revealed earlier messages. If so, add their sends and ends too.
         for message in std::mem::take(&mut self.hints.revealed) {
             self.add_to_foreground(trace.message(message).send);
             for end in Vec::from_iter(self.ends_of(trace, message)) {

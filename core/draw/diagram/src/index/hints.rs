@@ -1,17 +1,25 @@
 //! How each message, band and mark of a run is drawn: the lab's hints, and defaults for whatever it
 //! leaves unsaid.
+//!
+//! - A *routine* message is a heartbeat or the like, as [`super::routine`] classifies it. By
+//!   default, it is both bookkeeping and faint.
+//! - *Bookkeeping* is what a summary hides. A lab can mark any message as bookkeeping, and also
+//!   deliveries, local events and timeouts.
+//! - To *reveal* a message is to make it no longer bookkeeping, because a later record shows that
+//!   it matters. It remains routine if it was.
+//! - A *faint* arrow is thin and pale. That is independent of whether a summary hides it.
 
 use super::tracks::TrackTable;
 use crate::lanes::Lane;
 use crate::tooltips::band_label;
 use lightcone_base::format::{capitalised, shorten};
 use lightcone_engine::{HintSource, HintedRecord, Run};
-use lightcone_protocol::TrackOwner;
+use lightcone_protocol::{TrackHint, TrackOwner};
 use lightcone_trace::frame::{Band, Status};
 use lightcone_trace::hints::{
     BandHint, BandShape, CutHint, Hint, Hue, MessageHint, RunHints, Stroke,
 };
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
@@ -31,7 +39,7 @@ const TONE_HUES: [Hue; 7] = [
     Hue::Grey,
 ];
 
-/// What a lab has said about one record.
+/// The texts of one record. Each field is set by the [`Hint`] of the same name.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RecordHints {
     pub(crate) chip: Option<(String, Hue)>,
@@ -41,32 +49,37 @@ pub(crate) struct RecordHints {
     pub(crate) column: Option<String>,
 }
 
-/// The band of a lane from a record on.
+/// The band of a lane from a record on. If `band` is `None`, the lane has no band from there.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct BandStart {
     pub(crate) record: RecordId,
     pub(crate) band: Option<Arc<BandHint>>,
 }
 
+/// What is known about a process after the latest record.
 #[derive(Clone, Debug)]
 struct ProcessHints {
-    /// The band that the lab's `BAND` gives, and the one to draw while the process runs.
-    state: Option<Band>,
+    /// The band that the lab's `BAND` gives.
+    state_band: Option<Band>,
+    /// The band to draw while the process is neither crashed nor paused.
     running_band: Option<BandHint>,
     status: Status,
+    /// The word under the lane's name. Empty if there is none.
     role: &'static str,
-    /// The message that started the process's current step, or [`NONE`].
-    input: MessageId,
-    /// The process's last bookkeeping multicast on a timer, unless it has sent something else
-    /// since.
+    /// The message that started the process's current step, if a message did.
+    input: Option<MessageId>,
+    /// The messages of the process's last multicast that answered no message. Empty unless that
+    /// multicast was routine or bookkeeping.
     last_heartbeat: Range<MessageId>,
-    /// The first bookkeeping message to it that was lost since its last input, or [`NONE`].
-    first_loss: MessageId,
+    /// The earliest routine message to the process that was lost since its last receive, crash or
+    /// non-routine timeout.
+    first_loss: Option<MessageId>,
 }
 
 /// The hints of a run, extended record by record.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct HintTable {
+    /// Produces the lab's hints. `None` if the lab gives none.
     source: Option<HintSource>,
     pub(crate) run: RunHints,
     /// Whether the groups share their lanes only in an overview.
@@ -77,15 +90,22 @@ pub(crate) struct HintTable {
     /// The messages that the latest record has shown to be more than bookkeeping.
     pub(super) revealed: Vec<MessageId>,
     processes: Vec<ProcessHints>,
+    /// The current hint of each message, by message id.
     messages: Vec<Rc<MessageHint>>,
     /// Each distinct hint once, since a long run has a million messages but few kinds.
     distinct_messages: BTreeSet<Rc<MessageHint>>,
     /// The bands of each process, then of each group.
     bands: Vec<Vec<BandStart>>,
+    /// Only the records that have a text.
     records: BTreeMap<RecordId, RecordHints>,
+    /// By record id: if the lab has marked the record as bookkeeping, the plural by which a summary
+    /// calls such records. A message has this in its [`MessageHint`] instead.
     bookkeeping: Vec<Option<&'static str>>,
-    kinds: Vec<&'static str>,
-    items: BTreeMap<(NodeId, u64), Hue>,
+    /// Message kinds in order of first appearance. A kind's position gives its default hue.
+    message_kinds: Vec<&'static str>,
+    /// The default hue of each *item*: a message of the application, by origin and sequence number.
+    item_hues: BTreeMap<(NodeId, u64), Hue>,
+    /// The hue of each default chip, by its text.
     chip_hues: BTreeMap<String, Hue>,
 }
 
@@ -104,11 +124,65 @@ impl HintTable {
         let record = run.trace().record(id);
         self.bookkeeping.push(None);
 
-        // Collect the default hints, and then the lab's.
+        let (hints, track_hints) = self.collect_hints(run, id, band_change, is_routine);
+        for hint in hints {
+            // A hint may set the band of another process. The record's own band is updated below.
+            let other_process = match hint {
+                Hint::Band(node, _) if node != record.node => Some(node),
+                _ => None,
+            };
+            self.apply(id, hint);
+            if let Some(node) = other_process {
+                self.update_band(id, node);
+            }
+        }
+
+        // If the user has delivered or dropped a held message, show it even if it is bookkeeping.
+        if run.is_chosen_by_hand(record)
+            && let Some(message) = record.message_id()
+        {
+            self.reveal(message);
+        }
+        if record.kind == RecordKind::Deliver && self.bookkeeping(id).is_none() {
+            self.add_default_chip(run, id);
+        }
+
+        // The rest concerns the record's process, and a record of the network has none.
+        let Some(node) = record.node_id() else {
+            self.remember_routine_loss(run, record, is_routine);
+            return;
+        };
+        self.update_process(record, is_routine);
+        self.reveal_causes_of_timeouts(run, record);
+        let has_new_band = self.update_band(id, node);
+        if has_new_band {
+            self.reveal_cause_of_new_band(node, is_routine);
+        }
+
+        if super::changes_status(record.kind) {
+            let status = self.processes[usize::from(node)].status;
+            self.tracks
+                .set_status(id, TrackOwner::Process(node), status);
+        }
+        for hint in track_hints {
+            self.tracks.apply(id, hint);
+        }
+    }
+
+    /// The hints for a record. The defaults come first, then the lab's, then the user's name for
+    /// the event, so that each overrides those before it.
+    fn collect_hints(
+        &mut self,
+        run: &Run,
+        id: RecordId,
+        band_change: Option<&Option<Band>>,
+        is_routine: &dyn Fn(MessageId) -> bool,
+    ) -> (Vec<Hint>, Vec<TrackHint>) {
+        let record = run.trace().record(id);
         let mut hints = Vec::new();
         let mut track_hints = Vec::new();
         if let Some(&band) = band_change {
-            self.processes[usize::from(record.node)].state = band;
+            self.processes[usize::from(record.node)].state_band = band;
             hints.push(Hint::Band(
                 record.node,
                 band.map(|band| default_band(run, band)),
@@ -118,7 +192,7 @@ impl HintTable {
         if let Some(source) = &mut self.source
             && let Some(node) = record.node_id()
         {
-            let band = self.processes[usize::from(node)].state;
+            let band = self.processes[usize::from(node)].state_band;
             let hinted = HintedRecord {
                 id,
                 band,
@@ -128,7 +202,7 @@ impl HintTable {
             run.collect_track_hints(source, hinted, &mut track_hints);
         }
 
-        // Once the user has named any event, the lab's names give way.
+        // If the user has named any event of the run, show only the user's names.
         if run.has_event_names() {
             hints.retain(|hint| !matches!(hint, Hint::Name(_)));
         }
@@ -136,48 +210,29 @@ impl HintTable {
             hints.push(Hint::Name(name.into()));
             self.named.push(id);
         }
+        (hints, track_hints)
+    }
 
-        // A hint may set the band of another process. The record's own band is updated below.
-        for hint in hints {
-            let other_process = match hint {
-                Hint::Band(node, _) if node != record.node => Some(node),
-                _ => None,
-            };
-            self.apply(id, hint);
-            if let Some(node) = other_process {
-                self.update_band(id, node, &|_| false);
-            }
-        }
-        if run.is_chosen_by_hand(record) {
-            self.reveal(record.message);
-        }
-        if record.kind == RecordKind::Deliver && self.bookkeeping(id).is_none() {
-            self.add_default_chip(run, id);
-        }
-
-        if let Some(node) = record.node_id() {
-            self.track_process(run, record, is_routine);
-            self.update_band(id, node, is_routine);
-            if super::changes_status(record.kind) {
-                self.tracks.set_status(
-                    id,
-                    TrackOwner::Process(node),
-                    self.processes[usize::from(node)].status,
-                );
-            }
-            for hint in track_hints {
-                self.tracks.apply(id, hint);
-            }
-        } else if record.kind == RecordKind::Drop
+    /// Remembers the loss of a routine message, since it may explain a timeout of the receiver.
+    fn remember_routine_loss(
+        &mut self,
+        run: &Run,
+        record: &Record,
+        is_routine: &dyn Fn(MessageId) -> bool,
+    ) {
+        if record.kind == RecordKind::Drop
             && let Some(message) = record.message_id()
             && is_routine(message)
         {
-            // Remember the loss, since it may explain a later timeout of the receiver.
             let receiver = &mut self.processes[usize::from(run.trace().message(message).to)];
-            receiver.first_loss = receiver.first_loss.min(message);
+            let earliest = receiver
+                .first_loss
+                .map_or(message, |first| first.min(message));
+            receiver.first_loss = Some(earliest);
         }
     }
 
+    /// Reads the hints for the whole run, and sizes the tables. Called before the first record.
     fn start(&mut self, run: &Run) {
         if let Some((hints, source)) = run.start_hints() {
             self.run = hints;
@@ -190,18 +245,20 @@ impl HintTable {
             self.groups_need_overview = true;
         }
         let process = ProcessHints {
-            state: None,
+            state_band: None,
             running_band: None,
             status: Status::Up,
             role: "",
-            input: NONE,
+            input: None,
             last_heartbeat: 0..0,
-            first_loss: NONE,
+            first_loss: None,
         };
         self.processes = vec![process; run.names().len()];
         self.bands = vec![Vec::new(); run.names().len() + self.run.groups.len()];
     }
 
+    /// Stores a default hint for each message that the record sends. If it delivers an item, also
+    /// appends a chip to `hints`.
     fn add_defaults(
         &mut self,
         run: &Run,
@@ -210,14 +267,14 @@ impl HintTable {
         hints: &mut Vec<Hint>,
     ) {
         let record = run.trace().record(id);
-        // A lab with hints has its own names and colours for items.
-        let next_hue = Hue::of_item(self.items.len());
-        let item = self
-            .source
-            .is_none()
-            .then(|| run.application_message(id))
-            .flatten();
-        let item_hue = item.map(|item| *self.items.entry(item).or_insert(next_hue));
+        let next_hue = Hue::of_item(self.item_hues.len());
+        // A lab with hints has its own names and colours for items, so it needs no defaults.
+        let item = if self.is_from_lab() {
+            None
+        } else {
+            run.application_message(id)
+        };
+        let item_hue = item.map(|item| *self.item_hues.entry(item).or_insert(next_hue));
         if let (RecordKind::Deliver, Some(hue), Some((origin, number))) =
             (record.kind, item_hue, item)
         {
@@ -240,50 +297,49 @@ impl HintTable {
         }
     }
 
-    /// Deliveries with the same label are taken to deliver the same thing.
+    /// Gives a delivery its label as a chip, unless it has a chip already. Deliveries with the same
+    /// label are taken to deliver the same thing, and get the same hue.
     fn add_default_chip(&mut self, run: &Run, id: RecordId) {
-        self.records
-            .entry(id)
-            .or_default()
-            .chip
-            .get_or_insert_with(|| {
-                let text = shorten(&run.screen_label(id), CHIP_CHARS_MAX);
-                let next_hue = Hue::of_item(self.chip_hues.len());
-                (
-                    text.clone(),
-                    *self.chip_hues.entry(text).or_insert(next_hue),
-                )
-            });
+        let hints = self.records.entry(id).or_default();
+        if hints.chip.is_some() {
+            return;
+        }
+        let text = shorten(&run.screen_label(id), CHIP_CHARS_MAX);
+        let next_hue = Hue::of_item(self.chip_hues.len());
+        let hue = *self.chip_hues.entry(text.clone()).or_insert(next_hue);
+        hints.chip = Some((text, hue));
     }
 
+    /// The default hue for a kind of message. A new kind is assigned the next hue.
     fn kind_hue(&mut self, kind: &'static str) -> Hue {
         if kind == UNNAMED_KIND {
             return Hue::Black;
         }
-        let known = self.kinds.iter().position(|known| *known == kind);
-        Hue::of_kind(known.unwrap_or_else(|| {
-            self.kinds.push(kind);
-            self.kinds.len() - 1
-        }))
+        if let Some(position) = self.message_kinds.iter().position(|known| *known == kind) {
+            return Hue::of_kind(position);
+        }
+        self.message_kinds.push(kind);
+        Hue::of_kind(self.message_kinds.len() - 1)
     }
 
+    /// The shared copy of a hint.
     fn intern(&mut self, hint: MessageHint) -> Rc<MessageHint> {
-        self.distinct_messages
-            .get(&hint)
-            .cloned()
-            .unwrap_or_else(|| {
-                let hint = Rc::new(hint);
-                self.distinct_messages.insert(Rc::clone(&hint));
-                hint
-            })
+        if let Some(shared) = self.distinct_messages.get(&hint) {
+            return Rc::clone(shared);
+        }
+        let shared = Rc::new(hint);
+        self.distinct_messages.insert(Rc::clone(&shared));
+        shared
     }
 
+    /// Changes a copy of a message's hint, since other messages share the original. If the change
+    /// reveals the message, lists it in `revealed`.
     fn change_message(&mut self, message: MessageId, change: &dyn Fn(&mut MessageHint)) {
         if let Some(hint) = self.message(message) {
             let mut hint = MessageHint::clone(hint);
-            let was_hidden = hint.bookkeeping.is_some();
+            let was_bookkeeping = hint.bookkeeping.is_some();
             change(&mut hint);
-            if was_hidden && hint.bookkeeping.is_none() {
+            if was_bookkeeping && hint.bookkeeping.is_none() {
                 self.revealed.push(message);
             }
             self.messages[message as usize] = self.intern(hint);
@@ -302,11 +358,10 @@ impl HintTable {
             }
             Hint::Reveal(message) => self.reveal(message),
             Hint::Band(node, band) => self.processes[usize::from(node)].running_band = band,
-            Hint::GroupBand(group, band) => drop(push_band(
-                &mut self.bands[self.processes.len() + group],
-                id,
-                band,
-            )),
+            Hint::GroupBand(group, band) => {
+                let lane = self.processes.len() + group;
+                push_band(&mut self.bands[lane], id, band);
+            }
             Hint::Footnote(node, text) => {
                 if let Some(BandStart {
                     band: Some(band), ..
@@ -329,23 +384,17 @@ impl HintTable {
         }
     }
 
-    /// Follows a process's status, and reveals the routine messages that explain a timeout.
-    fn track_process(
-        &mut self,
-        run: &Run,
-        record: &Record,
-        is_routine: &dyn Fn(MessageId) -> bool,
-    ) {
-        let node = usize::from(record.node);
-        let process = &mut self.processes[node];
+    /// Updates the status, the input and the last heartbeat of a record's process.
+    fn update_process(&mut self, record: &Record, is_routine: &dyn Fn(MessageId) -> bool) {
+        let process = &mut self.processes[usize::from(record.node)];
         match record.kind {
             RecordKind::Receive => {
-                process.input = record.message;
-                process.first_loss = NONE;
+                process.input = record.message_id();
+                process.first_loss = None;
             }
-            RecordKind::Timeout | RecordKind::Request => process.input = NONE,
+            RecordKind::Timeout | RecordKind::Request => process.input = None,
             // A broadcast that answers no message may be a heartbeat.
-            RecordKind::Send if process.input == NONE && record.count > 1 => {
+            RecordKind::Send if process.input.is_none() && record.count > 1 => {
                 let is_heartbeat = is_routine(record.message)
                     || self.messages[record.message as usize].bookkeeping.is_some();
                 process.last_heartbeat = if is_heartbeat {
@@ -356,49 +405,56 @@ impl HintTable {
             }
             RecordKind::Crash => {
                 process.status = Status::Crashed;
-                process.input = NONE;
-                process.first_loss = NONE;
+                process.input = None;
+                process.first_loss = None;
             }
             RecordKind::Pause => process.status = Status::Paused,
             RecordKind::Restart | RecordKind::Resume => process.status = Status::Up,
             _ => {}
         }
+    }
 
-        // A crashed process's last heartbeat explains the timeouts that follow, and so does the
-        // first routine message that a process has missed.
+    /// Reveals the messages that explain timeouts: at a crash, the process's last heartbeat, and at
+    /// a non-routine timeout, the first routine message that the process has missed.
+    fn reveal_causes_of_timeouts(&mut self, run: &Run, record: &Record) {
+        let process = &mut self.processes[usize::from(record.node)];
         let routine_timers = || run.scenario().lab.spec().diagram.routine_timers;
         if record.kind == RecordKind::Crash {
-            for message in std::mem::replace(&mut process.last_heartbeat, 0..0) {
+            let last_heartbeat = std::mem::replace(&mut process.last_heartbeat, 0..0);
+            for message in last_heartbeat {
                 self.change_message(message, &|hint| reveal_as_last(run, message, hint));
             }
         } else if record.kind == RecordKind::Timeout
             && let Some(timer) = run.timer_of(record)
             && !routine_timers().contains(&timer)
         {
-            let missed = std::mem::replace(&mut process.first_loss, NONE);
-            self.reveal(missed);
+            let first_loss = process.first_loss.take();
+            if let Some(message) = first_loss {
+                self.reveal(message);
+            }
         }
     }
 
-    fn update_band(&mut self, id: RecordId, node: NodeId, is_routine: &dyn Fn(MessageId) -> bool) {
-        let lane = usize::from(node);
-        let ProcessHints {
-            running_band,
-            status,
-            input,
-            ..
-        } = &self.processes[lane];
-        let current = self.bands[lane]
-            .last()
-            .and_then(|start| start.band.as_deref());
-        if *status == Status::Up && current == running_band.as_ref() {
-            return;
+    /// Starts a band at record `id` if the process's running band or status calls for a different
+    /// one. Returns whether it did.
+    fn update_band(&mut self, id: RecordId, node: NodeId) -> bool {
+        let process = &self.processes[usize::from(node)];
+        let starts = &mut self.bands[usize::from(node)];
+        let running = process.running_band.as_ref();
+
+        // Most records change nothing. Detect that without cloning the band.
+        let current = starts.last().and_then(|start| start.band.as_deref());
+        if process.status == Status::Up && current == running {
+            return false;
         }
-        let band = band_with_status(running_band.as_ref(), *status);
-        let input = *input;
-        // A change of state needs its cause, even if that is only a heartbeat.
-        if push_band(&mut self.bands[lane], id, band)
-            && input != NONE
+        push_band(starts, id, band_with_status(running, process.status))
+    }
+
+    /// If a routine message has just changed the hue of a process's band, reveals that message, so
+    /// that the change of state has a visible cause.
+    fn reveal_cause_of_new_band(&mut self, node: NodeId, is_routine: &dyn Fn(MessageId) -> bool) {
+        let lane = usize::from(node);
+        if let Some(input) = self.processes[lane].input
             && is_routine(input)
             && self.has_new_hue(lane)
         {
@@ -406,9 +462,13 @@ impl HintTable {
         }
     }
 
+    /// Whether a lane's latest change ends a band, and no band of the same hue follows it.
     fn has_new_hue(&self, lane: usize) -> bool {
+        let [.., before, after] = &self.bands[lane][..] else {
+            return false;
+        };
         let hue = |start: &BandStart| start.band.as_ref().map(|band| band.hue);
-        matches!(&self.bands[lane][..], [.., before, after] if before.band.is_some() && hue(before) != hue(after))
+        before.band.is_some() && hue(before) != hue(after)
     }
 
     pub(crate) fn message(&self, id: MessageId) -> Option<&Rc<MessageHint>> {
@@ -419,6 +479,7 @@ impl HintTable {
         self.records.get(&id)
     }
 
+    /// If the lab has marked a record as bookkeeping, the plural for such records.
     pub(crate) fn bookkeeping(&self, id: RecordId) -> Option<&'static str> {
         self.bookkeeping.get(id as usize).copied().flatten()
     }
@@ -438,8 +499,8 @@ impl HintTable {
         self.source.is_some()
     }
 
-    /// The bands of a process, or of group `n` at `processes + n`, that start in `records`, after
-    /// the one before them.
+    /// A lane's bands that start in `records`, preceded by the last one that starts earlier. `lane`
+    /// is a process's id, or the number of processes plus a group's position.
     pub(crate) fn bands(&self, lane: usize, records: &Range<RecordId>) -> &[BandStart] {
         self.bands
             .get(lane)
@@ -459,7 +520,7 @@ impl HintTable {
     }
 }
 
-/// Makes a hidden heartbeat visible, with a label such as "Last heartbeat".
+/// Reveals a heartbeat that is bookkeeping, and gives it a label such as "Last heartbeat".
 fn reveal_as_last(run: &Run, message: MessageId, hint: &mut MessageHint) {
     if hint.bookkeeping.is_none() {
         return;
@@ -478,16 +539,16 @@ fn reveal_as_last(run: &Run, message: MessageId, hint: &mut MessageHint) {
     hint.wordings = Some(vec![format!("Last {noun}"), label]);
 }
 
+/// The bands that start in `records`, preceded by the last one that starts earlier.
 fn starts_among<'a>(all: &'a [BandStart], records: &Range<RecordId>) -> &'a [BandStart] {
     let from = all
         .partition_point(|start| start.record < records.start)
         .saturating_sub(1);
-    &all[from..all
-        .partition_point(|start| start.record < records.end)
-        .max(from)]
+    let end = all.partition_point(|start| start.record < records.end);
+    &all[from..end.max(from)]
 }
 
-/// Returns whether the band is new.
+/// Starts `band` at `record`, unless it is the current band already. Returns whether it did.
 pub(super) fn push_band(
     starts: &mut Vec<BandStart>,
     record: RecordId,
@@ -503,6 +564,7 @@ pub(super) fn push_band(
     is_new
 }
 
+/// The band to draw for a process with this status, whose band would be `running` if it were up.
 pub(super) fn band_with_status(running: Option<&BandHint>, status: Status) -> Option<BandHint> {
     match status {
         Status::Up => running.cloned(),
@@ -534,7 +596,8 @@ fn default_band(run: &Run, band: Band) -> BandHint {
     }
 }
 
-/// A paused process keeps its state, and that is often the point: it still holds the lock.
+/// The band of a paused process. It still names the state, because that is often the point: the
+/// process still holds the lock.
 fn paused_band(running: Option<&BandHint>) -> BandHint {
     let state = running.filter(|band| band.hue != Hue::Grey);
     let long = state
@@ -542,7 +605,7 @@ fn paused_band(running: Option<&BandHint>) -> BandHint {
         .map(|word| format!("{word}, paused"));
     BandHint {
         wordings: long.into_iter().chain(["Paused".into()]).collect(),
-        // Red dashes would look like a crash.
+        // Red dashes would look like a crash, so a red band turns magenta.
         hue: state.map_or(Hue::Grey, |band| {
             if band.hue == Hue::Red {
                 Hue::Magenta

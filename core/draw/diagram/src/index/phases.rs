@@ -34,6 +34,7 @@ impl Phase {
 /// Derives phases from band changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PhaseTracker {
+    /// Each process's current band, if it is that of a leader, a candidate or a follower.
     bands: Vec<Option<Band>>,
     pub(super) phases: Vec<Phase>,
 }
@@ -65,7 +66,7 @@ impl PhaseTracker {
             leader,
         };
         let is_same = |last: &Phase| (last.number, last.leader) == (number, leader);
-        // Drop a phase of zero length.
+        // If a different phase started at this same time, it has zero length, so drop it.
         if self
             .phases
             .last()

@@ -6,6 +6,7 @@ use lightcone_engine::Run;
 use lightcone_trace::{MessageId, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
+/// The transmissions of one message.
 #[derive(Clone, Debug, Default)]
 struct Attempts {
     is_original_lost: bool,
@@ -15,7 +16,9 @@ struct Attempts {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Retransmissions {
+    /// The messages that were lost or retransmitted. A receive removes its message.
     attempts: BTreeMap<MessageId, Attempts>,
+    /// For each receive whose original was lost, the retransmission that brought the message.
     by_arrival: BTreeMap<RecordId, RecordId>,
 }
 
@@ -43,12 +46,13 @@ impl Retransmissions {
                     .retain(|&attempt| attempt != record.cause);
             }
             RecordKind::Receive => {
-                let attempts = self
-                    .attempts
-                    .remove(&record.message)
-                    .filter(|attempts| attempts.is_original_lost);
-                self.by_arrival
-                    .extend(attempts.and_then(|attempts| Some((id, *attempts.surviving.first()?))));
+                let attempts = self.attempts.remove(&record.message);
+                if let Some(attempts) = attempts
+                    && attempts.is_original_lost
+                    && let Some(&retransmission) = attempts.surviving.first()
+                {
+                    self.by_arrival.insert(id, retransmission);
+                }
             }
             _ => {}
         }

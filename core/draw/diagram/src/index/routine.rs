@@ -13,7 +13,9 @@ use std::collections::BTreeSet;
 /// Which records and messages are routine.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RoutineClassifier {
+    /// Whether each record is routine, by record id.
     records: Vec<bool>,
+    /// Whether each message is routine, by message id.
     messages: Vec<bool>,
     /// Routine messages whose loss caused a timeout.
     pub(super) missed: BTreeSet<MessageId>,
@@ -36,7 +38,7 @@ impl RoutineClassifier {
         let spec = run.scenario().lab.spec();
         match record.kind {
             RecordKind::Link | RecordKind::Violation => true,
-            // The user has chosen it.
+            // While messages are held, the user chooses each timeout, so none is routine.
             RecordKind::Timeout if run.scenario().setup.is_holding_at(record.at_us) => false,
             RecordKind::Timeout => run
                 .timer_of(record)
@@ -72,7 +74,7 @@ impl RoutineClassifier {
         let processes = run.names().len();
         self.last_input_is_routine.resize(processes, false);
         self.lost.resize(processes, Vec::new());
-        // A loss belongs to the network, not to a process.
+        // A loss is a record of the network, so look up the receiver in the message.
         if record.kind == RecordKind::Drop
             && is_routine
             && let Some(message) = record.message_id()

@@ -11,11 +11,13 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// Later subjects all count as one, which has no band.
+/// The most subjects that are told apart. All later ones share one id, whose band is not drawn.
 const SUBJECTS_MAX: usize = 64;
-/// The rows that all lanes with tracks share, and the limits for one lane.
+/// The number of rows that are divided among the lanes with tracks.
 const ROWS_MAX: usize = 12;
-const LANE_ROWS: (usize, usize) = (2, 4);
+/// The bounds on one lane's share of `ROWS_MAX`.
+const LANE_ROWS_MIN: usize = 2;
+const LANE_ROWS_MAX: usize = 4;
 /// Tracks with this many changes all matter equally, so that they keep their rows while a long run
 /// plays.
 const BUSY_CHANGES: usize = 8;
@@ -37,15 +39,19 @@ pub(crate) struct TrackRow {
 
 #[derive(Clone, Debug)]
 struct Track {
+    /// The band to draw while the owner is neither crashed nor paused.
     running_band: Option<BandHint>,
     starts: Vec<BandStart>,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TrackTable {
+    /// The name of each subject, by its id.
     subjects: Vec<Rc<str>>,
     tracks: BTreeMap<TrackOwner, BTreeMap<SubjectId, Track>>,
+    /// The subject of each record, by record id. It ends at the last record that has one.
     record_subjects: Vec<Option<SubjectId>>,
+    /// Each owner's crashes, pauses and recoveries, so that a track declared later can show them.
     status_changes: BTreeMap<TrackOwner, Vec<(RecordId, Status)>>,
 }
 
@@ -147,7 +153,7 @@ impl TrackTable {
 
     /// The tracks that change most often, for each lane in the order of their names.
     pub(crate) fn rows(&self) -> Arc<[TrackRow]> {
-        let rows_max = (ROWS_MAX / self.tracks.len().max(1)).clamp(LANE_ROWS.0, LANE_ROWS.1);
+        let rows_max = (ROWS_MAX / self.tracks.len().max(1)).clamp(LANE_ROWS_MIN, LANE_ROWS_MAX);
         let mut rows = Vec::new();
         for (&owner, tracks) in &self.tracks {
             let mut chosen: Vec<SubjectId> = tracks
@@ -155,6 +161,7 @@ impl TrackTable {
                 .copied()
                 .filter(|&id| usize::from(id) < SUBJECTS_MAX)
                 .collect();
+            // If the tracks do not all fit, keep the busiest, and leave one row for the others.
             if tracks.len() > rows_max {
                 sort_by_key(&mut chosen, |id| {
                     (Reverse(tracks[id].starts.len().min(BUSY_CHANGES)), *id)

@@ -232,8 +232,9 @@ mod tests {
         ) {
             let mut placer = LabelPlacer::new(BOUNDS);
             placer.add_line(from, to, 1.0, 7);
-            let on_line = (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction);
-            let rect = Rect::around(on_line, reach, 4.0);
+            let x = from.0 + (to.0 - from.0) * fraction;
+            let y = from.1 + (to.1 - from.1) * fraction;
+            let rect = Rect::around((x, y), reach, 4.0);
             prop_assert_eq!(placer.crossings(&rect, None), 1.0);
             prop_assert_eq!(placer.crossings(&rect, Some(7)), 0.0);
             prop_assert_eq!(placer.crossings(&Rect { y: 101.0, ..rect }, None), 0.0);

@@ -9,18 +9,21 @@ use crate::{FigurePreset, lanes::Lane};
 
 /// The lanes' share of the width beside sentences: for up to four lanes, five, and more.
 const LANE_SHARES: [f32; 3] = [0.55, 0.59, 0.62];
-/// What they get in addition if each event has a clock beside it.
+/// The additional share of the width that the lanes get if events have clocks beside them.
 const CLOCK_SHARE: f32 = 0.06;
 pub(super) const NUMBER_RADIUS: f32 = 8.5;
-/// The width of the steps' numbers, and that of their times if there are no sentences.
+/// The width of the column of the steps' numbers.
 const NUMBER_COLUMN_PX: f32 = 2.0 * NUMBER_RADIUS + 8.0;
+/// The width of the column of the steps' times, in a figure without sentences.
 const TIME_COLUMN_PX: f32 = 56.0;
-/// Further apart, lanes would make arrows too flat to show their direction in time.
+/// The largest distance between lanes. With more, arrows would be too flat to show their direction
+/// in time.
 const PITCH_MAX: f32 = 170.0;
 /// The least room outside an outer lane.
 const MARGIN_MIN: f32 = 30.0;
-/// The least and the largest distance between the tracks of a lane.
-const TRACK_SPACING: (f32, f32) = (19.0, 40.0);
+/// The bounds on the distance between the tracks of a lane.
+const TRACK_SPACING_MIN: f32 = 19.0;
+const TRACK_SPACING_MAX: f32 = 40.0;
 const NAME_FONT: Font = Font::PLAIN.bold();
 const NAME_ROW_PX: f32 = 15.0;
 /// Names that would collide alternate between up to this many rows.
@@ -111,12 +114,12 @@ impl Columns {
         let right = margin(content, last, right_share * margin_max);
         let room = self.lanes_right - left - right;
 
-        let label_widths = lanes.iter().flat_map(|lane| &lane.track);
-        let widest = label_widths.fold(0.0, |widest: f32, track| {
+        let tracks = lanes.iter().flat_map(|lane| &lane.track);
+        let widest = tracks.fold(0.0, |widest: f32, track| {
             widest.max(Font::SMALL.width(&track.label) + NAME_GAP)
         });
         let track_spacing = widest
-            .clamp(TRACK_SPACING.0, TRACK_SPACING.1)
+            .clamp(TRACK_SPACING_MIN, TRACK_SPACING_MAX)
             .min(room / (lanes.len() + count / 2) as f32);
         let tracks_px = track_spacing * (lanes.len() - count) as f32;
         let gaps = (count - 1) as f32;
@@ -152,7 +155,7 @@ impl Columns {
             }
         }
         self.add_heading_rows(&names, NAME_FONT);
-        // Unlike a track's label, a role is not worth a further row.
+        // Tracks need their labels. Roles are optional, so write them only if they fit in one row.
         let has_tracks = lanes.iter().any(|lane| lane.track.is_some());
         if has_tracks || rows_needed(&subtitles, Font::MUTED) == 1 {
             self.add_heading_rows(&subtitles, Font::MUTED);
@@ -184,8 +187,8 @@ impl Columns {
         self.top += NAME_ROW_PX * rows as f32;
     }
 
-    /// From a lane to the edge of its side of a partition, and to the end of an arrow that does not
-    /// arrive.
+    /// The distance from a lane to the edge of its side of a partition, and to the end of an arrow
+    /// that does not arrive.
     pub(super) fn side_padding(&self) -> f32 {
         (0.42 * self.pitch).min(32.0)
     }
@@ -203,7 +206,8 @@ fn has_clocks(content: &Content) -> bool {
     content.marks.iter().any(|mark| mark.clock.is_some())
 }
 
-/// The lane that a text names, its position, and the text.
+/// A heading before it has a row: the lane if the text is its name, the x of the text's middle, and
+/// the text.
 type Title<'a> = (Option<usize>, f32, &'a str);
 
 /// The fewest rows between which texts must alternate so that none collide.

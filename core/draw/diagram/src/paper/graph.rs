@@ -424,8 +424,8 @@ impl GraphBuilder<'_> {
         step.is_some_and(|step| step.cites(id)) || self.content.is_pinned(id)
     }
 
-    /// Ends an arrow where the receiver's link layer buffers its message. Returns that node, and the
-    /// line for the wait until the receive.
+    /// Ends an arrow where the receiver's link layer buffers its message. Returns that node, and
+    /// the line for the wait until the receive.
     fn add_early_arrival(
         &mut self,
         id: RecordId,

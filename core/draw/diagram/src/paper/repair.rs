@@ -1,5 +1,8 @@
 //! Pushes events down until every word has room.
 //!
+//! A *fault* is a word without a good place, or a collision. A *push* is a distance in pixels by
+//! which a node is moved down. A *move* is one push that is tried in one row.
+//!
 //! Rows hardly affect each other. So each round tries one push in every faulty row at once, and
 //! keeps those that helped their row. The work is then linear in the length of the figure.
 
@@ -14,14 +17,17 @@ const FAULT_COST_MIN: f32 = 12.0;
 const COLLISION_COST: f32 = 150.0;
 /// The cost of a pixel of height.
 const HEIGHT_COST: f32 = 0.6;
-/// About one line of text, two lines, half of one, and enough to pass a bundle of arrows.
+/// The pushes to try, in order: about one line of text, two lines, half a line, and enough to pass
+/// a bundle of arrows.
 const PUSHES: [f32; 4] = [13.0, 26.0, 6.0, 45.0];
 
+/// The total push of each node.
 type Pushes = BTreeMap<NodeKey, f32>;
 
 /// A placement with its labels, judged row by row.
 struct Trial {
     height: f32,
+    /// The cost of each row's height and faults.
     row_costs: Vec<f32>,
     /// The faults of each row that are worth repairing, the worst first.
     faults: Vec<Vec<Fault>>,
@@ -46,6 +52,7 @@ impl VerticalLayout<'_> {
             if moves.is_empty() {
                 break;
             }
+            // Try all moves at once, and see which of them lower the cost around their row.
             let trial = self.judge(&with_moves(&pushes, &moves));
             let mut helpful = Vec::new();
             for &(row, key, push) in &moves {
@@ -58,6 +65,7 @@ impl VerticalLayout<'_> {
                 continue;
             }
 
+            // Accept the helpful moves only if, together, they improve the whole figure.
             let kept = with_moves(&pushes, &helpful);
             let trial = if helpful.len() == moves.len() {
                 trial
@@ -65,7 +73,9 @@ impl VerticalLayout<'_> {
                 self.judge(&kept)
             };
             if trial.cost() < current.cost() && trial.height <= height_max {
-                helpful.iter().for_each(|&(row, ..)| attempts[row] = 0);
+                for &(row, ..) in &helpful {
+                    attempts[row] = 0;
+                }
                 pushes = kept;
                 current = trial;
             }
@@ -125,7 +135,7 @@ impl VerticalLayout<'_> {
     }
 }
 
-/// A row, one of its nodes, and how far that is pushed.
+/// A row, the node to push for it, and the distance in pixels.
 type Move = (usize, NodeKey, f32);
 
 fn with_moves(pushes: &Pushes, moves: &[Move]) -> Pushes {

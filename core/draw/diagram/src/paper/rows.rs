@@ -15,6 +15,7 @@ const TIME_GAP: f32 = 6.0;
 #[derive(Clone, Copy)]
 pub(super) struct TextStyle {
     pub(super) font: Font,
+    /// The distance between two lines.
     pub(super) leading: f32,
     /// From a row's upper edge to the middle of its first line.
     pub(super) first_line: f32,
@@ -85,7 +86,8 @@ impl Row {
     }
 }
 
-/// At least one row. The first begins with the view's first record.
+/// Divides a view into one row for each step, or a single row if it has no steps. The first row
+/// begins with the view's first record.
 pub(super) fn divide(content: &Content, story: &Story, columns: &Columns) -> Vec<Row> {
     let mut rows: Vec<Row> = Vec::new();
     for event in &content.view.excerpt.events {
@@ -112,9 +114,11 @@ pub(super) fn divide(content: &Content, story: &Story, columns: &Columns) -> Vec
     rows
 }
 
+/// The first record in the row of a step's `event`.
+///
 /// An automatic step begins with its event, or with the send of a message that it receives or
-/// misses. An author's names
-/// the outcome, so it also covers what led to that since the `previous` step's event.
+/// misses. The event of an author's step is the outcome, so its row also covers what led to that
+/// outcome since the `previous` step's event.
 fn first_record(
     content: &Content,
     story: &Story,
@@ -173,7 +177,8 @@ fn step_row(
     };
     let compact = paragraph(event.id, &event.step.says, indent);
 
-    // An author, a script or the user may have put other sentences in the place of the story's.
+    // An author, a script or the user may have replaced the story's sentences. Give each sentence
+    // its own paragraph only if the text is still the story's.
     let step = story.step_at(event.id).map(|step| &story.steps[step]);
     let sentences = step.map_or(&[][..], |step| &step.sentences);
     let texts = Vec::from_iter(
@@ -202,7 +207,7 @@ fn step_row(
     }
 }
 
-/// In milliseconds, with a decimal only below 100.
+/// Formats a time in milliseconds, with a decimal only below 100 ms.
 fn format_time(us: u64) -> String {
     match us {
         ..100_000 => format!("{} ms", millis_text((us + 50) / 100 * 100)),

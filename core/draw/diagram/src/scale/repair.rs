@@ -5,13 +5,14 @@ use crate::Defects;
 use crate::scene::Scene;
 use std::collections::BTreeSet;
 
-/// Each attempt lays out the picture. With more curves, it would not become plain anyway.
+/// A picture with more curved arrows is not repaired: each attempt costs a layout, and the picture
+/// would not become plain anyway.
 const CURVES_MAX: usize = 4;
-/// About one mark, two, and four.
+/// The distances to try, in pixels: about the width of one mark, two marks and four marks.
 const PUSHES: [f32; 3] = [14.0, 30.0, 56.0];
 
 impl Spacing {
-    /// Improves a `scale` that [`Spacing::fit`] has given. Marks that are to scale keep their places.
+    /// Improves a `scale` from [`Spacing::fit`]. Marks that are to scale keep their places.
     pub(crate) fn repair(
         &mut self,
         mut scale: AxisScale,

@@ -20,7 +20,8 @@ const DELAY_PX: f64 = 42.0;
 const DELAY_PX_LIMITS: (f64, f64) = (28.0, 110.0);
 /// A longer wait is drawn like this many message delays.
 const GAP_DELAYS_MAX: f64 = 1.3;
-/// No label or heading reaches further, so earlier items cannot push a new one.
+/// How far back placed items are spaced together with new ones. No label or heading reaches
+/// further, so earlier items cannot push a new one.
 const CONTEXT_PX: f32 = 300.0;
 /// Heartbeats have no marks, so they need only this share of the usual width.
 const TAIL_SCALE: f64 = 0.65;
@@ -29,8 +30,8 @@ const TAIL_PX_MAX: f64 = 170.0;
 const TAIL_SHARE_MAX: f64 = 0.3;
 /// Room after the current time, in which new marks appear before the picture has scrolled.
 const LEAD_PX: f32 = 18.0;
-/// A live run grows by this share of the visible axis at once. In between, the picture stands still,
-/// so it is easy to read and to click, and only its end is painted again.
+/// A live run grows by this share of the visible axis at once. In between, the picture stands
+/// still, so it is easy to read and to click, and only its end is painted again.
 const STRIDE_SHARE: f32 = 0.12;
 
 /// What stands above the lanes where a step begins.
@@ -52,7 +53,8 @@ struct Density {
 }
 
 impl Density {
-    /// A slower network gets flatter arrows, but not in proportion, or one round would fill the screen.
+    /// A slower network gets flatter arrows. The width grows only with the square root of the
+    /// delay, since otherwise one round would fill the screen.
     fn new(delay_us: f64, index: &DiagramIndex) -> Density {
         let delay_px = DELAY_PX * (delay_us / index.story_unit()).sqrt();
         Density {
@@ -78,13 +80,14 @@ impl Density {
 
 #[derive(Clone, Debug)]
 pub struct Timeline {
-    /// Without the tail.
+    /// The scale of the placed items, without the tail.
     placed: AxisScale,
     /// The number of records that have been read.
     record_count: RecordId,
     /// How far the placed marks and words reach.
     needed_px: f32,
-    /// It never shrinks while the run grows, so that the picture only scrolls one way.
+    /// The length of the axis in pixels. It never shrinks while the run grows, so that the picture
+    /// only scrolls one way.
     length: f32,
 }
 
@@ -118,7 +121,7 @@ impl Default for Timeline {
 }
 
 impl Timeline {
-    /// Forgets all but the first records, because the others will change.
+    /// Forgets all but the first `record_count` records, because the others will change.
     pub fn truncate(&mut self, record_count: RecordId) {
         if record_count >= self.record_count {
             return;
@@ -226,13 +229,13 @@ impl Timeline {
         self.needed_px = length;
     }
 
-    /// Pins the items up to the last placed record, and adds one from which the others continue.
-    /// Returns the number of both.
+    /// Pins the items up to the last placed record, and inserts an anchor after them from which the
+    /// new items continue. Returns the number of pinned items, including the anchor.
     fn fix_old_items(&self, items: &mut Vec<Item>) -> usize {
         let last_placed = self.placed.positions.last().map(|&(id, _)| id);
         let count = items.partition_point(|item| Some(item.id) <= last_placed);
         for item in &mut items[..count] {
-            // A message that only later turned out to matter has no room of its own.
+            // A message that only later turned out to matter was never placed. Pin it by its time.
             let by_time = || self.placed.px_at_time(item.at_us as f64) as f32;
             item.fixed_px = Some(self.placed.px_of_record(item.id).unwrap_or_else(by_time));
         }
@@ -248,6 +251,8 @@ impl Timeline {
         count + 1
     }
 
+    /// The placed scale, extended to the end of the run. `heartbeats_px` is the room for the latest
+    /// heartbeats, or `None` if they are not shown.
     fn with_tail(&self, run: &Run, index: &DiagramIndex, heartbeats_px: Option<f64>) -> AxisScale {
         let trace = run.trace();
         let start = self.last_knot();

@@ -45,13 +45,14 @@ pub fn default_view(scenario: &Scenario) -> DefaultView {
     let known_us = if is_complete { until_us } else { run.now_us() };
     let visible_us = scenario.lab.spec().diagram.span_us.min(known_us).max(1);
     let visible_messages = u64::from(run.trace().message_count()) * visible_us / known_us.max(1);
-    // A program's scenario often lacks an end, and is then mostly idle.
+    // A program's scenario often sets no end, so its events may stop long before the run does. If
+    // so, compress the idle time.
     let ends_early = scenario.lab.spec().program.is_some() && run.trace().last_us() < known_us / 2;
-    let uneven = ends_early
+    let is_uneven = ends_early
         || scenario.lab.spec().diagram.compress_time
         || idle_us * IDLE_TIME_DIVISOR >= known_us.max(1)
         || visible_messages > CROWDED_MESSAGES;
-    let axis = if uneven { Axis::Story } else { Axis::Time };
+    let axis = if is_uneven { Axis::Story } else { Axis::Time };
     DefaultView {
         axis,
         unit: index.story_unit(),

@@ -12,9 +12,10 @@ use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The most crossings of arrows in a clear picture: where some of them are only repetition, and
-/// otherwise.
-const CROSSINGS_MAX: [usize; 2] = [30, 70];
+/// The most crossings of arrows in a clear picture.
+const CROSSINGS_MAX: usize = 70;
+/// The lower limit on crossings for a story with repetition, which could be folded away.
+const REPETITIVE_CROSSINGS_MAX: usize = 30;
 /// The most arrows that can be followed among the losses of a partition.
 const PARTITIONED_ARROWS_MAX: usize = 50;
 /// The most arrows that are worth drawing although they are part of no automatic step.
@@ -36,7 +37,7 @@ pub enum DetailLevel {
 #[non_exhaustive]
 pub struct DetailRequest {
     pub level: DetailLevel,
-    /// Each step by one of its records.
+    /// The open steps, each identified by one of its records.
     pub open: Vec<RecordId>,
 }
 
@@ -57,33 +58,32 @@ impl DetailChooser<'_> {
     /// The requested level, unless the story leaves no choice.
     pub(super) fn level(&self, view: &DiagramView) -> DetailLevel {
         let hints = &self.index.hints;
-        match self.request.level {
-            _ if !view.folded || self.story.steps.is_empty() => DetailLevel::Summary,
-            DetailLevel::Automatic
-                if view.axis != crate::Axis::Story || self.index.filter().is_some() =>
-            {
-                DetailLevel::Summary
-            }
-            // The user has chosen each message, and wants to see it.
-            DetailLevel::Automatic if self.run.scenario().setup.is_always_holding() => {
-                DetailLevel::Summary
-            }
-            // Each event matters there, so only repetition could be left out.
-            DetailLevel::Automatic if hints.run.features_clocks && !self.has_repetition() => {
-                DetailLevel::Summary
-            }
-            DetailLevel::Automatic
-                if hints.groups_need_overview && self.groups_to_expand(view).is_empty() =>
-            {
-                DetailLevel::Overview
-            }
-            DetailLevel::Automatic
-                if !view.excerpt.is_authored(self.run) && self.has_misleading_columns() =>
-            {
-                DetailLevel::Overview
-            }
-            level => level,
+        if !view.folded || self.story.steps.is_empty() {
+            return DetailLevel::Summary;
         }
+        if self.request.level != DetailLevel::Automatic {
+            return self.request.level;
+        }
+
+        if view.axis != crate::Axis::Story || self.index.filter().is_some() {
+            return DetailLevel::Summary;
+        }
+        // If messages are always held, the user has chosen each one and wants to see it.
+        if self.run.scenario().setup.is_always_holding() {
+            return DetailLevel::Summary;
+        }
+        // In a run about clocks each event matters, so an overview could only leave out repetition.
+        if hints.run.features_clocks && !self.has_repetition() {
+            return DetailLevel::Summary;
+        }
+
+        if hints.groups_need_overview && self.groups_to_expand(view).is_empty() {
+            return DetailLevel::Overview;
+        }
+        if !view.excerpt.is_authored(self.run) && self.has_misleading_columns() {
+            return DetailLevel::Overview;
+        }
+        DetailLevel::Automatic
     }
 
     /// Whether a summary's columns would not match the steps: a request is served only later, or a
@@ -122,7 +122,11 @@ impl DetailChooser<'_> {
         if !is_authored && untold.count() > UNTOLD_ARROWS_MAX {
             return true;
         }
-        let limit = CROSSINGS_MAX[usize::from(!self.has_repetition())];
+        let limit = if self.has_repetition() {
+            REPETITIVE_CROSSINGS_MAX
+        } else {
+            CROSSINGS_MAX
+        };
         (self.has_repetition() || !is_authored) && content.has_more_crossings_than(limit)
     }
 
@@ -206,8 +210,8 @@ impl DetailChooser<'_> {
             .collect()
     }
 
-    /// The same for a figure. A close-up of a few steps has room for the members that are the lab's
-    /// subject.
+    /// Like [`Self::groups_to_expand`], for a figure. A close-up of a few steps has room for the
+    /// members that are the lab's subject, so it expands all their groups.
     pub(super) fn groups_to_expand_in(&self, view: &DiagramView, is_close_up: bool) -> Vec<NodeId> {
         let hints = &self.index.hints;
         if !is_close_up || !hints.groups_need_overview {
@@ -219,8 +223,9 @@ impl DetailChooser<'_> {
             .collect()
     }
 
-    /// Whether messages are held, one of them fails, a partition divides them, an author names one,
-    /// or the lab has something to tell of them.
+    /// Whether the story is about a group's `members`: messages are held, a member fails, a
+    /// partition divides the group, an author names a member, an episode asks to expand the group,
+    /// or the group has too few clients.
     fn is_about(&self, members: &[NodeId], view: &DiagramView) -> bool {
         let affects = |&id: &RecordId| match self.run.action_of(id) {
             Some(Action::Partition(sides)) => sides.iter().any(|side| {
@@ -235,8 +240,8 @@ impl DetailChooser<'_> {
         let is_named =
             |event: &KeyEvent| members.iter().any(|&member| event.names(self.run, member));
         let mut told = self.story.steps.iter().flat_map(|step| &step.episodes);
-        // Where the members are the lab's subject, only clients that compete take the story away
-        // from them.
+        // If the members are the lab's subject, the story is about them unless at least two clients
+        // compete. Otherwise, one client is enough to make it a story about clients.
         let clients_min = if self.index.hints.groups_need_overview {
             2
         } else {

@@ -130,7 +130,8 @@ impl DiagramIndex {
     }
 }
 
-/// A horizontal summary in a preset size: everything in `fixed_range`, or else the run's key events.
+/// A horizontal summary in a preset size: everything in `fixed_range`, or else the run's key
+/// events.
 pub fn figure_view(
     run: &Run,
     index: &DiagramIndex,

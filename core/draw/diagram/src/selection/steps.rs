@@ -62,7 +62,10 @@ impl KeyEvent {
     pub fn concerns(&self, run: &Run, node: NodeId) -> bool {
         let record = run.trace().record(self.id);
         let is_loss = record.kind == RecordKind::Drop && record.message_id().is_some();
-        let isolates = matches!(run.action_of(self.id), Some(Action::Partition(sides)) if sides.contains(&vec![node]));
+        let isolates = match run.action_of(self.id) {
+            Some(Action::Partition(sides)) => sides.contains(&vec![node]),
+            _ => false,
+        };
         record.node == node
             || isolates
             || (is_loss && run.trace().message(record.message).to == node)

@@ -17,7 +17,7 @@ pub fn axis_range(
         Axis::Time => (from_us as f64, to_us as f64),
         Axis::Story if to_us >= until_us => (position_of(from_us), index.end(axis, to_us as f64)),
         Axis::Story => {
-            // The events of one instant are spread out.
+            // This axis spreads out the events of one instant, so extend the range to the last one.
             let last = run.trace().count_until(to_us).saturating_sub(1);
             (
                 position_of(from_us),

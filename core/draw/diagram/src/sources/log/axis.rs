@@ -1,11 +1,11 @@
-//! Positions of a log's steps. The compressed axis folds steps in which no message is sent or
-//! received.
+//! Positions of a log's steps. A step is *idle* if no message is sent or received in it. The
+//! compressed axis collapses each long stretch of idle steps into a *gap*.
 
 use std::iter::repeat_n;
 
-/// Minimum number of steps in a fold.
+/// Minimum number of steps in a gap.
 const GAP_STEPS_MIN: usize = 4;
-/// Width of a fold, in steps.
+/// Width of a collapsed gap, in steps.
 const GAP_WIDTH: f32 = 1.5;
 
 /// A stretch of steps in which no message is sent or received.
@@ -22,7 +22,7 @@ pub(super) struct StepGap {
 /// Positions of steps, in step widths from the left.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StepAxis {
-    /// Empty if the steps are evenly spaced.
+    /// The position of each step, by its number. Empty if the steps are evenly spaced.
     pub positions: Vec<f32>,
     pub gaps: Vec<StepGap>,
     pub length: f32,
@@ -36,7 +36,8 @@ impl StepAxis {
         }
     }
 
-    /// Folds runs of idle steps, except those that start at a step in `opened`. Steps count from 1.
+    /// Collapses the gaps, except those that start at a step in `opened`. `busy` says for each step
+    /// whether it sends or receives a message. Steps count from 1, so `busy[0]` is ignored.
     pub(super) fn compressed(busy: &[bool], opened: &[u32]) -> StepAxis {
         let mut axis = StepAxis {
             positions: vec![0.0],
@@ -45,15 +46,16 @@ impl StepAxis {
         while axis.positions.len() < busy.len() {
             let first = axis.positions.len();
             let idle = busy[first..].iter().take_while(|busy| !**busy).count();
-            let open = opened.contains(&(first as u32));
-            if idle >= GAP_STEPS_MIN {
+            let is_gap = idle >= GAP_STEPS_MIN;
+            let expanded = opened.contains(&(first as u32));
+            if is_gap {
                 axis.gaps.push(StepGap {
                     from: first as u32,
                     to: (first + idle - 1) as u32,
-                    expanded: open,
+                    expanded,
                 });
             }
-            if idle >= GAP_STEPS_MIN && !open {
+            if is_gap && !expanded {
                 axis.positions
                     .extend(repeat_n(axis.length + (GAP_WIDTH + 1.0) / 2.0, idle));
                 axis.length += GAP_WIDTH;
@@ -85,7 +87,7 @@ impl StepAxis {
         self.positions.partition_point(|p| *p <= position) as u32
     }
 
-    /// The collapsed fold that contains a step.
+    /// The collapsed gap that contains a step.
     pub(super) fn collapsed_gap_at(&self, step: u32) -> Option<StepGap> {
         let n = self.gaps.partition_point(|gap| gap.to < step);
         self.gaps

@@ -16,8 +16,9 @@ const LINE_PX: f32 = 14.5;
 const OFFSET_PX: f32 = 12.0;
 /// The least distance between two labels.
 pub(super) const LABEL_GAP_PX: f32 = 12.0;
-/// A longer text takes more lines, and is shortened if they would be wider than the maximum.
+/// A text that is wider than this is broken into several lines.
 const ONE_LINE_PX: f32 = 140.0;
+/// A line that is wider than this is shortened.
 pub(super) const TEXT_MAX_PX: f32 = 190.0;
 const TEXT_LINES_MAX: usize = 3;
 /// A line breaks at punctuation only if the nearest space is this many bytes further from the ideal
@@ -111,19 +112,22 @@ impl LogGeometry {
             let mut last_on_side = [None; 2];
             for n in events {
                 let is_below = match above[n as usize] {
-                    // Labels take turns, unless the arrow of the previous event would run through
-                    // this one.
-                    0 => previous.is_some_and(|n| {
-                        slots[n as usize].is_below == (self.kinds[n as usize] == RecordKind::Send)
+                    // If the arrows favour neither side, labels alternate. After a send, stay on
+                    // its label's side, since its arrow would run through a label on the other.
+                    0 => previous.is_some_and(|previous| {
+                        let was_below = slots[previous as usize].is_below;
+                        let was_send = self.kinds[previous as usize] == RecordKind::Send;
+                        if was_send { was_below } else { !was_below }
                     }),
                     balance => balance > 0,
                 };
                 let before = last_on_side[usize::from(is_below)].replace(n);
                 slots[n as usize] = LabelSlot {
                     is_below,
-                    previous: previous.replace(n),
+                    previous,
                     neighbours: [before, None],
                 };
+                previous = Some(n);
                 if let Some(before) = before {
                     slots[before as usize].neighbours[1] = Some(n);
                 }
@@ -178,16 +182,13 @@ impl LogGeometry {
 impl LogRow<'_> {
     /// Draws an event's label, and returns whether its text had room.
     pub(super) fn draw_label(&self, painter: &mut Painter, n: u32) -> bool {
-        let label = match self.is_figure {
-            true => self
-                .log
-                .label(self.execution, n, self.plot.w - LABEL_GAP_PX, f32::MAX),
-            false => {
-                let width = self.log.label_room(n) * self.viewport.step_px - LABEL_GAP_PX;
-                self.log
-                    .label(self.execution, n, width, self.viewport.lane_px / 2.0)
-            }
+        let (width, reach) = if self.is_figure {
+            (self.plot.w - LABEL_GAP_PX, f32::MAX)
+        } else {
+            let room_px = self.log.label_room(n) * self.viewport.step_px;
+            (room_px - LABEL_GAP_PX, self.viewport.lane_px / 2.0)
         };
+        let label = self.log.label(self.execution, n, width, reach);
         let (x, y) = self.event_position(n);
         let is_below = self.log.slots[n as usize].is_below;
         let alpha = self.event_style(n).1.max(0.5);

@@ -23,7 +23,8 @@ impl RunRow<'_> {
             if x < self.plot.x {
                 earlier_count = heading.number;
             } else if x <= self.plot.right() {
-                // A step that was only recognised later has no room of its own.
+                // The axis has no room for a step that was only recognised later. If its number
+                // would overlap the previous one, move it to the right.
                 let free_x = placed
                     .last()
                     .map_or(x, |(_, previous)| previous + 2.0 * OVERHANG);

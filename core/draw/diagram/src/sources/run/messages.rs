@@ -20,8 +20,8 @@ const MINOR_ALPHA: f32 = 0.35;
 const LABELLED_ARROWS_MAX: usize = 900;
 /// How far the arrow of a held message reaches towards its receiver.
 const HELD_FRACTION: f32 = 0.85;
-/// A still picture must show where a message in transit is going. So its arrow is at least this long
-/// on the axis, and stops this share of the lanes' spacing before its receiver.
+/// A still picture must show where a message in transit is going. So its arrow is at least this
+/// long on the axis, and stops this share of the lanes' spacing before its receiver.
 const STILL_LENGTH_MIN: f32 = 24.0;
 const STILL_GAP: f32 = 0.35;
 const DOT_RADIUS: f32 = 3.6;

@@ -139,16 +139,14 @@ impl<'a> Projection<'a> {
         let Some(scale) = self.scale else {
             return first..end.max(first);
         };
-        // The scale's ends also stand for all earlier and later times that it covers.
-        let first = if self.from <= 0.5 { 0 } else { first }
-            .max(scale.records.start)
-            .min(self.trace.len());
-        let end = if self.to >= scale.length() - 0.5 {
-            self.trace.len()
-        } else {
-            end
-        }
-        .min(scale.records.end);
+        // The scale's ends also stand for all earlier and later times that it covers. So a row that
+        // reaches an end includes all of the scale's records on that side.
+        let reaches_start = self.from <= 0.5;
+        let reaches_end = self.to >= scale.length() - 0.5;
+        let first = if reaches_start { 0 } else { first };
+        let first = first.max(scale.records.start).min(self.trace.len());
+        let end = if reaches_end { self.trace.len() } else { end };
+        let end = end.min(scale.records.end);
         first..end.max(first)
     }
 

@@ -28,7 +28,7 @@ pub fn ring_upcoming_event(
     let along = Projection::new(run.trace(), index, view, start, length, None)
         .x_of_upcoming(id, record.at_us);
     let at = scene.along((along, across));
-    // The word of a band was placed without knowing about the ring.
+    // The words of the bands were placed before the ring was known. Remove any that it overlaps.
     let ring = Rect::around((along, across), 2.0 * RADIUS, RADIUS);
     let mut items = std::mem::take(&mut scene.items);
     items.retain(|item| match &item.shape {
@@ -40,12 +40,11 @@ pub fn ring_upcoming_event(
             anchor: TextAnchor::Middle,
             halo: false,
             ..
-        } if item.clipped && item.ink != ColourRole::Paper => !Rect::around(
-            scene.along(*at),
-            text_width(text, *size, *bold),
-            RADIUS / 2.0,
-        )
-        .overlaps(&ring),
+        } if item.clipped && item.ink != ColourRole::Paper => {
+            let width = text_width(text, *size, *bold);
+            let word = Rect::around(scene.along(*at), width, RADIUS / 2.0);
+            !word.overlaps(&ring)
+        }
         _ => true,
     });
     scene.items = items;
