@@ -6,8 +6,8 @@
 //! a minimum distance apart, even at the same instant. Routine events are placed by their time and
 //! do not stretch the axis.
 //!
-//! An *anchor* is a non-routine event. Every time is placed relative to the anchor before it. A
-//! *position* is measured in µs of uncompressed time, so one unit spans `unit` positions.
+//! An *anchor* is a non-routine event. Every time is placed relative to the anchor before it.
+//! Positions are scaled so that 1 µs of uncompressed time has length 1.
 //!
 //! A position never depends on later events, so the picture stays still while a run grows.
 

@@ -1,5 +1,10 @@
 //! Collects what needs room along the axis: marks, bands, arrows and headings.
+//!
+//! An *instant* is a sequence of items with the same time, and an *interval* is the time between
+//! two instants. A *silence* is a long interval that no arrow spans. An overview is *crowded* if it
+//! is compressed beyond [`Compression::Outlines`], so that its headings are shortened.
 
+use super::LabelRoom;
 use crate::content::{Content, Transmission};
 use crate::font::text_width;
 use crate::index::BandStart;
@@ -26,16 +31,29 @@ pub(super) const HEADING_PADDING: f32 = 36.0;
 const LETTER_PX: f32 = 22.0;
 /// In an overview, the least room for a state that lasts longer than a message takes.
 const BAND_PX_MIN: f32 = 6.0;
-/// The least width of a folded column with its heading and without, and its share of spare room.
-const FOLD_PX: [f32; 2] = [120.0, 44.0];
+/// The least width of a folded column, normally and in a crowded overview.
+const FOLD_PX: f32 = 120.0;
+const CROWDED_FOLD_PX: f32 = 44.0;
+/// A folded column's share of spare room.
 const FOLD_STRETCH: f32 = 5.0;
-/// The share of the picture's width that open steps claim at most, with whole headings and without.
-const OPEN_SHARE_MAX: [f32; 2] = [0.36, 0.26];
-/// Their spare room compared with that of all other steps, in the same two cases.
-const OPEN_STRETCH_RATIO_MAX: [f32; 2] = [3.0, 0.3];
+/// The largest share of the picture's width for open steps, normally and in a crowded overview.
+const OPEN_SHARE_MAX: f32 = 0.36;
+const CROWDED_OPEN_SHARE_MAX: f32 = 0.26;
+/// The largest ratio of the open steps' spare room to that of all other steps, normally and in a
+/// crowded overview.
+const OPEN_STRETCH_RATIO_MAX: f32 = 3.0;
+const CROWDED_OPEN_STRETCH_RATIO_MAX: f32 = 0.3;
 /// The least width of one message delay in an open step, and its share of spare room.
 const OPEN_DELAY_PX: f32 = 90.0;
 const OPEN_STRETCH: f32 = 8.0;
+/// Only this many items at the end of an instant are searched for chips that overhang.
+const OVERHANG_ITEMS_MAX: usize = 64;
+
+// Indices into `BandNeed::word_px`.
+const BARE: usize = LabelRoom::Bare as usize;
+const TIGHT: usize = LabelRoom::Tight as usize;
+const READABLE: usize = LabelRoom::Readable as usize;
+const AMPLE: usize = LabelRoom::Ample as usize;
 
 /// The start of a band, or the end of one.
 #[derive(Clone, Copy, Debug, Default)]
@@ -56,6 +74,7 @@ pub(super) struct Item {
     pub(super) half_width: f32,
     /// The width of the chips that follow it.
     pub(super) trail: f32,
+    /// Whether it is a chip that trails an earlier mark, instead of having a position of its own.
     pub(super) is_attached: bool,
     /// Whether it comes after the earlier items of its instant, instead of lining up with them.
     pub(super) is_sequential: bool,
@@ -63,9 +82,12 @@ pub(super) struct Item {
     pub(super) allows_break: bool,
     /// The first and the last lane of its bar.
     pub(super) bar: Option<[usize; 2]>,
+    /// The room that its clock needs along the axis; 0 if it has none.
     pub(super) clock_px: f32,
+    /// The room that its heading needs along the axis; 0 if it has none.
     pub(super) heading_px: f32,
     pub(super) heading_row: usize,
+    /// The new band of its lane, if the item is a change of band.
     pub(super) band: Option<BandNeed>,
     /// The item that sent the arrow that ends here, and the first and last gap between lanes that
     /// the arrow crosses.
@@ -82,18 +104,18 @@ pub(super) struct Item {
     pub(super) fixed_px: Option<f32>,
 }
 
+/// How the time before an instant is drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) enum Interval {
+    /// Its width follows from its duration.
     #[default]
     Timed,
+    /// A silence, which is drawn as a grey column unless the picture has columns of its own.
     Silence,
     /// A silence that the user wants to see at its true length.
     Expanded,
     /// In an overview: at least `px` wide, with a share of the spare room.
-    Elastic {
-        px: f32,
-        stretch: f32,
-    },
+    Elastic { px: f32, stretch: f32 },
 }
 
 /// Collects the items of a view.
@@ -130,7 +152,8 @@ impl<'a> Collector<'a> {
             .map(|lane| collector.add_bands(lane))
             .collect();
         if view.is_overview() {
-            // An overview starts with its first step.
+            // An overview starts with its first step. So before it, only very short words of the
+            // initial bands get room.
             for band in &mut first_bands {
                 band.word_px = band
                     .word_px
@@ -329,7 +352,7 @@ impl<'a> Collector<'a> {
                 .map(|band| band_need(self.content, band, word, is_new))
                 .unwrap_or_default();
             if next.is_some() && self.is_in_crowded_open_step(start.record) && !need.is_solid {
-                need.word_px[1] = 0.0;
+                need.word_px[TIGHT] = 0.0;
             }
             if keeps_instants && band.is_some() {
                 need.word_px = need.word_px.map(|px| px.max(LETTER_PX));
@@ -340,15 +363,15 @@ impl<'a> Collector<'a> {
                 && next.is_none()
                 && band.is_some_and(|band| band.hue != Hue::Grey)
             {
-                need.word_px[0] = need.word_px[2];
-                need.word_px[1] = need.word_px[2];
-                need.word_px[2] = need.word_px[3];
+                need.word_px[BARE] = need.word_px[READABLE];
+                need.word_px[TIGHT] = need.word_px[READABLE];
+                need.word_px[READABLE] = need.word_px[AMPLE];
             }
 
             let precedes_marks = time(start) == 0 && first_us > 0;
             if start.record < records.start || precedes_marks {
                 first_band = BandNeed {
-                    word_px: need.word_px.map(|px| px.min(need.word_px[2])),
+                    word_px: need.word_px.map(|px| px.min(need.word_px[READABLE])),
                     ..need
                 };
             } else {
@@ -434,7 +457,7 @@ impl<'a> Collector<'a> {
             let previous = self.items[..i]
                 .iter()
                 .rev()
-                .take(64)
+                .take(OVERHANG_ITEMS_MAX)
                 .take_while(|other| other.at_us == before.at_us);
             let overhang = previous.map(|other| other.trail).fold(0.0, f32::max);
 
@@ -483,9 +506,13 @@ impl<'a> Collector<'a> {
         }
 
         let is_crowded = plan.compression > Compression::Outlines;
-        let px_factor = OPEN_SHARE_MAX[usize::from(is_crowded)] * self.view.width / open_px;
-        let stretch_factor =
-            OPEN_STRETCH_RATIO_MAX[usize::from(is_crowded)] * other_stretch / open_stretch;
+        let (share_max, stretch_ratio_max) = if is_crowded {
+            (CROWDED_OPEN_SHARE_MAX, CROWDED_OPEN_STRETCH_RATIO_MAX)
+        } else {
+            (OPEN_SHARE_MAX, OPEN_STRETCH_RATIO_MAX)
+        };
+        let px_factor = share_max * self.view.width / open_px;
+        let stretch_factor = stretch_ratio_max * other_stretch / open_stretch;
         for item in self.items.iter_mut().filter(|item| is_open(item)) {
             if let Interval::Elastic { px, stretch } = &mut item.interval {
                 *px *= px_factor.min(1.0);
@@ -514,15 +541,24 @@ impl<'a> Collector<'a> {
             } else {
                 1.0
             };
+            let is_crowded = plan.compression > Compression::Outlines;
+            let fold_px = if is_crowded { CROWDED_FOLD_PX } else { FOLD_PX };
             return Interval::Elastic {
-                px: share * FOLD_PX[usize::from(plan.compression > Compression::Outlines)],
+                px: share * fold_px,
                 stretch: share * FOLD_STRETCH,
+            };
+        }
+
+        // This item starts a step.
+        if item.allows_break {
+            return Interval::Elastic {
+                px: MARK_SPACING,
+                stretch: 2.0,
             };
         }
 
         let is_late_band = || item.band.is_some() && plan.bar_of(item.id).is_none() && delays > 1.0;
         let (px, stretch) = match plan.section_of(item.id) {
-            _ if item.allows_break => (MARK_SPACING, 2.0),
             Some(section) if section.is_open && section.detail == StepDetail::Arrows => {
                 // The wait for a timer, and whatever follows the outcome, need less room than the
                 // messages that decide it.
@@ -624,10 +660,12 @@ impl<'a> Collector<'a> {
                 other.hint.wordings == drawn.hint.wordings
                     && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
             };
-            let label = match &drawn.hint.wordings {
-                _ if in_transit.iter().any(|(other, _)| is_same(other)) => None,
-                Some(wordings) => wordings.get(wordings.len() / 2).cloned(),
-                None => Some(self.run.display_message_label(drawn.arrow.message)),
+            let label = if in_transit.iter().any(|(other, _)| is_same(other)) {
+                None
+            } else if let Some(wordings) = &drawn.hint.wordings {
+                wordings.get(wordings.len() / 2).cloned()
+            } else {
+                Some(self.run.display_message_label(drawn.arrow.message))
             };
             let width = label.map_or(0.0, |label| {
                 text_width(&self.content.words.apply(&label), LABEL_FONT, true)
@@ -651,6 +689,7 @@ impl<'a> Collector<'a> {
     }
 }
 
+/// Whether a band's shortest wording is a single character.
 fn is_letter(start: &BandStart) -> bool {
     start
         .band
@@ -659,6 +698,8 @@ fn is_letter(start: &BandStart) -> bool {
         .is_some_and(|word| word.chars().count() == 1)
 }
 
+/// The room that a band's word needs. `short` is its wording for little room, and `is_new` says
+/// whether the lane has yet to show that wording.
 fn band_need(content: &Content, band: &BandHint, short: Option<&String>, is_new: bool) -> BandNeed {
     let width = |word: &String| {
         let word = content.words.apply(word);

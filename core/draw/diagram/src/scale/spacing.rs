@@ -4,6 +4,9 @@
 //! One pass from left to right places each instant at its time, or further right if a mark, a
 //! clock, the word of a band or the label of an arrow needs that. The length of the result grows
 //! with the scale, so bisection finds it.
+//!
+//! An *instant* is a sequence of items with the same time. It is *pushed* if it lies to the right
+//! of where its time would put it. A *gap* is the space between two neighbouring lanes.
 
 use super::items::{
     BandNeed, Collector, HEADING_PADDING, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN,
@@ -24,7 +27,8 @@ const SLANT_PX: f32 = 7.0;
 pub(crate) const STAGGER_PX: f32 = 18.0;
 /// Room before the first mark and after the last.
 pub(super) const MARGIN_PX: f32 = 14.0;
-/// A picture starts at time 0 if that adds less than this share of its time, and so no grey column.
+/// A picture starts at time 0 if that adds less than this share of its time. Such a short lead
+/// needs no grey column.
 const LEAD_SHARE_MAX: f64 = SILENCE_SHARE_MIN;
 /// If marks would be pushed by more than this share of the length, long intervals shrink to make
 /// room.
@@ -33,11 +37,19 @@ const DISTORTION_MAX: f32 = 0.1;
 const AMPLE_SCALE_MIN: f64 = 0.88;
 /// Intervals keep their length up to this many message delays.
 const TO_SCALE_DELAYS: f64 = 2.5;
+/// The number of times that the search for the scale halves its range.
+const BISECTION_STEPS: usize = 16;
+/// Only this many items of an instant decide where it starts.
+const ALIGNED_ITEMS_MAX: usize = 64;
+/// How many items back the search for an earlier mark on the same lane goes, within an instant.
+const LOOKBACK_ITEMS_MAX: usize = 16;
+/// The margin on each side of a grey column.
+const SILENCE_MARGIN_PX: f32 = 9.0;
 
 /// How much room words get. Marks and clocks always get theirs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum LabelRoom {
-    /// None.
+    /// No room for words.
     Bare,
     /// Each word of a band once on each lane, and half of each label.
     Tight,
@@ -47,10 +59,11 @@ pub(crate) enum LabelRoom {
     Ample,
 }
 
+/// The settings of one pass from left to right.
 #[derive(Clone, Copy, Debug)]
 struct Pass {
     px_per_us: f64,
-    /// Longer intervals shrink.
+    /// The longest interval that is drawn to scale. Longer ones shrink.
     to_scale_us: f64,
     label_room: LabelRoom,
 }
@@ -79,14 +92,18 @@ impl LaneCursor {
     /// The least position at which the current band may end.
     fn band_end_min(&self, label_room: LabelRoom) -> f32 {
         let needed = self.band.word_px[label_room as usize];
-        match self.band.is_solid {
-            true => self.band_start + needed,
-            false if needed > self.widest_gap => self.edge.max(self.band_start) + needed,
-            false => 0.0,
+        if self.band.is_solid {
+            self.band_start + needed
+        } else if needed > self.widest_gap {
+            // The word fits between none of the band's marks, so it needs room after the last.
+            self.edge.max(self.band_start) + needed
+        } else {
+            0.0
         }
     }
 }
 
+/// The result of a pass.
 struct Placement {
     /// The position of each item.
     px: Vec<f32>,
@@ -95,7 +112,7 @@ struct Placement {
     pushed: f32,
 }
 
-/// Spaces instants whose times mean nothing equally.
+/// Spaces all instants equally, for a run in which only their order has a meaning.
 fn space_by_order(items: &mut [Item]) {
     for instant in items.chunk_by_mut(|a, b| a.at_us == b.at_us) {
         instant[0].interval = Interval::Elastic {
@@ -147,7 +164,8 @@ impl Spacing {
         };
         let first_us = items.first().map_or(0, |item| item.at_us);
         let last_us = items.last().map_or(0, |item| item.at_us);
-        // On screen, the axis should not shift when the user adds the first event.
+        // On screen, the axis should not shift when the user adds the first event. So it starts at
+        // time 0 even if that event comes a few message delays later.
         let on_screen_us = end_us.map_or(0.0, |_| SILENCE_DELAYS_MIN * index.story_unit());
         let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
         let has_short_lead = records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us;
@@ -198,7 +216,7 @@ impl Spacing {
             .iter()
             .any(crate::KeyEvent::is_automatic)
         {
-            // Each column then has a number.
+            // With automatic steps, each column has a number, so a heading can give up less.
             HEADING_PADDING / 6.0
         } else {
             HEADING_PADDING / 2.0
@@ -276,8 +294,8 @@ impl Spacing {
             }
             // A longer interval grows only logarithmically.
             _ => {
-                (pass.to_scale_us * (1.0 + 0.3 * (us / pass.to_scale_us).ln()) * pass.px_per_us)
-                    as f32
+                let shrunk_us = pass.to_scale_us * (1.0 + 0.3 * (us / pass.to_scale_us).ln());
+                (shrunk_us * pass.px_per_us) as f32
             }
         }
     }
@@ -293,9 +311,9 @@ impl Spacing {
         let mut widths = vec![0.0; self.items.len()];
         let mut end = unwrapped.length;
         for (i, item) in self.items.iter().enumerate().rev() {
-            let trail = item
-                .band
-                .map_or(item.trail, |band| band.word_px[0].min(WORD_PADDING));
+            let trail = item.band.map_or(item.trail, |band| {
+                band.word_px[LabelRoom::Bare as usize].min(WORD_PADDING)
+            });
             end = end
                 .max(unwrapped.px[i] + trail + MARGIN_PX)
                 .max(unwrapped.px[i] + item.heading_px);
@@ -363,11 +381,11 @@ impl Spacing {
                 !instant[..i]
                     .iter()
                     .rev()
-                    .take(16)
+                    .take(LOOKBACK_ITEMS_MAX)
                     .any(|other| other.lane == instant[i].lane && other.half_width > 0.0)
             };
             let leading = (0..instant.len())
-                .filter(|&i| i < 64 && (is_leading(i) || instant[i].band.is_some()));
+                .filter(|&i| i < ALIGNED_ITEMS_MAX && (is_leading(i) || instant[i].band.is_some()));
             let mut start = leading
                 .map(|i| state.least_position(&instant[i]))
                 .fold(due, f32::max);
@@ -440,20 +458,20 @@ impl Spacing {
         let timed_us: f64 = intervals
             .map(|pair| ((pair[1].at_us - pair[0].at_us) as f64).min(to_scale_us))
             .sum();
-        // A lone instant needs some scale for the times in its margins.
+        // A lone instant has no intervals, but still needs a scale for the times in its margins.
+        let span_us = if timed_us > 0.0 {
+            timed_us
+        } else {
+            4.0 * self.delay_us
+        };
         let mut low = 0.0;
-        let mut high = f64::from(length)
-            / if timed_us > 0.0 {
-                timed_us
-            } else {
-                4.0 * self.delay_us
-            };
+        let mut high = f64::from(length) / span_us;
         let pass = |px_per_us| Pass {
             px_per_us,
             to_scale_us,
             label_room,
         };
-        for _ in 0..16 {
+        for _ in 0..BISECTION_STEPS {
             let middle = f64::midpoint(low, high);
             if self.place(pass(middle)).length <= length {
                 low = middle;
@@ -481,23 +499,23 @@ impl Spacing {
             };
             pass = self.largest_scale(length, delays * self.delay_us, label_room);
         }
-        // The longest wordings get room only if that costs time little of its scale. Columns have
-        // no scale to lose.
+
+        // Give the longest wordings room only if that hardly reduces the scale. Columns are not to
+        // scale anyway, so for them any scale above 0 will do.
         let ample = self.largest_scale(length, pass.to_scale_us, LabelRoom::Ample);
-        if ample.px_per_us
-            > if self.has_columns {
-                0.0
-            } else {
-                AMPLE_SCALE_MIN * pass.px_per_us
-            }
-            && self.place(pass).pushed >= 1.0
-            && self
-                .overview
-                .as_ref()
-                .is_none_or(|plan| plan.compression < Compression::StaggeredHeadings)
-        {
+        let scale_min = if self.has_columns {
+            0.0
+        } else {
+            AMPLE_SCALE_MIN * pass.px_per_us
+        };
+        let is_lightly_compressed = self
+            .overview
+            .as_ref()
+            .is_none_or(|plan| plan.compression < Compression::StaggeredHeadings);
+        if ample.px_per_us > scale_min && self.place(pass).pushed >= 1.0 && is_lightly_compressed {
             pass = ample;
         }
+
         let placement = self.place(pass);
         AxisScale {
             knots: self.knots(&placement.px, placement.length.max(length), pass),
@@ -510,6 +528,8 @@ impl Spacing {
         }
     }
 
+    /// Each record's position, given each item's. The items that only mark the start and the end of
+    /// the axis are left out.
     fn positions(&self, px: &[f32]) -> Vec<(RecordId, f32)> {
         let has_record =
             |item: &Item| item.id != RecordId::MAX && (item.id > 0 || item.lane.is_some());
@@ -524,14 +544,15 @@ impl Spacing {
         all
     }
 
+    /// The grey columns, given each item's position.
     fn silences(&self, px: &[f32]) -> Vec<Silence> {
         let mut all = Vec::new();
         let mut reached = 0.0_f32;
         for (i, pair) in self.items.windows(2).enumerate() {
             reached = reached.max(px[i]);
             if pair[1].interval == Interval::Silence && !self.has_columns {
-                let from_px = reached + pair[1].overhang + 9.0;
-                let to_px = px[i + 1] - 9.0;
+                let from_px = reached + pair[1].overhang + SILENCE_MARGIN_PX;
+                let to_px = px[i + 1] - SILENCE_MARGIN_PX;
                 all.push(Silence {
                     from_us: pair[0].at_us,
                     to_us: pair[1].at_us,
@@ -543,6 +564,7 @@ impl Spacing {
         all
     }
 
+    /// The knots for the items at `px`, and one for each end of the axis.
     fn knots(&self, px: &[f32], length: f32, pass: Pass) -> Vec<Knot> {
         let mut knots: Vec<Knot> = Vec::new();
         for (item, &px) in self.items.iter().zip(px) {
@@ -559,6 +581,8 @@ impl Spacing {
                 });
             }
         }
+        // Time continues into a margin only if it stays within the bounds and is short enough to be
+        // drawn to scale. Otherwise the whole margin has the time of the nearest item.
         let margin = |end: Knot, px: f32, bounds: std::ops::RangeInclusive<f64>| {
             let us = f64::from(px - end.px) / pass.px_per_us.max(1e-12);
             let is_free = bounds.contains(&(end.us + us))
@@ -588,12 +612,18 @@ struct PassState<'a> {
     gap_edges: Vec<f32>,
     /// Where the next heading may start in each of their rows.
     heading_edges: [f32; 2],
+    /// The positions of the items placed so far.
     px: Vec<f32>,
 }
 
 impl PassState<'_> {
     fn label_px(&self, item: &Item) -> f32 {
-        item.label_px * [0.0, 0.5, 1.0, 1.0][self.label_room as usize]
+        let share = match self.label_room {
+            LabelRoom::Bare => 0.0,
+            LabelRoom::Tight => 0.5,
+            LabelRoom::Readable | LabelRoom::Ample => 1.0,
+        };
+        item.label_px * share
     }
 
     /// How far the marks, clocks and words so far reach.
@@ -627,6 +657,7 @@ impl PassState<'_> {
             .unwrap_or(gaps[0])
     }
 
+    /// The leftmost position at which an item is clear of everything placed so far.
     fn least_position(&self, item: &Item) -> f32 {
         let mut least = if item.heading_px > 0.0 {
             self.heading_edges[item.heading_row].max(MARGIN_PX)
@@ -650,14 +681,12 @@ impl PassState<'_> {
             return least;
         };
         if item.band.is_some() {
-            least = least.max(
-                lane.band_end_min(self.label_room)
-                    + if lane.band.is_solid {
-                        0.0
-                    } else {
-                        MARK_SPACING / 2.0
-                    },
-            );
+            let clearance = if lane.band.is_solid {
+                0.0
+            } else {
+                MARK_SPACING / 2.0
+            };
+            least = least.max(lane.band_end_min(self.label_room) + clearance);
         }
         if item.band.is_some_and(|band| band.is_solid) {
             least = least.max(lane.edge + WORD_PADDING);
@@ -670,7 +699,7 @@ impl PassState<'_> {
         least
     }
 
-    /// Takes over items that have their positions already, and returns the last of those.
+    /// Commits items whose positions are fixed, and returns the rightmost position.
     fn commit_fixed(&mut self, items: &[Item]) -> f32 {
         let mut end = 0.0;
         for item in items {
@@ -683,6 +712,7 @@ impl PassState<'_> {
         end
     }
 
+    /// Places an item at `px`, and advances the edges of the headings, gaps and lanes that it uses.
     fn commit(&mut self, item: &Item, px: f32) {
         self.px.push(px);
         if item.heading_px > 0.0 {
@@ -693,15 +723,15 @@ impl PassState<'_> {
             let least_crowded = self.least_crowded_gap(gaps);
             let middle = f32::midpoint(self.px[sender], px);
             let labelled = self.gap_edges[least_crowded] + self.label_px(item);
-            self.gap_edges[gaps[0]..gaps[1]]
-                .iter_mut()
-                .for_each(|edge| *edge = edge.max(middle));
+            for edge in &mut self.gap_edges[gaps[0]..gaps[1]] {
+                *edge = edge.max(middle);
+            }
             self.gap_edges[least_crowded] = self.gap_edges[least_crowded].max(labelled);
         }
         if let Some([top, bottom]) = item.bar {
-            self.gap_edges[top..bottom]
-                .iter_mut()
-                .for_each(|edge| *edge = edge.max(px + item.half_width));
+            for edge in &mut self.gap_edges[top..bottom] {
+                *edge = edge.max(px + item.half_width);
+            }
             for lane in &mut self.lanes[top..=bottom] {
                 lane.add_mark(px, item.half_width);
                 lane.clock_edges = [lane.edge; 2];

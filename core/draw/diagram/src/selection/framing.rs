@@ -22,14 +22,15 @@ const UNCROWDED_LANES_MAX: usize = 5;
 /// A run that has to scroll gets this much more than the length that its words need, which leaves
 /// room for time.
 const SCROLLING_SLACK: f32 = 1.2;
-/// A run that is at most this much too long for readable words is shown whole anyway.
+/// *Crowding* is the length that readable words need, divided by the length of the axis. Up to this
+/// crowding, a run is still shown whole instead of scrolling.
 const CROWDING_MAX: f32 = 1.7;
 /// A summary that is more crowded than this gives way to the overview.
 const SUMMARY_CROWDING_MAX: f32 = 1.15;
 /// A summary that fits on an axis of this length scrolls on a shorter one, so that a phone shows
 /// what a laptop does.
 const LAPTOP_AXIS_PX: f32 = 850.0;
-/// No screen has room for more marks.
+/// The most marks for which a summary is tried. No screen has room for more.
 const SUMMARY_MARKS_MAX: usize = 1_000;
 
 /// How a run is shown on screen.
@@ -120,6 +121,7 @@ pub struct LaneChoice {
     pub idle: Vec<NodeId>,
     /// See [`Framing::expanded`].
     pub expanded: Vec<NodeId>,
+    /// Whether the view already specified an order of the lanes.
     has_own_order: bool,
     /// Whether a summary could fit on a screen.
     has_few_marks: bool,
@@ -231,14 +233,14 @@ impl Candidate {
         } else {
             SCROLLING_SLACK
         };
-        let mut scale = self
-            .spacing
-            .fit(if self.fits(LabelRoom::Bare) && is_legible {
-                self.axis_px
-            } else {
-                readable * slack
-            });
-        // Only these runs are routed on screen, and they should look like a textbook's.
+        let length = if self.fits(LabelRoom::Bare) && is_legible {
+            self.axis_px
+        } else {
+            readable * slack
+        };
+        let mut scale = self.spacing.fit(length);
+        // On screen, arrows are routed around marks only if all messages are held. Such a run
+        // should look like a textbook's diagram, so straighten its arrows if it does not scroll.
         if run.scenario().setup.is_always_holding()
             && scale.length() <= f64::from(self.axis_px) + 1.0
         {
@@ -251,7 +253,7 @@ impl Candidate {
             let lay_out = |scale: &AxisScale| lay_out(run, index, &view.with_scale(scale), &frame);
             scale = self.spacing.repair(scale, &lay_out);
         }
-        // The run may grow while this framing is in use.
+        // The run may grow while this framing is in use, so let the scale cover later records too.
         scale.records.end = RecordId::MAX;
         scale
     }
@@ -260,7 +262,7 @@ impl Candidate {
 /// The overview that gives up least and still fits. If none does, one that scrolls.
 fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate {
     let candidate = |compression| Candidate::new(chooser, chooser.overview(view, compression));
-    // Not even staggered headings would fit.
+    // If not even staggered headings would fit, the overview has to scroll. Skip the attempts.
     if chooser.story.steps.len() as f32 * STAGGER_PX > view.width.max(view.height) {
         return candidate(Compression::Outlines);
     }
@@ -271,15 +273,18 @@ fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate
         (Compression::StaggeredHeadings, LabelRoom::Tight),
         (Compression::Bars, LabelRoom::Bare),
     ];
-    let mut attempts = attempts
-        .into_iter()
-        .skip(usize::from(!chooser.may_only_fold(view)));
-    let fitting = attempts.find_map(|(compression, room)| {
-        Some(candidate(compression)).filter(|tried| {
-            tried.fits(room) && !(compression == Compression::Folds && tried.is_tangled)
-        })
-    });
-    fitting.unwrap_or_else(|| candidate(Compression::Outlines))
+    let may_only_fold = chooser.may_only_fold(view);
+    for (compression, room) in attempts {
+        let only_folds = compression == Compression::Folds;
+        if only_folds && !may_only_fold {
+            continue;
+        }
+        let tried = candidate(compression);
+        if tried.fits(room) && !(only_folds && tried.is_tangled) {
+            return tried;
+        }
+    }
+    candidate(Compression::Outlines)
 }
 
 impl DiagramView {
@@ -307,14 +312,16 @@ pub(super) fn idle_lanes(content: &Content) -> Vec<NodeId> {
     });
     let targets = in_flight.filter_map(|flight| content.lanes.of_node(flight.to));
     let bars = content.marks.iter().flat_map(|mark| &mark.bar);
-    content
+    let active_lanes = content
         .marks
         .iter()
         .map(|mark| mark.lane)
         .chain(bars.flat_map(|bar| bar.lanes.iter().copied()))
         .chain(ends)
-        .chain(targets)
-        .for_each(|lane| is_active[lane] = true);
+        .chain(targets);
+    for lane in active_lanes {
+        is_active[lane] = true;
+    }
     if !is_active.contains(&true) {
         return Vec::new();
     }

@@ -1,4 +1,7 @@
 //! Which part of a run a figure shows: its steps with their causes and effects.
+//!
+//! A *cut* is a place between two marks where the figure may begin or end. It has the index of the
+//! mark after it, and *severs* the arrows that are in transit there.
 
 use super::steps::reword_steps;
 use super::{KeyEvent, ResolvedSteps};
@@ -19,10 +22,14 @@ const QUIET_SEARCH_MARKS: usize = 24;
 const NEGLIGIBLE_MARKS: usize = 6;
 /// A single message this many delays before the story only sets it up.
 const PRELUDE_DELAYS: f64 = 8.0;
+/// The most marks that such a prelude can have.
+const PRELUDE_MARKS_MAX: usize = 3;
 /// Marks closer than this many message delays are probably joined by hidden messages.
 const BUSY_DELAYS: f64 = 2.6;
-/// The cost of a cut between two marks of the same instant. A severed arrow costs 2.
+/// The cost of a cut between two marks of the same instant.
 const SAME_INSTANT_COST: u32 = 1_000;
+/// The cost of each arrow that a cut severs. A cut between two close marks costs 1.
+const SEVERED_ARROW_COST: u32 = 2;
 
 /// The key events of a view.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -50,8 +57,8 @@ impl Highlights {
         highlights
     }
 
-    /// Where events have names, an author's sentence starts with that of its event, as an automatic
-    /// one does.
+    /// The key events among some records, before the user's replacements of words. If events have
+    /// names, an author's sentence starts with its event's name, as an automatic sentence does.
     pub(crate) fn before_replacements(
         run: &Run,
         index: &DiagramIndex,
@@ -111,7 +118,7 @@ pub(super) struct RangeFinder<'a> {
     content: &'a Content<'a>,
     /// For each mark, the cost of a cut just before it, which grows with the arrows that it would
     /// sever.
-    severed: Vec<u32>,
+    cut_costs: Vec<u32>,
 }
 
 /// The time between a mark and the one before it. It is unlimited at both ends of the diagram.
@@ -133,7 +140,7 @@ impl<'a> RangeFinder<'a> {
             changes[after(drawn.arrow.end)] -= 1;
         }
 
-        let mut severed = Vec::new();
+        let mut cut_costs = Vec::new();
         let mut in_transit = 0;
         for (mark, change) in changes[..=content.marks.len()].iter().enumerate() {
             in_transit += change;
@@ -144,9 +151,9 @@ impl<'a> RangeFinder<'a> {
                 let is_busy = (pause_us as f64) < BUSY_DELAYS * content.index.story_unit();
                 u32::from(is_busy)
             };
-            severed.push(2 * in_transit.max(0) as u32 + pause_cost);
+            cut_costs.push(SEVERED_ARROW_COST * in_transit.max(0) as u32 + pause_cost);
         }
-        RangeFinder { content, severed }
+        RangeFinder { content, cut_costs }
     }
 
     /// The first mark that belongs to a record's step or to a later one.
@@ -157,11 +164,11 @@ impl<'a> RangeFinder<'a> {
             .min(self.content.marks.len().saturating_sub(1))
     }
 
-    /// The cut among `candidates` that severs least. Of equal ones, the first.
+    /// The cheapest cut among `candidates`. If several cost the same, the first of them.
     fn best_cut(&self, candidates: impl Iterator<Item = usize>) -> Option<usize> {
         candidates
-            .filter(|&cut| cut < self.severed.len())
-            .min_by_key(|&cut| self.severed[cut])
+            .filter(|&cut| cut < self.cut_costs.len())
+            .min_by_key(|&cut| self.cut_costs[cut])
     }
 
     /// The records from the cause of the first step to the last effect of the last one.
@@ -174,9 +181,14 @@ impl<'a> RangeFinder<'a> {
             ..
         } = self.content;
 
-        let Some(((first, last), _)) = steps.first().zip(steps.last()).zip(marks.first()) else {
+        let Some((first, last)) = steps.first().zip(steps.last()) else {
             return records.clone();
         };
+        if marks.is_empty() {
+            return records.clone();
+        }
+
+        // Trace the first step back through its causes, as long as they are not routine.
         let cause = |&id: &RecordId| {
             let record = trace.record(id);
             let input = if matches!(record.kind, RecordKind::Reply | RecordKind::Drop) {
@@ -193,7 +205,9 @@ impl<'a> RangeFinder<'a> {
             .unwrap_or(first.id);
         let start = self.mark_at(origin);
         let end = self.mark_at(last.id) + 1;
-        // A fault is only understood together with what it interrupts.
+
+        // Widen the range to the cheapest cuts nearby. A fault is only understood together with
+        // what it interrupts, so if the first step is one, include at least one mark before it.
         let is_fault = index.changes().contains(&first.id);
         let before = start.saturating_sub(usize::from(is_fault));
         let start = self
@@ -202,10 +216,12 @@ impl<'a> RangeFinder<'a> {
         let end = self
             .best_cut(end..=end + QUIET_SEARCH_MARKS)
             .unwrap_or(marks.len());
+
+        // If only a few marks lie beyond a cut, keep them too, unless they are a prelude.
         let time = |mark: usize| trace.record(marks[mark].id).at_us;
         let is_prelude = start > 0
             && (time(start) - time(start - 1)) as f64 > PRELUDE_DELAYS * index.story_unit()
-            && start <= 3;
+            && start <= PRELUDE_MARKS_MAX;
         let from = if start <= NEGLIGIBLE_MARKS && !is_prelude {
             records.start
         } else {
