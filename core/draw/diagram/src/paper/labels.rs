@@ -3,6 +3,10 @@
 //!
 //! A word never covers anything. If it has no place, it is reported, so that the repair can make
 //! room.
+//!
+//! A *tag* is the word on a band. A *form* is one way to write a text: a wording on one line or
+//! two. A *place* is a form at a position, and its *price* adds up its drawbacks. A word is either
+//! *needed* by the figure, or *minor*.
 
 use super::VerticalLayout;
 use super::columns::{Columns, NUMBER_RADIUS};
@@ -36,6 +40,12 @@ const FLAT_SINE_MAX: f32 = 0.5;
 const ARROW_SHARES: [f32; 9] = [0.5, 0.42, 0.58, 0.33, 0.67, 0.25, 0.75, 0.17, 0.83];
 /// The number of a group's arrows that its label tries.
 const ARROWS_TRIED: usize = 4;
+/// How many of the following nodes are searched for the next one on a lane.
+const NODES_AHEAD_MAX: usize = 12;
+/// How many of the latest groups an arrow may join.
+const RECENT_GROUPS_MAX: usize = 12;
+/// The direction of a text that is not rotated.
+const HORIZONTAL: Point = (1.0, 0.0);
 
 // The prices of a place's drawbacks. Each is roughly the height in pixels that the figure may grow
 // to avoid it.
@@ -53,14 +63,16 @@ const MISSING_CLOCK: f32 = 200.0;
 const MISSING_WORD: f32 = 70.0;
 const MISSING_MINOR_WORD: f32 = 14.0;
 
+/// What a label belongs to, by its position in the graph.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Subject {
-    /// By their positions among the nodes.
+    /// The clock of the node at this position.
     Clock(usize),
+    /// A note or callout of the node at this position.
     Note(usize),
-    /// By its position among the bands.
+    /// The tag of the band at this position.
     Tag(usize),
-    /// By its position among the links.
+    /// The label of the link at this position.
     Arrow(usize),
     Other,
 }
@@ -102,6 +114,7 @@ struct Form {
 /// A possible place for one of a label's forms.
 struct Place {
     price: f32,
+    /// The position of its form among the label's forms.
     form: usize,
     area: Footprint,
     subject: Subject,
@@ -287,6 +300,7 @@ impl Labeller<'_> {
         }
     }
 
+    /// Whether an area lies within the lanes' part of the figure and covers no obstacle.
     fn is_free(&self, area: &Footprint) -> bool {
         let bounds = area.bounds();
         bounds.x >= 0.5
@@ -357,9 +371,9 @@ impl Labeller<'_> {
         let found = places.find(|place| self.is_free(&place.area) && self.is_unambiguous(place));
 
         if let Some(place) = &found {
-            // A poor place is a smaller fault than none.
+            // A poor place is still a fault, but costs at most half as much as having no place.
             fault.cost = (place.price - cheapest).min(0.5 * fault.cost);
-            // A tag has its own padding.
+            // A tag's area already includes padding, so it needs a smaller gap than other words.
             let gap = if matches!(place.subject, Subject::Tag(_)) {
                 1.0
             } else {
@@ -381,6 +395,7 @@ impl Labeller<'_> {
         found.is_some()
     }
 
+    /// Counts a word that the figure needs.
     fn count_needed(&mut self, is_written: bool) {
         self.labels.needed.0 += u32::from(is_written);
         self.labels.needed.1 += 1;
@@ -389,7 +404,7 @@ impl Labeller<'_> {
     /// The node after another on a lane, if it is near.
     fn next_on_lane(&self, node: usize, lane: usize) -> Option<usize> {
         let nodes = &self.layout.graph.nodes;
-        let mut later = (node + 1..nodes.len()).take(12);
+        let mut later = (node + 1..nodes.len()).take(NODES_AHEAD_MAX);
         later.find(|next| nodes[*next].lanes.contains(&lane))
     }
 
@@ -417,18 +432,18 @@ impl Labeller<'_> {
         let reach = self.layout.graph.nodes[node].half().0.max(BAND_WIDTH / 2.0) + 2.5;
         let outwards = (x - self.layout.columns.lanes_right / 2.0).signum();
         let mut places = Vec::new();
-        for (number, form) in forms.iter().enumerate() {
+        for (form_index, form) in forms.iter().enumerate() {
             let sides = [0.0, 11.0, 24.0]
                 .into_iter()
                 .flat_map(|gap| [(outwards, gap), (-outwards, gap)]);
             for (side, gap) in sides {
                 for dy in [0.0, -4.0, 4.0, -8.0, 8.0, -11.0, 11.0, -14.0, 14.0_f32] {
                     let centre = (x + side * (reach + gap + form.width / 2.0), y + dy);
-                    let area = Footprint::rotated(centre, (1.0, 0.0), form.width, form.height);
+                    let area = Footprint::rotated(centre, HORIZONTAL, form.width, form.height);
                     let price = 0.5 * dy.abs() + gap + f32::from(side != outwards);
                     places.push(Place {
                         price: form.price + price + 3.0 * TEXT_OVER_LANE * self.lanes_under(&area),
-                        form: number,
+                        form: form_index,
                         area,
                         subject,
                     });
@@ -464,6 +479,7 @@ impl Labeller<'_> {
         }
     }
 
+    /// Places the tags of the bands that `is_due` selects.
     fn place_tags(&mut self, is_due: fn(&Band) -> bool) {
         for (position, band) in self.layout.graph.bands.iter().enumerate() {
             if !is_due(band) || band.hint.wordings.is_empty() {
@@ -472,8 +488,8 @@ impl Labeller<'_> {
             let font = tag_font(band);
             let forms = forms_of(&band.hint.wordings, font);
             let mut places = Vec::new();
-            for (number, form) in forms.iter().enumerate() {
-                self.add_tag_places(position, form, number, &mut places);
+            for (form_index, form) in forms.iter().enumerate() {
+                self.add_tag_places(position, form, form_index, &mut places);
             }
             let mut movers = band.span[0].map_or(Vec::new(), |node| self.movers_around(node));
             if let Some(end) = band.span[1]
@@ -494,7 +510,13 @@ impl Labeller<'_> {
     }
 
     /// Adds the places for a tag on its band and at its sides. Those near its start are cheapest.
-    fn add_tag_places(&self, position: usize, form: &Form, number: usize, places: &mut Vec<Place>) {
+    fn add_tag_places(
+        &self,
+        position: usize,
+        form: &Form,
+        form_index: usize,
+        places: &mut Vec<Place>,
+    ) {
         let VerticalLayout {
             graph,
             columns,
@@ -530,7 +552,8 @@ impl Labeller<'_> {
             .and_then(|node| self.next_on_lane(node, band.lane))
             .map_or(f32::MAX, |next| self.placement.ys[next]);
 
-        // Beside an inner track, a tag would belong to its neighbour just as well.
+        // Beside an inner track, a tag could be read as its neighbour's. So only the outermost
+        // tracks of a lane may have a tag at their side.
         let tracks = content.lanes.tracks_around(band.lane);
         let starts_at_node = band.span[0].is_some();
         // A side is 0 on the band, 1 to its right, and -1 to its left.
@@ -556,7 +579,7 @@ impl Labeller<'_> {
             let may_move_to = |y: f32| y + height / 2.0 <= bottom && y <= first_y + delay_max;
             while y == first_y || may_move_to(y) {
                 let area =
-                    Footprint::rotated((centre_x, y + height / 2.0), (1.0, 0.0), width, height);
+                    Footprint::rotated((centre_x, y + height / 2.0), HORIZONTAL, width, height);
                 let own_lanes = f32::from(is_on_band);
                 let reach = if is_on_band { -2.0 } else { 0.0 };
                 let mut surroundings = area.padded(reach, 0.0);
@@ -573,7 +596,7 @@ impl Labeller<'_> {
                         + TAG_OVER_LANE * covered;
                     places.push(Place {
                         price: form.price + length_price + price,
-                        form: number,
+                        form: form_index,
                         area,
                         subject: Subject::Tag(position),
                     });
@@ -603,7 +626,7 @@ impl Labeller<'_> {
                 let shares_end = is_multicast || is_reply;
                 shares_end && old.line.ink == new.line.ink && old.line.wordings == new.line.wordings
             };
-            let mut recent = groups.iter_mut().rev().take(12);
+            let mut recent = groups.iter_mut().rev().take(RECENT_GROUPS_MAX);
             match recent.find(|group| group.iter().any(|&old| is_same(&graph.links[old]))) {
                 Some(group) => group.push(link),
                 None => groups.push(vec![link]),
@@ -615,6 +638,8 @@ impl Labeller<'_> {
         groups
     }
 
+    /// Labels either the groups whose labels are needed, because they have an arrow that is not
+    /// faint, or the other groups.
     fn place_arrow_labels(&mut self, groups: &[Vec<usize>], are_needed: bool) {
         let links = &self.layout.graph.links;
         for group in groups {
@@ -633,8 +658,8 @@ impl Labeller<'_> {
             let forms = forms_of(&first.line.wordings, font);
             let mut places = Vec::new();
             for &link in group.iter().take(ARROWS_TRIED) {
-                for (number, form) in forms.iter().enumerate() {
-                    self.add_arrow_places(link, form, number, &mut places);
+                for (form_index, form) in forms.iter().enumerate() {
+                    self.add_arrow_places(link, form, form_index, &mut places);
                 }
             }
             let mut movers = vec![first.tail, first.head];
@@ -653,7 +678,13 @@ impl Labeller<'_> {
 
     /// Adds the places for a label: along a flat arrow, above or below it, and upright beside a
     /// steep one.
-    fn add_arrow_places(&self, link: usize, form: &Form, number: usize, places: &mut Vec<Place>) {
+    fn add_arrow_places(
+        &self,
+        link: usize,
+        form: &Form,
+        form_index: usize,
+        places: &mut Vec<Place>,
+    ) {
         let path = &self.placement.paths[link];
         let line = &self.layout.graph.links[link].line;
         let length = distance(path[0], path[path.len() - 1]);
@@ -669,7 +700,7 @@ impl Labeller<'_> {
                 let area = Footprint::rotated(centre, along, form.width, form.height);
                 places.push(Place {
                     price: price + TEXT_OVER_LANE * self.lanes_under(&area),
-                    form: number,
+                    form: form_index,
                     area,
                     subject: Subject::Arrow(link),
                 });
@@ -693,7 +724,7 @@ impl Labeller<'_> {
                 let offset =
                     form.width / 2.0 + (form.height / 2.0 * dx.abs() + gap + 1.0) / dy.abs();
                 for side in [1.0, -1.0] {
-                    add(price + 3.0, (at.0 + side * offset, at.1), (1.0, 0.0));
+                    add(price + 3.0, (at.0 + side * offset, at.1), HORIZONTAL);
                 }
             }
         }
@@ -753,7 +784,7 @@ impl Labeller<'_> {
         let font = Font::SMALL.in_hue(hue).with_halo();
         let forms = forms_of(&[self.layout.content.words.label(name)], font);
         let mut places = Vec::new();
-        for (number, form) in forms.iter().enumerate() {
+        for (form_index, form) in forms.iter().enumerate() {
             // Prefer the ends of the bar, and then the places above and below it.
             let beside = form.width / 2.0 + 3.0;
             let mut centres = vec![(0.0, (bar.right() + beside, y)), (1.0, (bar.x - beside, y))];
@@ -767,10 +798,10 @@ impl Labeller<'_> {
                 centres.extend([(price, (x, y - across)), (price + 2.0, (x, y + across))]);
             }
             for (price, centre) in centres {
-                let area = Footprint::rotated(centre, (1.0, 0.0), form.width, form.height);
+                let area = Footprint::rotated(centre, HORIZONTAL, form.width, form.height);
                 places.push(Place {
                     price: form.price + price + TEXT_OVER_LANE * self.lanes_under(&area),
-                    form: number,
+                    form: form_index,
                     area,
                     subject: Subject::Other,
                 });
@@ -814,14 +845,14 @@ impl Labeller<'_> {
     fn place_near(&mut self, anchors: &[Point], text: String, font: Font, mover: Option<usize>) {
         let forms = forms_of(&[text], font);
         let mut places = Vec::new();
-        for (number, form) in forms.iter().enumerate() {
+        for (form_index, form) in forms.iter().enumerate() {
             for (rank, &(x, y)) in anchors.iter().enumerate() {
                 for side in [0.0, 1.0, -1.0_f32] {
                     let centre = (x + side * (form.width / 2.0 + 7.0), y);
                     places.push(Place {
                         price: form.price + rank as f32 + 4.0 * side.abs(),
-                        form: number,
-                        area: Footprint::rotated(centre, (1.0, 0.0), form.width, form.height),
+                        form: form_index,
+                        area: Footprint::rotated(centre, HORIZONTAL, form.width, form.height),
                         subject: Subject::Other,
                     });
                 }

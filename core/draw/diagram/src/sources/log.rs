@@ -38,8 +38,9 @@ pub const LOG_LANE_PX: f32 = 64.0;
 pub const LOG_LABELLED_STEP_PX: f32 = 110.0;
 /// Below this distance between steps, only arrows have labels.
 const LABELLED_STEP_MIN_PX: f32 = 20.0;
-/// The least and the largest distance between the lanes of a viewport.
-const LANE_RANGE_PX: (f32, f32) = (54.0, 170.0);
+/// The bounds on the distance between the lanes of a viewport.
+const LANE_PX_MIN: f32 = 54.0;
+const LANE_PX_MAX: f32 = 170.0;
 /// The number of events whose labels decide the first zoom.
 const SAMPLED_EVENTS_MAX: usize = 200;
 /// A log is first shown in full if its labels then keep this share of their width.
@@ -48,19 +49,24 @@ const SQUEEZE_MIN: f32 = 0.6;
 /// The geometry of an execution, computed once. Visible parts are laid out on demand.
 #[derive(Clone, Debug, Default)]
 pub struct LogGeometry {
+    /// The step and the message sources of each event.
     placed: Vec<EventPlacement>,
-    /// Event indices sorted by step. `step_offsets` has the offset of each step.
+    /// Event indices sorted by step.
     by_step: Vec<u32>,
+    /// For each step, where its events begin in `by_step`.
     step_offsets: Vec<u32>,
+    /// The kind of each event's mark.
     kinds: Vec<RecordKind>,
     /// Source event, target event, and whether the send itself was logged.
     arrows: Vec<(u32, u32, bool)>,
-    /// These include messages with only one logged end, and are sorted by their first steps.
+    /// The arrows to draw, sorted by their first steps. Unlike `arrows`, they include messages with
+    /// only one logged end.
     drawn_arrows: Vec<LogArrow>,
-    /// The step of each end of those arrows, with the arrow's index. Sorted.
+    /// The step of each end of `drawn_arrows`, with the arrow's index. Sorted.
     arrow_ends: Vec<(u32, u32)>,
     /// The colour of each event, which is that of its message.
     inks: Vec<ColourRole>,
+    /// Where each event's label goes.
     slots: Vec<LabelSlot>,
     clocks: ShownClocks,
     /// The events with a wrong clock, each with the index of its warning.
@@ -142,29 +148,28 @@ impl LogGeometry {
     /// and scrolls.
     pub fn fit(&self, execution: &Execution, size: (f32, f32)) -> LogViewport<'static> {
         let lane_px = ((size.1 - RULER_HEIGHT) / execution.hosts.len().max(1) as f32)
-            .clamp(LANE_RANGE_PX.0, LANE_RANGE_PX.1);
+            .clamp(LANE_PX_MIN, LANE_PX_MAX);
+        // Choose a distance between steps at which four in five of the first labels have room.
         let sample = &self.by_step[..self.by_step.len().min(SAMPLED_EVENTS_MAX)];
         let step_for = |&n: &u32| {
             (self.label(execution, n, TEXT_MAX_PX, lane_px / 2.0).width() + LABEL_GAP_PX)
                 / self.label_room(n).max(1.0)
         };
-        let mut wanted: Vec<u32> = sample.iter().map(|n| step_for(n) as u32 + 1).collect();
-        wanted.sort_unstable();
-        let wanted_px = wanted
-            .get(wanted.len() * 4 / 5)
+        let mut needed_px: Vec<u32> = sample.iter().map(|n| step_for(n) as u32 + 1).collect();
+        needed_px.sort_unstable();
+        let wanted_px = needed_px
+            .get(needed_px.len() * 4 / 5)
             .map_or(0.0, |px| *px as f32)
             .clamp(LOG_STEP_PX, LOG_LABELLED_STEP_PX);
-        let whole_px = (size.0 - HostLanes::new(execution, size.0).names.width - RIGHT_MARGIN)
-            / self.length().max(1.0);
-        LogViewport::plain(
-            if whole_px >= SQUEEZE_MIN * wanted_px {
-                whole_px
-            } else {
-                wanted_px
-            },
-            lane_px,
-            size,
-        )
+
+        let names_px = HostLanes::new(execution, size.0).names.width;
+        let whole_px = (size.0 - names_px - RIGHT_MARGIN) / self.length().max(1.0);
+        let step_px = if whole_px >= SQUEEZE_MIN * wanted_px {
+            whole_px
+        } else {
+            wanted_px
+        };
+        LogViewport::plain(step_px, lane_px, size)
     }
 
     /// Sets the axis. `Some` folds runs of steps without messages, except those that start at the
@@ -178,13 +183,14 @@ impl LogGeometry {
         for (place, kind) in self.placed.iter().zip(&self.kinds) {
             busy[place.step as usize] |= *kind != RecordKind::Local;
         }
-        self.wrong
-            .keys()
-            .for_each(|n| busy[self.step(*n) as usize] = true);
+        // An event with a wrong clock must stay visible, even if it has no message.
+        for &event in self.wrong.keys() {
+            busy[self.step(event) as usize] = true;
+        }
         self.axis = StepAxis::compressed(&busy, expanded);
     }
 
-    /// The first step of the fold that hides an event, if any.
+    /// The first step of the collapsed gap that hides an event, if any.
     pub fn gap_hiding(&self, event: u32) -> Option<u32> {
         self.axis
             .collapsed_gap_at(self.step(event))
@@ -344,7 +350,9 @@ impl LogRow<'_> {
         );
         self.draw_background(&mut painter, steps);
         let bands = self.band_spans();
-        bands.iter().for_each(|band| painter.draw_band(band));
+        for band in &bands {
+            painter.draw_band(band);
+        }
         let mut lines = self.arrow_lines(steps, &mut painter.scene.note);
         let rounds = painter.draw_arrows(&lines);
         let mut with_text = BTreeSet::new();
@@ -359,9 +367,12 @@ impl LogRow<'_> {
                 with_text.insert(n);
             }
         }
-        bands.iter().for_each(|band| painter.label_band(band));
+        for band in &bands {
+            painter.label_band(band);
+        }
         painter.label_narrow_bands();
-        // An event's text already names its message.
+        // An event's text already names its message, so an arrow needs no label if either end has
+        // its text. A figure has room for all texts.
         for line in &mut lines {
             if self.is_figure
                 || with_text.contains(&line.hitbox.origin)
@@ -380,8 +391,13 @@ impl LogRow<'_> {
     fn draw_event(&self, painter: &mut Painter, n: u32) {
         let at = self.event_position(n);
         let lane = self.execution.events[n as usize].host as usize;
-        let (ink, alpha) = self.viewport.chosen[0]
-            .map_or((self.log.inks[n as usize], 1.0), |_| self.event_style(n));
+        // While an event is selected, colours show its light cones instead of the messages.
+        let has_selection = self.viewport.chosen[0].is_some();
+        let (ink, alpha) = if has_selection {
+            self.event_style(n)
+        } else {
+            (self.log.inks[n as usize], 1.0)
+        };
         let spot = MarkSpot {
             alpha,
             ..MarkSpot::new(self.log.kinds[n as usize], lane, at, ink)

@@ -14,10 +14,11 @@ use std::ops::RangeInclusive;
 const COLLAPSED_PX: f32 = 26.0;
 /// The most room that labels need beyond the outer lanes.
 const LANE_MARGIN_MAX_PX: f32 = 72.0;
-/// Steps between ticks. A multiple is used if ticks would be closer than the distances for numbers
-/// and for times.
+/// Steps between ticks. A multiple is used if the ticks would otherwise be too close.
 const TICK_STEPS: u32 = 5;
-const TICK_DISTANCES_PX: [f32; 2] = [60.0, 130.0];
+/// The least distance between ticks that show step numbers, and between those that show times.
+const NUMBER_TICK_PX: f32 = 60.0;
+const TIME_TICK_PX: f32 = 130.0;
 
 /// What all rows of a picture share.
 pub(super) struct HostLanes<'a> {
@@ -30,10 +31,10 @@ pub(super) struct HostLanes<'a> {
 impl HostLanes<'_> {
     pub(super) fn new(execution: &Execution, width: f32) -> HostLanes<'_> {
         let mut bands = vec![Vec::new(); execution.hosts.len()];
-        execution
-            .bands
-            .iter()
-            .for_each(|band| bands[execution.events[band.event as usize].host as usize].push(band));
+        for band in &execution.bands {
+            let host = execution.events[band.event as usize].host;
+            bands[host as usize].push(band);
+        }
         HostLanes {
             execution,
             names: NameColumn::new(
@@ -51,8 +52,9 @@ pub(super) struct LogRow<'a> {
     pub(super) execution: &'a Execution,
     pub(super) viewport: &'a LogViewport<'a>,
     pub(super) shared: &'a HostLanes<'a>,
-    /// The hosts that have a lane, ascending, and the position of each.
+    /// The hosts that have a lane, ascending.
     hosts: Vec<u32>,
+    /// The y coordinate of the lane of each of `hosts`.
     pub(super) lanes: Vec<f32>,
     pub(super) plot: Rect,
     /// The part that scrolls.
@@ -104,7 +106,9 @@ impl<'a> LogRow<'a> {
             .min(2.0 * viewport.lane_px)
             .max(0.0)
             - viewport.scroll.1;
-        lanes.iter_mut().for_each(|y| *y += shift);
+        for y in &mut lanes {
+            *y += shift;
+        }
         let plot = Rect {
             x: left,
             y: RULER_HEIGHT,
@@ -173,18 +177,20 @@ impl<'a> LogRow<'a> {
         }
     }
 
-    /// Draws each fold as a grey column with its number of events.
+    /// Draws each gap as a grey column with its number of events.
     fn draw_gaps(&self, painter: &mut Painter, steps: &RangeInclusive<u32>) {
         let gaps = &self.log.axis.gaps;
         let later = &gaps[gaps.partition_point(|gap| gap.to < *steps.start())..];
         for gap in later.iter().take_while(|gap| gap.from <= *steps.end()) {
-            // An expanded fold keeps a mark at its start, so that it can be collapsed again.
-            let (place, w) = match gap.expanded {
-                true => (self.log.place_of(gap.from) - 0.5, 4.0),
-                false => (
-                    self.log.place_of(gap.from.max(*steps.start())),
+            // An expanded gap keeps a mark at its start, so that it can be collapsed again.
+            let (place, w) = if gap.expanded {
+                (self.log.place_of(gap.from) - 0.5, 4.0)
+            } else {
+                let first_visible = gap.from.max(*steps.start());
+                (
+                    self.log.place_of(first_visible),
                     self.viewport.step_px.min(28.0),
-                ),
+                )
             };
             let x = self.x(place);
             if !self.plot.contains((x, self.plot.y)) {
@@ -236,15 +242,17 @@ impl<'a> LogRow<'a> {
     /// Draws step numbers or times, lanes and host names.
     pub(super) fn draw_background(&self, painter: &mut Painter, steps: &RangeInclusive<u32>) {
         self.draw_gaps(painter, steps);
-        // The times of a trace come from clocks that may disagree.
+        // The times of a trace come from clocks that may disagree. So label the ticks with times
+        // only if the order of the events was inferred from those times.
         let has_times = self.execution.order == EventOrder::Times
             && self.execution.clocks == ClockKind::Inferred;
-        let distance_px = TICK_DISTANCES_PX[usize::from(has_times)];
-        let every = TICK_STEPS.saturating_mul(
-            (distance_px / (TICK_STEPS as f32 * self.viewport.step_px))
-                .ceil()
-                .max(1.0) as u32,
-        );
+        let distance_px = if has_times {
+            TIME_TICK_PX
+        } else {
+            NUMBER_TICK_PX
+        };
+        let multiple = (distance_px / (TICK_STEPS as f32 * self.viewport.step_px)).ceil();
+        let every = TICK_STEPS.saturating_mul(multiple.max(1.0) as u32);
         let first = if self.is_figure { *steps.start() } else { 1 };
         for step in steps
             .clone()

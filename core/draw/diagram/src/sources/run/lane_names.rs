@@ -65,7 +65,7 @@ impl RunRow<'_> {
                 self.draw_subject(i, &row.label);
             }
         }
-        // Users of the scene find a name by its process.
+        // Users of the scene find a name by its process, so sort by process instead of by lane.
         sort_by_key(&mut self.painter.scene.names, |name| name.node);
     }
 
@@ -99,9 +99,9 @@ impl RunRow<'_> {
         self.painter.write_unclipped(rect, text, Font::MUTED);
     }
 
-    fn draw_lane_name(&mut self, number: usize, lane: &Lane) {
+    fn draw_lane_name(&mut self, position: usize, lane: &Lane) {
         let y = self.painter.scene.lanes[usize::from(lane.node)];
-        let tracks = self.content.lanes.tracks_from(number);
+        let tracks = self.content.lanes.tracks_from(position);
         let is_vertical = self.painter.is_vertical();
         let spacing = self.painter.lane_spacing;
         let breadth = if lane.is_thin {
@@ -111,8 +111,9 @@ impl RunRow<'_> {
         };
 
         // With very many lanes, small names are better than names on top of each other.
-        let room = breadth + y - self.lane_y(number);
-        let size = if lane.is_thin { SMALL_FONT } else { NAME_FONT }.min(room.max(7.0));
+        let room = breadth + y - self.lane_y(position);
+        let full_size = if lane.is_thin { SMALL_FONT } else { NAME_FONT };
+        let size = full_size.min(room.max(7.0));
         let is_idle = self.view.fade_idle
             && !self
                 .content
@@ -158,7 +159,7 @@ impl RunRow<'_> {
         let rect = self
             .painter
             .name_area(y, breadth)
-            .padded(0.0, y - self.lane_y(number));
+            .padded(0.0, y - self.lane_y(position));
         self.painter.scene.names.push(NameHitbox {
             node: lane.node,
             rect,

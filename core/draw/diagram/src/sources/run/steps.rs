@@ -11,10 +11,11 @@ use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, RecordId, RecordKind};
 
 pub(super) const NUMBER_RADIUS: f32 = 9.5;
-/// How far a number may move along its lane. From `LEADER_PX` on, a line joins it to its mark.
+/// The distances by which a number may move along its lane.
 const SHIFTS: [f32; 11] = [
     0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0,
 ];
+/// A number that has moved further than this is joined to its mark by a line.
 const LEADER_PX: f32 = 20.0;
 /// The penalty for a label that seems to belong to another violation. It is worse than crossing
 /// two arrows.
@@ -22,10 +23,12 @@ const CONFUSION_COST: f32 = 2.5;
 
 /// Where a step's number goes.
 struct PlacedNumber {
+    /// The step's position among the view's key events.
     step: usize,
-    /// The step's event.
+    /// Where the step's event is drawn.
     at: Point,
     centre: Point,
+    /// The position of the event's mark among the content's marks, if it has one.
     mark: Option<usize>,
 }
 
@@ -62,7 +65,8 @@ impl RunRow<'_> {
     pub(super) fn draw_steps(&mut self) -> Vec<usize> {
         let numbers = self.place_numbers();
         for at_one_event in numbers.chunk_by(|a, b| a.at == b.at) {
-            // They are read from left to right, whichever got the better place.
+            // Several numbers at one event must read from left to right, so hand out their places
+            // in that order.
             let mut centres: Vec<Point> = at_one_event.iter().map(|number| number.centre).collect();
             centres.sort_by(|a, b| a.0.total_cmp(&b.0));
             for (number, centre) in at_one_event.iter().zip(centres) {
@@ -113,13 +117,15 @@ impl RunRow<'_> {
 
     /// Whether a step needs neither a number nor a line among the lanes.
     fn is_identified_otherwise(&self, event: &KeyEvent) -> bool {
-        // Its sentence names the event, and a number beside it would look like a Lamport clock.
+        // If events have names, a step's sentence names its event. A number beside the event is
+        // then not needed, and would look like a Lamport clock.
         let is_named = self.index.hints.run.features_clocks
             && self.view.folded
             && (self.view.labels != ClockLabels::None || self.run.has_event_names())
             && event.drawn_name(self.run, self.index).is_some();
         if !event.is_automatic() {
-            // On screen, an author's sentence stands as it was written.
+            // Only a figure puts the event's name before an author's sentence. On screen the
+            // sentence stays as it was written, so the step needs its number.
             return is_named && self.view.footer;
         }
         if is_named || !event.step.figure {
@@ -158,7 +164,7 @@ impl RunRow<'_> {
             {
                 x
             } else {
-                // Further violations are mostly consequences of the first.
+                // Further violations are mostly consequences of the first, so they get no label.
                 continue;
             };
             labels.push((x, self.violation_label(violation.rule, "violated")));
@@ -174,7 +180,8 @@ impl RunRow<'_> {
         let lines = Vec::from_iter(labels.iter().map(|(x, _)| *x));
         let mut previous = None;
         for (x, text) in labels {
-            previous = self.write_violation(x, text, &lines, previous).or(previous);
+            let place = self.write_violation(x, text, &lines, previous);
+            previous = place.or(previous);
         }
     }
 
@@ -205,15 +212,15 @@ impl RunRow<'_> {
         let top = self.plot.y + 2.0;
         let bottom = self.plot.bottom() - 6.0;
         // A request that is refused, or has to wait, concerns only its process.
-        let requester = match self.run.action_of(id) {
+        let own_lane = match self.run.action_of(id) {
             Some(Action::Request(request)) => self.content.lanes.of_node(request.node),
-            // So does a message within a group.
+            // A message within a group also concerns only one lane.
             _ if kind.ticks() => self.content.lanes.of_node(self.trace.record(id).node),
             _ => None,
         };
         let local = self
             .partition_corner(id)
-            .or(requester.map(|lane| (x, self.lane_y(lane))));
+            .or(own_lane.map(|lane| (x, self.lane_y(lane))));
         let at = cross
             .or(local)
             .unwrap_or((x, self.painter.lane_ys.first().copied().unwrap_or(top)));
@@ -352,7 +359,8 @@ impl RunRow<'_> {
         self.painter.write_cheapest(places, 1.2, text, style)
     }
 
-    /// Labels the one of the violations' `lines` that is at `x`, and returns the place. A violation
+    /// Labels the violation whose line is at `x`, and returns the label's place. `lines` has the x
+    /// of every labelled violation, and `previous` is the place of the last label. A violation
     /// concerns all lanes, so its text may go anywhere across them.
     fn write_violation(
         &mut self,
