@@ -230,8 +230,8 @@ impl Document {
         self.clip = clip.or(self.clip);
     }
 
-    /// Adds a figure that is also clipped above and below, as the pages of a long diagram are. A page
-    /// has only one clip, so it cannot hold two of these.
+    /// Adds a figure that is also clipped above and below, as the pages of a long diagram are. A
+    /// page has only one clip, so it cannot hold two of these.
     pub(crate) fn clipped_figure(&mut self, figure: &Scene) {
         if self.clip.is_some() {
             self.keep_together(self.size().1);
@@ -310,7 +310,10 @@ mod tests {
         let mut found = 0;
         for Page { scene, .. } in &pages {
             let count = |start: &str| {
-                let has_prefix = |item: &&SceneItem| matches!(&item.shape, Shape::Text { text, .. } if text.starts_with(start));
+                let has_prefix = |item: &&SceneItem| match &item.shape {
+                    Shape::Text { text, .. } => text.starts_with(start),
+                    _ => false,
+                };
                 scene.items.iter().filter(has_prefix).count()
             };
             assert_eq!((count("Header"), scene.height), (1, A4.1));

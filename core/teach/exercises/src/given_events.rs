@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 pub(super) struct GivenEvents {
     pub(super) lanes: Vec<Lane>,
     pub(super) messages: Vec<Message>,
+    /// The name of each given event, such as `A.2`.
     pub(super) event_names: BTreeMap<RecordId, String>,
     /// The events in the order in which they happened.
     pub(super) records: Vec<RecordId>,
@@ -39,14 +40,14 @@ impl GivenEvents {
             events: Vec::new(),
         };
         let mut lanes: Vec<Lane> = names.iter().take(trace.width()).map(lane).collect();
-        let mut ids = BTreeMap::new();
+        let mut event_names = BTreeMap::new();
         for (place, &id) in records.iter().enumerate() {
             let record = trace.record(id);
             let Some(lane) = lanes.get_mut(usize::from(record.node)) else {
                 continue;
             };
             let name = format!("{}.{}", lane.process, lane.events.len() + 1);
-            ids.insert(id, name.clone());
+            event_names.insert(id, name.clone());
             let messages = message_ids(record).map(message_name).collect();
             let description = protocol_exercise.and_then(|_| match record.kind {
                 RecordKind::Timeout => run.timer_of(record).map(|timer| format!("{timer} timeout")),
@@ -61,14 +62,14 @@ impl GivenEvents {
                 says: description,
             });
         }
-        let mut messages = given_messages(run, &records, &ids);
+        let mut messages = given_messages(run, &records, &event_names);
         if let Some(protocol_exercise) = protocol_exercise {
             annotate_messages(run, protocol_exercise.kind, &mut messages);
         }
         GivenEvents {
             lanes,
             messages: messages.into_values().collect(),
-            event_names: ids,
+            event_names,
             records,
         }
     }
@@ -91,6 +92,7 @@ pub(super) fn first_mismatched_setting(
     scenario: &Scenario,
     protocol_exercise: &LabExercise,
 ) -> Option<&'static str> {
+    // A field already has the needed value if setting it to that value changes nothing.
     let fits = |(field, value): &&(&str, &str)| {
         let changed = scenario.with_setup_field(field, value);
         let params = scenario.lab.spec().setup;
@@ -112,24 +114,19 @@ pub(super) fn rerun_showing_subject(run: &Run) -> Option<Run> {
     let trace = run.trace();
     let scenario = run.scenario();
     let first = trace.ids_of(RecordKind::Request).next()?;
-    let next = scenario
-        .with_setup_field(
-            scenario.lab.spec().shows?,
-            &quote(&request_subject(run.action_of(first)?)?),
-        )
-        .ok()?;
+    let field = scenario.lab.spec().shows?;
+    let subject = request_subject(run.action_of(first)?)?;
+    let next = scenario.with_setup_field(field, &quote(&subject)).ok()?;
     (next.setup != scenario.setup).then(|| lightcone_engine::run(next))
 }
 
-/// The first argument of a request, if it is text.
+/// The subject of a request, such as `x` in `write x`: its first argument, if that is text.
 fn request_subject(action: &Action) -> Option<String> {
     let Action::Request(request) = action else {
         return None;
     };
-    match request
-        .args
-        .value(request.operation.args, request.operation.args.first()?.name)
-    {
+    let params = request.operation.args;
+    match request.args.value(params, params.first()?.name) {
         Value::Text(text) => Some(text),
         _ => None,
     }
@@ -138,13 +135,13 @@ fn request_subject(action: &Action) -> Option<String> {
 /// Whether any process's protocol clock starts above zero.
 pub(super) fn has_nonzero_initial_clock(run: &Run) -> bool {
     let trace = run.trace();
-    let first = |node: NodeId| {
+    let starts_above_zero = |node: NodeId| {
         let mut own_records = trace.ids().filter(|id| trace.record(*id).node == node);
         own_records
             .find_map(|id| run.own_clock(id))
             .is_some_and(|(before, _)| before.iter().any(|count| *count > 0))
     };
-    (0..run.names().len() as NodeId).any(first)
+    (0..run.names().len() as NodeId).any(starts_above_zero)
 }
 
 /// A request's operation and first argument: `write x`.
@@ -176,9 +173,9 @@ fn first_events(trace: &Trace, max_events: usize, stop_at_fault: bool) -> Vec<Re
         if !causality::is_event(record) || record.node_id().is_none() {
             continue;
         }
-        let sent = |message: MessageId| records.contains(&trace.message(message).send);
+        let is_send_given = |message: MessageId| records.contains(&trace.message(message).send);
         if record.kind == RecordKind::Receive
-            && (record.message_id().is_none() || !sent(record.message))
+            && (record.message_id().is_none() || !is_send_given(record.message))
         {
             break;
         }
@@ -215,7 +212,8 @@ fn first_sequential_requests(run: &Run, max_events: usize) -> Vec<RecordId> {
             _ => {}
         }
     }
-    // The last one may have no answer in this run.
+
+    // If the last request has no reply yet, its turn is incomplete, so leave it out.
     if answered < records.len() {
         records.pop();
     }
@@ -241,11 +239,11 @@ fn message_ids(record: &Record) -> std::ops::Range<MessageId> {
     }
 }
 
-/// The messages that the chosen events send, with their receipts among those events.
+/// The messages that the given events send, with their receipts among those events.
 fn given_messages(
     run: &Run,
     records: &[RecordId],
-    ids: &BTreeMap<RecordId, String>,
+    event_names: &BTreeMap<RecordId, String>,
 ) -> BTreeMap<MessageId, Message> {
     let trace = run.trace();
     let names = run.names();
@@ -261,18 +259,20 @@ fn given_messages(
                         id: message_name(message),
                         from: name(record.node),
                         to: name(trace.message(message).to),
-                        sent: ids[&id].clone(),
+                        sent: event_names[&id].clone(),
                         received: Vec::new(),
                         lost: false,
                         says: None,
                     },
                 );
             } else if let Some(known) = all.get_mut(&message) {
-                known.received.push(ids[&id].clone());
+                known.received.push(event_names[&id].clone());
             }
         }
     }
-    // A lost link-layer frame does not mean that its message is lost.
+
+    // A message is lost if it is dropped and no given event receives it. Ignore dropped link-layer
+    // frames, since their message may still arrive.
     let is_lost =
         |record: &&Record| record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
     for record in trace.records.iter_from(0).filter(is_lost) {

@@ -3,6 +3,10 @@
 //! Students see the first events of each process and their messages, but no clocks. The answers
 //! come from the run's timestamps.
 //!
+//! The events that students see are *given*. A *protocol exercise* asks about a lab's protocol
+//! rather than about causality. It is *turn-based* if it consists of requests that do not overlap,
+//! its *turns*, and asks for the states of all processes after each.
+//!
 //! [`sheet`] combines exercises into sheets and quizzes for a class. [`report`] lays out a
 //! student's report on a run.
 
@@ -37,11 +41,14 @@ pub const QUESTIONS_MAX: usize = 6;
 pub const RELATIONS: [&str; 3] = ["→", "←", "∥"];
 /// Number of events in an ordering question.
 const ORDER_QUESTION_EVENTS: usize = 4;
-/// Random runs to try until one fits the level. Protocol-specific exercises need more.
+/// Random runs to try until one fits the level.
 const ATTEMPTS: u64 = 30;
+/// Random runs to try for a protocol exercise, which needs more.
 const ATTEMPTS_PROTOCOL: u64 = 200;
-/// The same in edition 2, which is more demanding.
+/// Random runs to try in edition 2, which is more demanding.
 const ATTEMPTS_EDITION_2: u64 = 1_500;
+/// The score of a random exercise that is good enough to end the search.
+const PERFECT_SCORE: usize = usize::MAX;
 /// An exercise uses only the start of a run, so simulating more records than this is pointless.
 const RECORDS_MAX: u32 = 4_000;
 
@@ -234,13 +241,11 @@ impl Question {
             .map(|correct| normalise_answer(correct, kind))
             .any(|correct| {
                 // One-letter states, as in MESI, need no separators.
-                let letters = correct
+                let is_one_letter_each = correct
                     .iter()
                     .all(|part| part.len() == 1 && part.chars().all(char::is_alphabetic));
-                correct == answer
-                    || letters
-                        && kind == ExerciseKind::States
-                        && correct.concat() == answer.concat()
+                let may_omit_separators = is_one_letter_each && kind == ExerciseKind::States;
+                correct == answer || (may_omit_separators && correct.concat() == answer.concat())
             })
     }
 }
@@ -294,7 +299,7 @@ fn is_inside_cut(event: &str, cut: &[String]) -> bool {
     let (process, number) = split_event_id(event);
     cut.iter()
         .map(|last| split_event_id(last))
-        .any(|last| last.0 == process && number <= last.1)
+        .any(|(last_process, last_number)| last_process == process && number <= last_number)
 }
 
 /// Simulates as much of a scenario as an exercise needs.
@@ -344,7 +349,8 @@ impl Exercise {
             edition,
         }: ExerciseParams,
     ) -> Result<Exercise, String> {
-        // Answers are typed and compared as single words, which the user's names need not be.
+        // Answers are typed and compared word by word, but a name that the user gave a process may
+        // have several words. So use the ids of the processes instead.
         let run = &*run.with_ids();
         let spec = run.scenario().lab.spec();
         check_kind_supported(spec, kind)?;
@@ -353,6 +359,7 @@ impl Exercise {
         if let Some(exercise) = protocol_exercise {
             check_assumptions(run, exercise)?;
         }
+
         let scenario = run.scenario().clone();
         let rerun = if is_turn_based {
             given_events::rerun_showing_subject(run)
@@ -370,6 +377,7 @@ impl Exercise {
                 "the start of this run is not suitable for questions of kind {kind}"
             ));
         }
+
         let mut exercise = Exercise {
             kind,
             level,
@@ -380,12 +388,17 @@ impl Exercise {
             messages: given.messages,
             questions: Vec::new(),
         };
-        exercise.questions = match edition {
+        exercise.questions = if is_turn_based {
             // Turns form a table, so keep all of them in order.
-            _ if is_turn_based => candidates,
-            Edition::First => select::pick_balanced(candidates, kind, &mut rng),
-            Edition::Second => exercise.pick_evenly(candidates, &mut rng),
+            candidates
+        } else {
+            match edition {
+                Edition::First => select::pick_balanced(candidates, kind, &mut rng),
+                Edition::Second => exercise.pick_evenly(candidates, &mut rng),
+            }
         };
+
+        // Questions about a single event are listed in the order in which their events happened.
         let record = |question: &Question| {
             given
                 .event_names
@@ -411,7 +424,9 @@ impl Exercise {
                 _ => String::new(),
             };
         }
-        // A protocol's rules count idle processes too, for example towards a majority.
+
+        // Edition 2 hides the processes without events. A protocol exercise keeps them, since its
+        // rules count them too, for example towards a majority.
         if edition == Edition::Second && protocol_exercise.is_none() {
             exercise.remove_idle_lanes();
         }
@@ -432,12 +447,14 @@ impl Exercise {
         } = params;
         check_kind_supported(lab.spec(), kind)?;
         let attempts = match (edition, lab.spec().exercises.own(kind)) {
-            // Programs are too slow for many attempts.
+            // A program is too slow for so many attempts, so it gets no more than in edition 1.
             (Edition::Second, _) if lab.spec().program.is_none() => ATTEMPTS_EDITION_2,
             (_, Some(_)) => ATTEMPTS_PROTOCOL,
             (_, None) => ATTEMPTS,
         };
-        let mut best = (0, Err(String::new()));
+
+        let mut best = Err(String::new());
+        let mut best_score = 0;
         for attempt in 0..attempts {
             // 32 bits are short enough to type, and exact in every JSON parser.
             let run_seed = random_u64(
@@ -453,18 +470,19 @@ impl Exercise {
             }
             let exercise = Exercise::of(&run(scenario), params);
             let score = exercise.as_ref().map_or(0, |exercise| match edition {
-                Edition::First if exercise.fits_level() => usize::MAX,
+                Edition::First if exercise.fits_level() => PERFECT_SCORE,
                 Edition::First => exercise.fallback_score(),
-                Edition::Second => usize::MAX - exercise.shortfall(attempt),
+                Edition::Second => PERFECT_SCORE - exercise.shortfall(attempt),
             });
-            if score == usize::MAX {
+            if score == PERFECT_SCORE {
                 return exercise;
             }
-            if score >= best.0 {
-                best = (score, exercise);
+            if score >= best_score {
+                best_score = score;
+                best = exercise;
             }
         }
-        best.1
+        best
     }
 
     /// The exercise as one line of JSON.

@@ -15,6 +15,8 @@ const LAST_REQUEST_US: u64 = 160_000;
 const TURN_US: u64 = 40_000;
 /// Length of the run: the last message arrives before its end.
 const UNTIL_US: u64 = 400_000;
+/// The chance that [`skew_links`] makes a link slow.
+const SLOW_LINK_PERCENT: u64 = 35;
 
 fn uniform(min_us: u64, max_us: u64) -> Delay {
     Delay::Uniform { min_us, max_us }
@@ -85,7 +87,8 @@ pub(super) fn random_scenario(
             scenario = scenario.with_setup_field(field, value).unwrap_or(scenario);
         }
         match (kind, exercise.turns) {
-            // States change without any requests.
+            // Without turns, the exercise is about states that change by themselves, so it needs no
+            // requests.
             (ExerciseKind::States, []) => return scenario,
             (ExerciseKind::States, _) => {
                 return with_sequential_requests(scenario, exercise, level, seed);
@@ -97,6 +100,8 @@ pub(super) fn random_scenario(
         // Vary delays widely, so that effects overtake their causes.
         scenario.network.delay = uniform(2_000, 90_000);
     }
+
+    // Each request is a random operation, at a random process that accepts it, at a random time.
     let processes = scenario.processes();
     let allowed_operations = spec.exercises.operations;
     let candidates: Vec<(&'static Operation, Vec<NodeId>)> = spec
@@ -136,15 +141,20 @@ pub(super) fn random_scenario(
 /// Edition 2: changes the delays in most attempts, where the level's own rarely give varied
 /// answers.
 pub(super) fn vary_delays(scenario: &mut Scenario, kind: ExerciseKind, attempt: u64) {
+    // Every fourth attempt keeps the level's own delays.
+    if attempt % 4 == 3 {
+        return;
+    }
     match kind {
-        _ if attempt % 4 == 3 => {}
         // Without requests, only timers change states. Slow messages make them compete.
         ExerciseKind::States if scenario.acts.is_empty() => {
             scenario.network.delay = uniform(5_000, 200_000);
             scenario.until_us = 2 * UNTIL_US;
         }
         ExerciseKind::States => {}
-        _ if kind == ExerciseKind::HoldBack || attempt >= super::ATTEMPTS => skew_links(scenario),
+        ExerciseKind::HoldBack => skew_links(scenario),
+        // The other kinds get skewed links only after the usual number of attempts has failed.
+        _ if attempt >= super::ATTEMPTS => skew_links(scenario),
         _ => {}
     }
 }
@@ -158,7 +168,7 @@ fn skew_links(scenario: &mut Scenario) {
         .iter()
         .flat_map(|from| processes.iter().map(move |to| (from, to)))
     {
-        if from.name != to.name && rng.percent(35) {
+        if from.name != to.name && rng.percent(SLOW_LINK_PERCENT) {
             let from = quote(&from.name);
             let to = quote(&to.name);
             let action = scenario.read_action(&format!(
@@ -193,7 +203,8 @@ fn with_sequential_requests(
             continue;
         };
         let nodes = accepting_nodes(operation, &processes);
-        let node = quote(&processes[usize::from(nodes[random_index(&mut rng, nodes.len())])].name);
+        let node_id = nodes[random_index(&mut rng, nodes.len())];
+        let node = quote(&processes[usize::from(node_id)].name);
         let action = format!(
             "{{\"request\":{{\"node\":{node},\"op\":{},\"args\":{args}}}}}",
             quote(name)

@@ -9,35 +9,39 @@ use lightcone_base::random::Rng;
 use lightcone_spec::ExerciseKind;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Edition 2 insists on an event at every process for this many runs. In some labs, a few always
-/// start late.
+/// Edition 2 insists on an event at every process for this many runs. It then gives up, since in
+/// some labs a few processes always start late.
 const ATTEMPTS_FOR_ALL_LANES: u64 = 12;
-/// For this many runs, it also insists that at most one hold-back queue is empty, since that is the
-/// easiest guess.
+/// For this many runs, edition 2 insists that at most one hold-back question has the answer `none`,
+/// since that is the easiest guess.
 const ATTEMPTS_FOR_ONE_NONE: u64 = 150;
 
 impl Exercise {
-    /// Edition 1: whether it has enough questions, distinct answers, events and receipts for its
-    /// level.
+    /// Edition 1: whether the exercise has enough questions, distinct answers, events and receipts
+    /// for its level.
     pub(super) fn fits_level(&self) -> bool {
         let given = self.level.max_given(self.protocol_exercise());
         if self.is_turn_based() {
             return self.questions.len() == given && self.distinct_answer_count() > given / 2;
         }
-        let full = self.questions.len() == QUESTIONS_MAX && self.distinct_answer_count() >= 2;
+        let has_enough_questions =
+            self.questions.len() == QUESTIONS_MAX && self.distinct_answer_count() >= 2;
         let events = self.events().count();
-        full && events == given
+        has_enough_questions
+            && events == given
             && self.received_count() * 4 >= events
             && self.trivial_question_count() <= QUESTIONS_MAX / 2
     }
 
-    /// Edition 1: a score for choosing among exercises that do not fit.
+    /// Edition 1: a score for choosing among exercises that do not fit. Higher is better. It is at
+    /// least 1, so that any exercise beats a run that yields none.
     pub(super) fn fallback_score(&self) -> usize {
         1 + (self.questions.len() - self.trivial_question_count()) * 8
             + self.distinct_answer_count() * 6
             + self.received_count()
     }
 
+    /// Number of messages that are received among the given events.
     fn received_count(&self) -> usize {
         self.messages
             .iter()
@@ -65,38 +69,38 @@ impl Exercise {
     /// Edition 2: how far the exercise from run number `attempt` is from a good one; 0 if it is
     /// good.
     pub(super) fn shortfall(&self, attempt: u64) -> usize {
-        let size = self.level.max_given(self.protocol_exercise());
-        let wanted = if self.is_turn_based() {
-            size
+        let given_max = self.level.max_given(self.protocol_exercise());
+        let questions_wanted = if self.is_turn_based() {
+            given_max
         } else {
             QUESTIONS_MAX
         };
 
         // At most half of the questions on cuts should share an answer, and a third of the others.
         let answers_min = if self.kind == ExerciseKind::Cut { 2 } else { 3 };
-        let repeats_max = wanted.div_ceil(answers_min);
-        let repeats = |i: &usize| {
+        let repeats_max = questions_wanted.div_ceil(answers_min);
+        let is_excess_repeat = |i: &usize| {
             self.count_same_answer(&self.questions[..*i], &self.questions[*i]) >= repeats_max
         };
-        let uneven = (0..self.questions.len()).filter(repeats).count();
+        let excess_repeats = (0..self.questions.len()).filter(is_excess_repeat).count();
 
-        let drawn = self
+        let active_lanes = self
             .lanes
             .iter()
             .filter(|lane| !lane.events.is_empty())
             .count();
         let omits_lanes = self.protocol_exercise().is_none()
             && attempt < ATTEMPTS_FOR_ALL_LANES
-            && drawn < self.scenario.processes().len();
-        let missing = wanted - self.questions.len() + self.lanes.len() - drawn;
+            && active_lanes < self.scenario.processes().len();
+        let missing = questions_wanted - self.questions.len() + self.lanes.len() - active_lanes;
 
-        let has_few_messages = !self.is_turn_based() && self.received_count() * 4 < size;
-        let is_sparse = self.events().count() < size || has_few_messages;
+        let has_few_messages = !self.is_turn_based() && self.received_count() * 4 < given_max;
+        let is_sparse = self.events().count() < given_max || has_few_messages;
         let is_too_easy = || attempt < ATTEMPTS_FOR_ONE_NONE && self.trivial_question_count() > 1;
 
         // Missing questions and empty lanes weigh most.
         16 * missing
-            + 4 * uneven
+            + 4 * excess_repeats
             + 2 * usize::from(is_sparse)
             + usize::from(omits_lanes || is_too_easy())
     }
@@ -110,14 +114,13 @@ impl Exercise {
             .collect();
         let mut picked = Vec::new();
         while picked.len() < QUESTIONS_MAX {
+            // Take the question whose answer has been picked least often. Among those, avoid
+            // another `none`, and then an obvious question.
             let rank = |i: &usize| {
                 let (is_obvious, question) = &remaining[*i];
                 let same_answers = self.count_same_answer(&picked, question);
-                (
-                    same_answers,
-                    same_answers > 0 && question.accept[0] == "none",
-                    *is_obvious,
-                )
+                let repeats_none = same_answers > 0 && question.accept[0] == "none";
+                (same_answers, repeats_none, *is_obvious)
             };
             let Some(next) = (0..remaining.len()).min_by_key(rank) else {
                 break;
@@ -152,13 +155,17 @@ impl Exercise {
             .iter()
             .flat_map(|m| m.received.iter().map(move |receipt| (&m.sent, receipt)));
         match self.kind {
+            // A message connects the two events directly.
             ExerciseKind::Relation => {
                 arrows.any(|(send, receipt)| subjects.contains(send) && subjects.contains(receipt))
             }
+            // No arrow crosses the cut.
             ExerciseKind::Cut => arrows.all(|(send, receipt)| {
                 super::is_inside_cut(send, subjects) == super::is_inside_cut(receipt, subjects)
             }),
+            // The question already lists the events in a correct order.
             ExerciseKind::Order => accept.contains(&subjects.join(", ")),
+            // The event receives no message.
             ExerciseKind::HoldBack => arrows.all(|(_, receipt)| *receipt != subjects[0]),
             ExerciseKind::Clocks | ExerciseKind::States => false,
         }
@@ -171,7 +178,7 @@ impl Exercise {
             .iter()
             .map(|lane| !lane.events.is_empty())
             .collect();
-        let keep = |parts: Vec<&str>| -> Vec<String> {
+        let keep_active = |parts: Vec<&str>| -> Vec<String> {
             parts
                 .into_iter()
                 .zip(&active)
@@ -181,15 +188,11 @@ impl Exercise {
         };
         for question in &mut self.questions {
             if self.kind == ExerciseKind::Clocks {
-                let components = keep(
-                    question.accept[0]
-                        .trim_matches(['(', ')'])
-                        .split(", ")
-                        .collect(),
-                );
+                let clock = question.accept[0].trim_matches(['(', ')']);
+                let components = keep_active(clock.split(", ").collect());
                 question.accept[0] = format!("({})", components.join(", "));
             } else if self.kind == ExerciseKind::Cut {
-                question.about = keep(question.about.iter().map(String::as_str).collect());
+                question.about = keep_active(question.about.iter().map(String::as_str).collect());
                 question.text = super::questions::cut_question_text(&question.about);
             }
         }
@@ -216,6 +219,8 @@ pub(super) fn pick_balanced(
             .or_default()
             .push(question);
     }
+
+    // Each round takes one random question from every group, so the last may take too many.
     let mut picked = Vec::new();
     while picked.len() < QUESTIONS_MAX && groups.values().any(|remaining| !remaining.is_empty()) {
         for remaining in groups

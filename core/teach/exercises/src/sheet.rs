@@ -46,7 +46,8 @@ impl TaskGenerator {
                     let ids: Vec<&str> = builtin().map(|lab| lab.spec().id).collect();
                     format!("there is no lab {id:?}; expected one of {}", ids.join(", "))
                 })?;
-                check_kind_supported(lab.spec(), task.kind).map(|()| TaskGenerator::Lab(*lab))
+                check_kind_supported(lab.spec(), task.kind)?;
+                Ok(TaskGenerator::Lab(*lab))
             }
         }
     }
@@ -64,7 +65,7 @@ pub struct ClassSheets {
     spec: SheetSpec,
     generators: Vec<TaskGenerator>,
     students: Vec<Student>,
-    /// By student, then by task.
+    /// The variants generated so far, by student and then by task.
     variants: Vec<Vec<TaskVariant>>,
 }
 
@@ -140,9 +141,10 @@ impl ClassSheets {
 
     /// The lecturer's heading, or a default.
     pub fn title(&self) -> &str {
-        Some(self.spec.title.trim())
-            .filter(|title| !title.is_empty())
-            .unwrap_or("Exercise sheet")
+        match self.spec.title.trim() {
+            "" => "Exercise sheet",
+            title => title,
+        }
     }
 
     fn task_heading(&self, task: usize) -> String {
@@ -179,15 +181,16 @@ impl ClassSheets {
             {
                 let height = document.paragraph_height(&task.text, TEXT_SIZE)
                     + exercise.body_height(&document, picture);
-                // A page with only the title would be worse than a task that continues on the next.
-                document.heading(
-                    &self.task_heading(i),
-                    if i == 0 { picture.height } else { height },
-                );
+                // Keep each task on one page. The first needs room only for its picture, since a
+                // page with only the title would be worse than a task that continues on the next.
+                let kept_height = if i == 0 { picture.height } else { height };
+                document.heading(&self.task_heading(i), kept_height);
                 document.paragraph(&task.text, TEXT_SIZE, false);
                 exercise.write_body(&mut document, picture, false);
             }
             pages.extend(document.finish(&student.name));
+            // For printing on both sides, add a blank page so that the next student's sheet starts
+            // on a front.
             if self.spec.duplex && pages.len() % 2 == 1 {
                 pages.push(Document::default().take_page());
             }

@@ -139,14 +139,17 @@ struct WorkbookBuilder {
     cells: BTreeMap<(usize, usize), String>,
     /// The addresses of the current sheet's hyperlinks, with their rows.
     links: Vec<(usize, String)>,
+    /// Selects the hyperlinks to keep, by address. `None` keeps none.
     keeps_link: Option<fn(&str) -> bool>,
-    bytes: usize,
+    /// The size of everything collected so far, in all sheets.
+    reserved_bytes: usize,
 }
 
 impl WorkbookBuilder {
+    /// Counts `bytes` towards [`TEXT_BYTES_MAX`], and fails if that limit is exceeded.
     fn reserve(&mut self, bytes: usize) -> Result<(), String> {
-        self.bytes = self.bytes.saturating_add(bytes);
-        if self.bytes > TEXT_BYTES_MAX {
+        self.reserved_bytes = self.reserved_bytes.saturating_add(bytes);
+        if self.reserved_bytes > TEXT_BYTES_MAX {
             Err(TOO_LARGE.into())
         } else {
             Ok(())
@@ -154,7 +157,7 @@ impl WorkbookBuilder {
     }
 
     fn set_cell(&mut self, row: usize, column: usize, text: &str) -> Result<(), String> {
-        // An entry of the map costs more than a short text.
+        // An entry of the map costs more than a short text, so each cell counts this much extra.
         const ENTRY_BYTES: usize = 8;
         let text = text
             .replace("\r\n", "\n")
@@ -207,25 +210,28 @@ impl WorkbookBuilder {
             self.uncalculated
                 .push(UncalculatedCell { sheet, row, column });
         }
+
+        // Each hyperlink becomes a new cell at the end of its row.
         for (row, address) in std::mem::take(&mut self.links) {
             let last = self.cells.range((row, 0)..=(row, usize::MAX)).next_back();
-            self.set_cell(
-                row,
-                last.map_or(0, |((_, column), _)| column.saturating_add(1)),
-                &address,
-            )?;
+            let free_column = last.map_or(0, |((_, column), _)| column.saturating_add(1));
+            self.set_cell(row, free_column, &address)?;
         }
+
+        // Empty cells are not stored, so add the line breaks and tabs that lead to each cell.
         let mut text = String::new();
-        let mut at = (0, 0);
+        let mut last_row = 0;
+        let mut last_column = 0;
         for ((row, column), cell) in std::mem::take(&mut self.cells) {
-            let (lines, tabs) = if row == at.0 {
-                (0, column - at.1)
+            let (lines, tabs) = if row == last_row {
+                (0, column - last_column)
             } else {
-                (row - at.0, column)
+                (row - last_row, column)
             };
             self.reserve(lines.saturating_add(tabs))?;
             text.extend(["\n".repeat(lines), "\t".repeat(tabs), cell]);
-            at = (row, column);
+            last_row = row;
+            last_column = column;
         }
         if !text.is_empty() {
             self.sheets.push(Worksheet { name, text });

@@ -24,7 +24,8 @@ pub(crate) fn up_to_violation(run: &Run) -> Scenario {
         .acts
         .retain(|planned| !matches!(planned.when, ActionTime::At(us) if us > end_us));
     if !lightcone_engine::run(scenario.clone()).is_violated() {
-        // With routine traffic, a run is found to be quiet only when its next event is due.
+        // With routine traffic, a run is found to be quiet only when its next event is due. If the
+        // shortened scenario has lost the violation, extend it to that event.
         scenario.until_us = run.fork().next_us().unwrap_or(end_us).max(end_us);
     }
     scenario
@@ -39,7 +40,7 @@ pub(crate) fn smaller_of(original: Scenario, minimised: &MinimisedRun) -> Scenar
             .any(|planned| matches!(planned.act, Action::Request(_) | Action::Workload(_)))
     };
     // A rule such as "three messages are delivered" is violated by any program if nobody asks for
-    // them.
+    // them. If minimising has removed all requests, keep the original.
     if minimised.settle && has_requests(&original) && !has_requests(&minimised.scenario) {
         return original;
     }
@@ -119,7 +120,8 @@ fn without_tests(failed: &Run, violation: &ViolationReport) -> Scenario {
         explain,
         events,
     };
-    // An exception, or a history that is not linearizable, is found again without any rule.
+    // An exception, or a history that is not linearizable, is found again without any rule. So
+    // first try a tests file without one, and add the violation only if that does not repeat it.
     let repeats = |public: &Scenario| run(public.clone()).violations().first() == Some(violation);
     let public = with_tests(None)
         .filter(repeats)

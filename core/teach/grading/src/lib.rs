@@ -3,6 +3,9 @@
 //!
 //! A [`TestRunner`] makes one run per step, so that callers can show progress and stop it. Its
 //! results depend only on the two files.
+//!
+//! A test first runs its scenario, and then random *variations* of it. To *settle* a run is to end
+//! all faults, let it become quiet and check liveness. To *shrink* a failing run is to minimise it.
 
 mod failure;
 mod report;
@@ -29,15 +32,19 @@ const DEFAULT_SHRINK_BUDGET: u32 = 300;
 /// Why there are no tests to run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InputError {
-    /// Only without a tests file. With one, such a program fails every test.
+    /// The program does not load, and there is no tests file. With one, such a program fails every
+    /// test instead.
     Program(ProgramError),
+    /// The tests file has an error.
     Tests(ProgramError),
 }
 
 /// How much the runs of a test have checked so far.
 #[derive(Default)]
 struct Coverage {
+    /// Whether no rule about the protocol has been checked.
     lacks_rule: bool,
+    /// Sentences about what was and was not checked.
     notes: Vec<String>,
 }
 
@@ -61,11 +68,14 @@ enum Task {
         options: TestOptions,
         coverage: Coverage,
     },
+    /// Tries runs with random requests and faults. `batch` has the results that `search` has not
+    /// merged yet.
     Search {
         search: Box<Search>,
         batch: Vec<RunResult>,
         coverage: Coverage,
     },
+    /// Minimises `original`, which violates a rule.
     Shrink {
         original: Scenario,
         shrinker: Box<Shrinker>,
@@ -76,7 +86,7 @@ enum Task {
 /// Runs all tests of one program.
 pub struct TestRunner {
     report: TestReport,
-    /// One for each pending test.
+    /// One task for each pending test. The pending tests are the last ones in `report`.
     tasks: VecDeque<Task>,
     shrink_budget: u32,
 }
@@ -100,7 +110,8 @@ fn load_failure(error: &ProgramError) -> String {
     format!("The program does not load: {error}{full_stop}")
 }
 
-/// Every program has the rule [`NO_ERRORS`], which says nothing about its protocol.
+/// Whether a run checked any rule. [`NO_ERRORS`] does not count, since every program has that rule
+/// and it says nothing about the protocol.
 fn has_checked_rule(run: &Run) -> bool {
     let unchecked = run.unchecked_rules();
     let mut rules = run.scenario().lab.spec().rules.iter();
@@ -219,10 +230,9 @@ impl TestRunner {
 
     /// Shortens each search to this many runs, for a quicker but weaker verdict.
     pub fn with_run_limit(mut self, runs: u32) -> TestRunner {
-        self.report
-            .tests
-            .iter_mut()
-            .for_each(|test| test.max_runs = test.max_runs.min(runs));
+        for test in &mut self.report.tests {
+            test.max_runs = test.max_runs.min(runs);
+        }
         self
     }
 
@@ -261,6 +271,7 @@ struct CurrentTest<'a> {
 }
 
 impl CurrentTest<'_> {
+    /// Does one step of `task`, and returns what is left to do.
     fn advance(&mut self, task: Task) -> Task {
         match task {
             Task::Scenario {
@@ -276,10 +287,14 @@ impl CurrentTest<'_> {
             Task::Shrink {
                 original,
                 mut shrinker,
-            } => match shrinker.step() {
-                true => Task::Shrink { original, shrinker },
-                false => self.fail(failure::smaller_of(original, &shrinker.best_so_far())),
-            },
+            } => {
+                let is_unfinished = shrinker.step();
+                if is_unfinished {
+                    Task::Shrink { original, shrinker }
+                } else {
+                    self.fail(failure::smaller_of(original, &shrinker.best_so_far()))
+                }
+            }
             Task::Finish(_) => task,
         }
     }
@@ -299,6 +314,10 @@ impl CurrentTest<'_> {
             ),
         };
         self.result.runs += 1;
+        let is_variation = self.result.runs > 1;
+
+        // Liveness is checked only when a run settles. So settle it, unless it already has a
+        // violation and all those that the test expects.
         let unsettled = run.scenario().clone();
         let is_missing = |run: &Run, rule: &String| {
             run.violations()
@@ -313,6 +332,7 @@ impl CurrentTest<'_> {
         {
             run.settle();
         }
+
         if let Some(interruption) = run.interruption() {
             return Task::Finish(TestStatus::Failed {
                 explain: format!("{}.", interruption.message),
@@ -330,12 +350,16 @@ impl CurrentTest<'_> {
             );
             return Task::Finish(TestStatus::Failed { explain, run: None });
         }
+
+        // A variation may break the protocol's assumptions, and then its violations do not count.
         // The scenario itself must keep the rules, whatever it does.
-        let is_ignored = self.result.runs > 1 && explore::is_outside_assumptions(&run);
+        let is_ignored = is_variation && explore::is_outside_assumptions(&run);
         if options.violated_rules.is_empty() && run.is_violated() && !is_ignored {
             return self.shrink(&unsettled, &run);
         }
-        if self.result.runs == 1 && options.violated_rules.is_empty() {
+
+        // The notes describe only the scenario itself, but any run that counts may check a rule.
+        if !is_variation && options.violated_rules.is_empty() {
             let note = |unchecked: lightcone_protocol::UncheckedRule| {
                 format!(
                     "The rule “{}” was not checked: {}.",
@@ -346,22 +370,21 @@ impl CurrentTest<'_> {
             coverage.lacks_rule = true;
             let notes = &mut coverage.notes;
             notes.extend(run.unchecked_rules().into_iter().map(note));
-            notes.extend(
-                run.broken_assumptions()
-                    .first()
-                    .map(|assumption| assumption.explain.clone()),
-            );
+            if let Some(assumption) = run.broken_assumptions().first() {
+                notes.push(assumption.explain.clone());
+            }
         }
         if !is_ignored && has_checked_rule(&run) {
             coverage.lacks_rule = false;
         }
-        match self.result.runs < self.result.max_runs {
-            true => Task::Scenario {
-                scenario,
-                options,
-                coverage,
-            },
-            false => Task::Finish(coverage.into_status()),
+
+        if self.result.runs >= self.result.max_runs {
+            return Task::Finish(coverage.into_status());
+        }
+        Task::Scenario {
+            scenario,
+            options,
+            coverage,
         }
     }
 
@@ -393,13 +416,14 @@ impl CurrentTest<'_> {
         }
     }
 
+    /// Starts to minimise a failing run, or fails the test at once if that is not possible.
     /// `failed` is the run of `unsettled`, and has been settled if it needs that to fail.
     fn shrink(&self, unsettled: &Scenario, failed: &Run) -> Task {
         let original = failure::up_to_violation(failed);
-        match (self.shrink_budget > 0)
-            .then(|| Shrinker::new(unsettled, self.shrink_budget))
-            .flatten()
-        {
+        if self.shrink_budget == 0 {
+            return self.fail(original);
+        }
+        match Shrinker::new(unsettled, self.shrink_budget) {
             Some(shrinker) => Task::Shrink {
                 original,
                 shrinker: Box::new(shrinker),

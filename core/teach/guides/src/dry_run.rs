@@ -83,6 +83,9 @@ pub(crate) fn play_steps(
             "an assignment needs at least one check block".into(),
         ));
     }
+
+    // A step continues on the page of the previous one. `None` means that a step failed to open a
+    // scenario; the steps after it are skipped until one does.
     let mut page = None;
     for (i, step) in guide.steps.iter().enumerate() {
         if records_processed.get() > RECORDS_PROCESSED_MAX {
@@ -111,11 +114,14 @@ pub(crate) fn play_steps(
 
 /// Describes a step that cannot continue the previous step's run.
 fn why_needs_scenario(guide: &Guide, i: usize) -> Option<&'static str> {
-    match i {
-        0 => Some("the first step"),
-        _ if guide.steps[i - 1].check.is_some() => Some("a step that follows a task"),
-        _ => (guide.is_assignment && guide.steps[i].check.is_some())
-            .then_some("each task of an assignment"),
+    if i == 0 {
+        Some("the first step")
+    } else if guide.steps[i - 1].check.is_some() {
+        Some("a step that follows a task")
+    } else if guide.is_assignment && guide.steps[i].check.is_some() {
+        Some("each task of an assignment")
+    } else {
+        None
     }
 }
 
@@ -128,6 +134,7 @@ struct SimulatedPage<'a> {
     /// The cursor's time, which may lie between two records.
     at_us: u64,
     selection: DiagramSelection,
+    /// The total for the whole guide, which [`RECORDS_PROCESSED_MAX`] limits.
     records_processed: &'a Cell<u32>,
 }
 
@@ -147,7 +154,8 @@ impl<'a> SimulatedPage<'a> {
     fn run_step(&mut self, step: &GuideStep) -> Result<Option<Answer>, GuideError> {
         self.selection.selected = [None, None];
         for LocatedCommand { line, command } in &step.commands {
-            // The page drops such an action when a student acts before it.
+            // The page drops an action from a command when a student acts before it. In an
+            // assignment, the given actions must stay, so reject such a command.
             if matches!(command, StepCommand::Act(_))
                 && step
                     .check
@@ -161,9 +169,10 @@ impl<'a> SimulatedPage<'a> {
             }
             self.run_command(command).map_err(error_at(*line))?;
         }
+
         // Views come and go during a run, so look for them where the step ends.
         let panels = self.run.views();
-        let view = |title: &String| {
+        let check_view = |title: &String| {
             check_known_name(
                 "view",
                 title,
@@ -172,7 +181,10 @@ impl<'a> SimulatedPage<'a> {
         };
         for LocatedCommand { line, command } in &step.commands {
             if let StepCommand::View(titles) = command {
-                titles.iter().try_for_each(view).map_err(error_at(*line))?;
+                titles
+                    .iter()
+                    .try_for_each(check_view)
+                    .map_err(error_at(*line))?;
             }
         }
         for GuideLink { line, target } in &step.links {
@@ -180,9 +192,10 @@ impl<'a> SimulatedPage<'a> {
                 LinkTarget::Event(event) => {
                     self.check_event_exists(event).map_err(error_at(*line))?
                 }
-                LinkTarget::View(title) => view(title).map_err(error_at(*line))?,
+                LinkTarget::View(title) => check_view(title).map_err(error_at(*line))?,
             }
         }
+
         if let Some(check) = &step.check
             && check.condition != TaskCondition::Tests
         {
@@ -213,11 +226,11 @@ impl<'a> SimulatedPage<'a> {
 
     fn simulate_to_end(&mut self) -> Result<(), String> {
         self.complete_run = self.run.fork();
-        let done = seek_within_limit(
-            &mut self.complete_run,
-            self.run.scenario().until_us.max(self.at_us),
-        );
-        self.count_pass().and(done)
+        let end_us = self.run.scenario().until_us.max(self.at_us);
+        let seek_result = seek_within_limit(&mut self.complete_run, end_us);
+        // The records count even if the seek has failed.
+        self.count_pass()?;
+        seek_result
     }
 
     fn run_command(&mut self, command: &StepCommand) -> Result<(), String> {
@@ -268,8 +281,10 @@ impl<'a> SimulatedPage<'a> {
 
     fn seek(&mut self, target: &SeekTarget) -> Result<(), String> {
         let (at_us, position) = target.find(&self.complete_run)?;
-        let done = seek_within_limit(&mut self.run, at_us);
-        self.count_pass().and(done)?;
+        let seek_result = seek_within_limit(&mut self.run, at_us);
+        // The records count even if the seek has failed.
+        self.count_pass()?;
+        seek_result?;
         self.at_us = at_us;
         if let Some(position) = position {
             self.run.seek(position.max(self.run.names().len() as u32));
@@ -295,6 +310,7 @@ impl<'a> SimulatedPage<'a> {
         self.simulate_to_end()
     }
 
+    /// Checks that a task is not solved at its start, and that its `show` lines, if any, solve it.
     fn check_task(&mut self, check: &TaskCheck) -> Result<(), GuideError> {
         check
             .condition
@@ -327,7 +343,7 @@ impl<'a> SimulatedPage<'a> {
         for LocatedCommand { line, command } in &check.solution_commands {
             self.run_command(command).map_err(error_at(*line))?;
         }
-        // The effect may only show later in the run.
+        // The commands may take effect only later in the run, so also judge the complete run.
         match [&self.run, &self.complete_run]
             .map(|run| check.evaluate(&start, run, &self.selection))
         {
@@ -371,6 +387,7 @@ impl<'a> SimulatedPage<'a> {
         for mistake in &question.mistakes {
             check_mistake(mistake, &answer).map_err(error_at(mistake.line))?;
         }
+        // Without a general `wrong` line, each wrong choice needs its own explanation.
         if question.wrong_feedback.is_empty() {
             let Answer::Choice(options, _) = &answer else {
                 return fail_at(question.line, "the line wrong: … is missing");

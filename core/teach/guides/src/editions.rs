@@ -1,4 +1,7 @@
 //! Keeps guides and answers working when a program of the gallery is edited.
+//!
+//! An *edition* is one version of such a program's source. A step that loads a scenario without
+//! naming an edition leaves the edition *open*.
 
 use crate::dry_run::play_steps;
 use crate::language::StepCommand;
@@ -15,7 +18,8 @@ pub(crate) fn start_with_source(start: &Scenario, source: &str) -> Option<Scenar
         .counterpart(start)
 }
 
-/// The start that a student's scenario is compared with.
+/// The start that a student's scenario is compared with: its counterpart if the student had another
+/// edition of the program, or else `start` itself.
 pub(crate) fn start_for<'a>(start: &'a Scenario, scenario: &Scenario) -> Cow<'a, Scenario> {
     let program = if scenario.lab != start.lab {
         scenario.lab.spec().program
@@ -27,7 +31,8 @@ pub(crate) fn start_for<'a>(start: &'a Scenario, scenario: &Scenario) -> Cow<'a,
         .map_or(Cow::Borrowed(start), Cow::Owned)
 }
 
-/// The guide with the latest editions in which it has no errors.
+/// The guide with the latest editions in which it has no errors, or `None` if going back does not
+/// help. `errors` are those of the guide as `written`.
 pub(crate) fn with_earlier_editions(
     labs: Labs,
     written: &Guide,
@@ -35,6 +40,7 @@ pub(crate) fn with_earlier_editions(
 ) -> Option<Guide> {
     let mut guide = written.clone();
     loop {
+        // Find the step that opened the scenario in which the first error occurs.
         let line = errors.first()?.line;
         let index = guide
             .steps
@@ -43,6 +49,8 @@ pub(crate) fn with_earlier_editions(
         if !leaves_edition_open(&written.steps[index]) {
             return None;
         }
+
+        // Move all steps that use this edition without naming it to the previous one, and retry.
         let failing = edition_of(&guide.steps[index])?;
         for (step, as_written) in guide.steps.iter_mut().zip(&written.steps) {
             if leaves_edition_open(as_written) && edition_of(step) == Some(failing) {
@@ -66,6 +74,8 @@ fn leaves_edition_open(step: &GuideStep) -> bool {
     matches!(first, Some(StepCommand::Load(name)) if !name.contains(['{', '@']))
 }
 
+/// Makes a step and its solution load the edition before `edition`. `None` if there is no such
+/// edition, or if a scenario does not load.
 fn go_back_one_edition(labs: Labs, step: &mut GuideStep, edition: Edition) -> Option<()> {
     // An edition is recognised by its text, so going back to an identical one would never end.
     let previous = edition
@@ -82,6 +92,7 @@ fn go_back_one_edition(labs: Labs, step: &mut GuideStep, edition: Edition) -> Op
         if !name.contains('{') && Edition::of(&load_scenario(labs, name).ok()?) == Some(edition) {
             *name = format!("{previous}/{}", name.rsplit('/').next()?);
         }
+        // Only a step's first command opens its start.
         if index == 0 {
             step.start = Some(load_scenario(labs, name).ok()?);
         }

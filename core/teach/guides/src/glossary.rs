@@ -21,7 +21,7 @@ pub struct Glossary {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GlossaryEntry {
     pub term: String,
-    /// Other spellings of it.
+    /// Other spellings of the term.
     pub also: Vec<String>,
     /// Ids of the labs that this definition applies to; empty for all.
     pub labs: Vec<String>,
@@ -118,9 +118,9 @@ fn match_end(text: &str, at: usize, spelling: &str) -> Option<usize> {
     let wanted_first = wanted.next()?;
     let rest = actual.as_str().strip_prefix(wanted.as_str())?;
     let is_flexible = !needs_exact_match(spelling);
-    if first != wanted_first
-        && !(is_flexible && first.to_lowercase().eq(wanted_first.to_lowercase()))
-    {
+    let is_first_equal = first == wanted_first
+        || (is_flexible && first.to_lowercase().eq(wanted_first.to_lowercase()));
+    if !is_first_equal {
         return None;
     }
     let end = text.len() - rest.len();

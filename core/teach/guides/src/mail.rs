@@ -9,7 +9,11 @@ const ENCODING_HEADER: &str = "content-transfer-encoding:";
 /// For each message, the texts of its parts. `None` if the text is not MIME mail.
 pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
     let mut header = text.lines().take_while(|line| !line.is_empty());
-    header.find(|line| header_value(line, "mime-version:").is_some())?;
+    let is_mime = header.any(|line| header_value(line, "mime-version:").is_some());
+    if !is_mime {
+        return None;
+    }
+
     let mut messages = Vec::new();
     let mut lines = text.lines().peekable();
     // The plain text comes first, then the attachments.
@@ -23,6 +27,7 @@ pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
         if header_value(line, ENCODING_HEADER)
             .is_some_and(|value| value.eq_ignore_ascii_case("base64"))
         {
+            // Skip the part's other headers. Its content ends at a blank line or a boundary.
             lines.find(|line| line.is_empty());
             let mut encoded = String::new();
             while let Some(line) = lines.next_if(|line| !line.is_empty() && !line.starts_with("--"))

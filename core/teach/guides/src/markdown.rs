@@ -53,7 +53,8 @@ fn sanitise_event(
             Event::InlineHtml(link_button(&dest_url, on_target)?.into())
         }
         Event::End(TagEnd::Link) => Event::InlineHtml("</button>".into()),
-        // Shown as code, a mistyped block would give its solution away.
+        // The parser has removed all well-formed instruction blocks, so this one is mistyped.
+        // Reject it, since it would give its solution away if it were shown as code.
         Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(tag)))
             if BLOCK_TAGS.contains(&&*tag.to_lowercase()) =>
         {
@@ -62,7 +63,7 @@ fn sanitise_event(
                 tag.to_lowercase()
             ));
         }
-        // The language would become a class name.
+        // The language of a fenced block would become a class name in the HTML, so drop it.
         Event::Start(Tag::CodeBlock(_)) => Event::Start(Tag::CodeBlock(CodeBlockKind::Indented)),
         Event::Text(text)
             if ["(event:", "(view:"]

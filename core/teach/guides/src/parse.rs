@@ -1,4 +1,9 @@
 //! Parses the Markdown of a guide.
+//!
+//! A *section* is the lines of one step, from its `##` heading to the next. A *block* is a fenced
+//! part of a section that holds instructions, and a *field* is a `key: value` entry in a block or
+//! in the front matter. The *handout* is the students' copy; in an assignment, it lacks the
+//! *private* lines, which hold solutions and notes.
 
 mod front_matter;
 mod handout;
@@ -93,6 +98,7 @@ impl Guide {
             lab: front_matter.lab.or_else(|| implied_lab(labs, &sections)),
             private_lines: BTreeSet::new(),
         };
+
         let mut errors = Vec::new();
         for section in sections {
             match parser.parse_step(section) {
@@ -106,10 +112,12 @@ impl Guide {
             errors.insert(0, e);
         }
         if !errors.is_empty() {
-            // An indented line continues the value above it, which is then the first to be invalid.
+            // An indented `show:` is read as part of the value above it, and may make that value
+            // invalid. If there is such a line, report it before the errors that it may cause.
             errors.splice(..0, parser.guide.leak);
             return Err(errors);
         }
+
         let mut guide = parser.guide;
         let public = lines
             .iter()
@@ -130,6 +138,7 @@ impl Guide {
 fn implied_lab(labs: Labs, sections: &[StepSection<'_>]) -> Option<String> {
     let mut ids = Vec::new();
     for block in sections.iter().flat_map(|section| &section.blocks) {
+        // In a `do` block, every line is a command. Elsewhere, commands follow `show:`.
         let prefix = if block.tag == "do" { "" } else { "show:" };
         for line in block.lines {
             if let Some(command) = line.text.strip_prefix(prefix)
@@ -140,6 +149,7 @@ fn implied_lab(labs: Labs, sections: &[StepSection<'_>]) -> Option<String> {
             }
         }
     }
+
     let mut fitting = labs
         .native
         .iter()
@@ -156,7 +166,8 @@ fn implied_lab(labs: Labs, sections: &[StepSection<'_>]) -> Option<String> {
 #[derive(Default)]
 struct StepSection<'a> {
     heading: SourceLine<'a>,
-    /// Blocks are replaced by blank lines, which keeps line numbers correct.
+    /// The Markdown below the heading. Blocks are replaced by blank lines, which keeps line numbers
+    /// correct.
     text: Vec<&'a str>,
     blocks: Vec<Block<'a>>,
 }
@@ -170,6 +181,8 @@ struct Block<'a> {
     lines: &'a [SourceLine<'a>],
 }
 
+/// Splits the lines from the first `##` heading on into steps. If there is no step, the error is
+/// reported at `last_line`.
 fn split_sections<'a>(
     mut lines: &'a [SourceLine<'a>],
     last_line: usize,
@@ -196,6 +209,8 @@ fn split_sections<'a>(
             section.text.push(text);
             continue;
         };
+
+        // The next fence must close this block. If it has a tag, it opens another block instead.
         let end = lines.iter().position(|l| l.text.starts_with(FENCE));
         let Some(end) = end.filter(|&end| lines[end].text.trim_end() == FENCE) else {
             return fail_at(line, "this block is not closed");
@@ -216,7 +231,8 @@ fn split_sections<'a>(
                 "start a question with ```ask and a task with ```check",
             );
         } else if tag.to_lowercase().contains("solution") {
-            // Shown as code, it would stay in the students' copy.
+            // A block with a mistyped tag is shown as code, so the solution would stay in the
+            // handout. Reject it instead.
             return fail_at(line, "start a solution with exactly ```solution");
         } else {
             section.text.push(text);
@@ -234,6 +250,7 @@ fn split_sections<'a>(
 /// A `key: value` line. Indented lines continue the value.
 struct Field<'a> {
     line: usize,
+    /// The last line that continues the value, or else `line`.
     last_line: usize,
     key: &'a str,
     value: String,
@@ -251,18 +268,17 @@ fn parse_fields<'a>(lines: &[SourceLine<'a>]) -> Result<Vec<Field<'a>>, GuideErr
     let mut found = Vec::<Field<'a>>::new();
     let mut keys = BTreeSet::new();
     for &SourceLine { line, text } in lines.iter().filter(|l| !l.is_blank()) {
-        match (
-            text.starts_with([' ', '\t']),
-            found.last_mut(),
-            text.split_once(':'),
-        ) {
+        let is_indented = text.starts_with([' ', '\t']);
+        match (is_indented, found.last_mut(), text.split_once(':')) {
             (true, Some(field), _) => {
                 field.value.extend([" ", text.trim()]);
                 field.last_line = line;
             }
             (false, _, Some((key, value))) => {
                 let key = key.trim();
-                if !keys.insert(key) && key != "show" {
+                // A solution may need several commands, so `show` is the only key that may repeat.
+                let is_repeated = !keys.insert(key);
+                if is_repeated && key != "show" {
                     return fail_at(line, format!("{key} appears twice"));
                 }
                 found.push(Field {
@@ -339,7 +355,7 @@ impl GuideParser {
                     step.notes = format!("{}\n\n{}", step.notes, content()).trim().into();
                 }
                 "program" | "tests" | "solution" => program_blocks.add(block)?,
-                _ if step.question.is_some() || step.check.is_some() => {
+                "ask" | "check" if step.question.is_some() || step.check.is_some() => {
                     return fail_at(line, "a step may have only one ask or check block");
                 }
                 "ask" => step.question = Some(parse_question(line, lines, &mut step)?),

@@ -1,5 +1,8 @@
 //! A student's answer to an assignment. It holds runs and programs but no verdicts, so editing it
 //! cannot earn points.
+//!
+//! An *answer* covers the whole assignment, and a *solution* one task. A task's *start* is the
+//! scenario that it begins with. To *verify* a solution is to replay it and judge the result.
 
 use crate::editions::{start_for, start_with_source};
 use crate::programming::first_scenario_json;
@@ -18,7 +21,7 @@ const FORMAT: &str = "lightcone-answer/1";
 const MISSING_SOLUTION: &str = "No solution was handed in.";
 const PROGRAM_NOT_TESTED: &str = "Press Test to check the program.";
 /// How far the end of a run may lie after both its solution and the task's own end. The page
-/// simulates up to the end.
+/// simulates a run up to its end, so a later end is moved back to this limit.
 const OVERRUN_US_MAX: u64 = 60_000_000;
 
 /// A run that is claimed to solve a task.
@@ -41,7 +44,7 @@ impl Solution {
     }
 
     /// The solution that this run becomes if it is played to its end, which is at least a second
-    /// after its cursor.
+    /// after its cursor. `None` if the task is not solved at that point.
     pub fn played_to_end(&self, check: &TaskCheck, start: &Scenario) -> Option<Solution> {
         let mut run = Run::new(self.scenario.clone());
         run.seek(self.events);
@@ -190,11 +193,14 @@ impl SavedRun {
         }
         let start = step.start.as_ref().ok_or("The task has no scenario.")?;
         let mut solution = self.load(start)?;
+
         // Do not simulate a scenario that cannot count.
-        check
-            .rejection_reason(start, &solution.scenario)
-            .map_or(Ok(()), Err)?;
-        // The dry run rules this out for one edition only.
+        if let Some(reason) = check.rejection_reason(start, &solution.scenario) {
+            return Err(reason);
+        }
+
+        // The dry run checks that playing the start does not solve the task, but only for one
+        // edition of a gallery program. The student may have used another, so check that one too.
         if Edition::of(start).is_some()
             && is_solved_by_playing(check, &start_for(start, &solution.scenario))
         {
@@ -204,10 +210,11 @@ impl SavedRun {
                     .into(),
             );
         }
+
         let mut run = Run::new(solution.scenario.clone());
         run.seek(self.events);
-        let until_us = &mut solution.scenario.until_us;
-        *until_us = (*until_us).min(start.until_us.max(run.now_us()) + OVERRUN_US_MAX);
+        let until_us_max = start.until_us.max(run.now_us()) + OVERRUN_US_MAX;
+        solution.scenario.until_us = solution.scenario.until_us.min(until_us_max);
         match check.evaluate(start, &run, &self.selection) {
             TaskVerdict::Solved => Ok(solution),
             TaskVerdict::Unsolved => Err("The run does not meet the condition.".into()),
@@ -215,7 +222,7 @@ impl SavedRun {
         }
     }
 
-    /// Takes nothing from the answer but the program's source.
+    /// Runs the task's tests on the student's program. Nothing else is taken from the answer.
     fn verify_program(&self, task: ProgrammingTask) -> Result<Solution, String> {
         let source = self.program_source()?;
         task.run_tests(&source)?;
@@ -247,7 +254,7 @@ pub struct Submission {
     /// The assignment as the student had it. The page needs it to show the answer; grading ignores
     /// it.
     pub handout: String,
-    /// One entry per task, in order.
+    /// One entry per task, in order; `None` for a task without a solution.
     pub solutions: Vec<Option<Solution>>,
 }
 
@@ -288,7 +295,7 @@ pub struct AnswerFile {
 }
 
 impl AnswerFile {
-    /// Damage inside a solution affects only its task.
+    /// Reads an answer file. Damage inside a solution affects only its task.
     pub fn parse(text: &str) -> Result<AnswerFile, InputError> {
         let mut o = JsonValue::parse(text)?.object()?;
         let format = o.need("format")?;
@@ -372,10 +379,14 @@ impl AnswerCandidate {
         }
     }
 
-    /// A message has its link both as text and as HTML, and may quote the link to the assignment.
+    /// The answers in the parts of one mail message.
+    ///
+    /// A message has its link both as text and as HTML, so each answer is kept only once. It may
+    /// also quote the link to the assignment. Such a link is returned only if there is no other.
     fn find_in_message(parts: &[String]) -> Vec<AnswerCandidate> {
         let mut answers = Vec::new();
         let mut others = Vec::new();
+        // The hashes of the answers so far. `None` stands for a link that cannot be unpacked.
         let mut seen = BTreeSet::new();
         for candidate in parts
             .iter()
@@ -387,7 +398,8 @@ impl AnswerCandidate {
             };
             match json {
                 Some(json) if Submission::is_answer_file(&json) => {
-                    if seen.insert(Some(xxh64(json.trim().as_bytes(), 0))) {
+                    let hash = xxh64(json.trim().as_bytes(), 0);
+                    if seen.insert(Some(hash)) {
                         answers.push(candidate);
                     }
                 }

@@ -1,5 +1,8 @@
 //! Tasks, and whether a run solves them. The page, the dry run and the grader all use
 //! [`TaskCheck::evaluate`].
+//!
+//! A task's *start* is the scenario that it begins with. The start's actions are *given*, and the
+//! reader's are *added*.
 
 use crate::editions::start_for;
 use crate::guide::check_known_name;
@@ -54,6 +57,7 @@ pub struct TaskCheck {
 /// What the reader has marked in the diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DiagramSelection {
+    /// The two events to compare; `None` for one that is not selected yet.
     pub selected: [Option<RecordId>; 2],
     /// For each process, the first record outside the cut. Empty without a cut.
     pub cut: Vec<RecordId>,
@@ -64,8 +68,10 @@ pub fn cut_after(events: &[EventRef], run: &Run) -> Result<Vec<RecordId>, String
     let mut cut = vec![0; run.names().len()];
     for event in events {
         let id = event.require(run)?;
-        let bound = cut.get_mut(usize::from(run.trace().record(id).node));
-        *bound.ok_or_else(|| format!("“{event}” does not belong to a process"))? = id + 1;
+        let Some(first_outside) = cut.get_mut(usize::from(run.trace().record(id).node)) else {
+            return Err(format!("“{event}” does not belong to a process"));
+        };
+        *first_outside = id + 1;
     }
     Ok(cut)
 }
@@ -109,6 +115,7 @@ impl TaskCheck {
         {
             return Some(format!("{part} was changed."));
         }
+
         let is_allowed = |kind: &str| {
             self.allowed_actions.is_empty()
                 || self.allowed_actions.iter().any(|allowed| allowed == kind)
@@ -118,6 +125,7 @@ impl TaskCheck {
         {
             return Some(format!("The action “{}” is not allowed.", action.kind()));
         }
+
         let limit = self.actions_max?;
         let used = actions_used(start, scenario);
         (used > limit.into()).then(|| {
@@ -129,7 +137,8 @@ impl TaskCheck {
     }
 }
 
-/// The actions that remain after matching those of `start` in order.
+/// The actions that the reader added: those of `scenario` that remain after matching the given ones
+/// in order.
 fn added_actions<'a>(
     start: &'a Scenario,
     scenario: &'a Scenario,
@@ -174,6 +183,8 @@ fn first_changed_part(start: &Scenario, scenario: &Scenario) -> Option<String> {
     {
         return Some(format!("The switch “{name}”"));
     }
+
+    // The setting named by `shows` only selects what the lab displays, so it may change.
     let mut settings = old
         .fields
         .names()
@@ -184,6 +195,7 @@ fn first_changed_part(start: &Scenario, scenario: &Scenario) -> Option<String> {
     {
         return Some(format!("The setting “{name}”"));
     }
+
     let kept = scenario.acts.len() - added_actions(start, scenario).count();
     let parts = [
         (start.seed != scenario.seed, "The seed"),
@@ -264,8 +276,8 @@ impl TaskCondition {
         }
     }
 
-    /// The number of records that a replay needs to reach the same judgement. Marks may lie after
-    /// the cursor.
+    /// The number of records that a replay needs to reach the same verdict. A selected event or a
+    /// cut may lie after the cursor, so those conditions need the whole trace.
     pub(crate) fn records_needed(&self, run: &Run) -> u32 {
         if matches!(self, TaskCondition::Selected(_) | TaskCondition::Cut { .. }) {
             run.trace().len()
@@ -322,6 +334,8 @@ pub(crate) fn check_process_names(event: &EventRef, run: &Run) -> Result<(), Str
     })
 }
 
+/// Judges the two selected events. `None` if fewer than two events of this run are selected, or if
+/// they cannot be compared.
 fn check_selected_pair(
     wanted: Relation,
     run: &Run,

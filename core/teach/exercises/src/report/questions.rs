@@ -11,7 +11,8 @@ use lightcone_trace::{MessageId, RecordId};
 const PAIRED_EVENTS_MAX: usize = 200;
 /// A sentence names this many events, pairs or messages, and counts the rest.
 const LISTED_MAX: usize = 500;
-/// These stand in the place of a pair's first event. No event has such a name, since they lack a dot.
+/// Tags that take the place of a pair's first event, to mark another kind of question. They have no
+/// dot, so they cannot be mistaken for the name of an event.
 const CONCURRENT_TAG: &str = "concurrent";
 const CUT_TAG: &str = "cut";
 const MISSING_EVENT_TEXT: &str = "the run no longer has one of these events";

@@ -2,6 +2,10 @@
 //!
 //! Lecturers keep printed keys, so a list keeps the seeds that [`StudentLine`] gives it unless they
 //! are clearly not meant as seeds.
+//!
+//! A *table* has columns, which are read by their headers. A *plain list* has one student per line.
+//! A student's *seed* determines their sheet. *Data* is a number or an email address, which can be
+//! neither a name nor a usual header. An *entry* is a student with their line, counted from 1.
 
 mod code_pages;
 mod file;
@@ -29,7 +33,7 @@ const LEADING_ROWS: usize = 2;
 /// Someone who gets a sheet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Student {
-    /// Empty if the student is to write it on the sheet.
+    /// The name to print. Empty if the student is to write it on the sheet.
     pub name: String,
     pub seed: u64,
 }
@@ -92,13 +96,15 @@ impl Roster {
                     )),
                     None => {}
                 }
-                roster.headers = Some(numbered_headers(&list))
-                    .filter(|h| h.len() >= TABLE_COLUMNS_MIN)
-                    .unwrap_or_default();
+                let headers = numbered_headers(&list);
+                if headers.len() >= TABLE_COLUMNS_MIN {
+                    roster.headers = headers;
+                }
                 entries
             }
         };
-        roster.add_students(entries).map(|()| roster)
+        roster.add_students(entries)?;
+        Ok(roster)
     }
 
     /// The columns to choose from when [`Roster::read`] fails, since other columns may work.
@@ -119,7 +125,7 @@ impl Roster {
     fn add_students(&mut self, entries: Vec<(usize, Student)>) -> Result<(), String> {
         let mut listed = BTreeSet::new();
         let mut first_with_seed = BTreeMap::new();
-        let mut shared = Vec::new();
+        let mut seed_warnings = Vec::new();
         for (line, student) in entries {
             let Student { name, seed } = &student;
             if self.students.len() == STUDENTS_MAX {
@@ -135,7 +141,7 @@ impl Roster {
                 }
                 let first = first_with_seed.entry(*seed).or_insert_with(|| name.clone());
                 if first != name {
-                    shared.push(format!(
+                    seed_warnings.push(format!(
                         "line {line}: {first} and {name} have the same seed, so they get the same \
                          sheet"
                     ));
@@ -143,11 +149,13 @@ impl Roster {
             }
             self.students.push(student);
         }
-        self.warnings
-            .extend(shared.first().map(|first| match shared.len() - 1 {
+
+        if let Some(first) = seed_warnings.first() {
+            self.warnings.push(match seed_warnings.len() - 1 {
                 0 => first.clone(),
                 more => format!("{first} (and {more} more like this)"),
-            }));
+            });
+        }
         Ok(())
     }
 }
@@ -173,13 +181,16 @@ impl StudentLine {
                 "this is longer than {LINE_CHARS_MAX} characters; put each name on its own line"
             ));
         }
+
+        // The delimiter is the first of tab, semicolon and comma that occurs outside quotes.
         let separates = |byte: &u8| {
             text.split('"')
                 .step_by(2)
                 .any(|unquoted| unquoted.as_bytes().contains(byte))
         };
         let delimiter = b"\t;,".iter().copied().find(separates).unwrap_or(b'\t');
-        // Setting up a CSV reader takes much longer than splitting a line.
+        // Setting up a CSV reader takes much longer than splitting a line, so use one only if the
+        // line has quotes.
         let mut cells: Vec<String> = if text.contains('"') {
             read_csv(text, delimiter)
                 .into_iter()
@@ -191,12 +202,11 @@ impl StudentLine {
                 .collect()
         };
         cells.retain(|cell| !cell.is_empty());
-        if cells
+
+        let people = cells
             .iter()
-            .filter(|cell| name_before_address(cell).is_some())
-            .count()
-            > 1
-        {
+            .filter(|cell| name_before_address(cell).is_some());
+        if people.count() > 1 {
             return Err("this line has several people; put each name on its own line".into());
         }
         let ends = [cells.len().saturating_sub(1), 0];
@@ -209,11 +219,12 @@ impl StudentLine {
     /// If a date beside a name stands in the seed's place, returns it and looks for the seed in the
     /// other cells.
     fn skip_date(&mut self) -> Option<String> {
-        let date = self
-            .seed_index
-            .map(|i| &self.cells[i])
-            .filter(|cell| is_date(cell) && !self.name().is_empty())?
-            .clone();
+        let seed_cell = &self.cells[self.seed_index?];
+        if !is_date(seed_cell) || self.name().is_empty() {
+            return None;
+        }
+        let date = seed_cell.clone();
+
         let others = || (0..self.cells.len()).filter(|&i| !is_date(&self.cells[i]));
         self.seed_index = [others().next_back(), others().next()]
             .into_iter()
@@ -222,8 +233,8 @@ impl StudentLine {
         Some(date)
     }
 
-    /// Without a number, the seed follows from the text, so that editing the list changes nobody
-    /// else's sheet.
+    /// The student's seed. If the line has no number, the seed is a hash of its text, so that
+    /// editing the list changes nobody else's sheet.
     fn seed(&self) -> Result<u64, String> {
         self.seed_index.map_or_else(
             || Ok(seed_from_text(&self.cells.join(", "))),
@@ -231,7 +242,7 @@ impl StudentLine {
         )
     }
 
-    /// Numbers and addresses are not printed, unless an address is all there is.
+    /// The name to print. It omits numbers and addresses, unless an address is all there is.
     fn name(&self) -> String {
         let texts = self
             .cells
@@ -299,11 +310,16 @@ fn first_line_without_data(list: &str) -> Option<(usize, String)> {
     let mut lines =
         lines.filter(|(line, text, _)| !line.cells.is_empty() && !text.starts_with("sep="));
     let has_data = |line: &StudentLine| line.cells.iter().any(|cell| is_number_or_email(cell));
-    let (first, _, number) = lines.next().filter(|(line, ..)| !has_data(line))?;
-    let rest: Vec<bool> = lines.map(|(line, ..)| has_data(&line)).collect();
-    (rest.len() > 1 && !rest.contains(&false)).then(|| (number, first.name()))
+    let (first, _, number) = lines.next()?;
+    if has_data(&first) {
+        return None;
+    }
+    let others_have_data: Vec<bool> = lines.map(|(line, ..)| has_data(&line)).collect();
+    let is_exception = others_have_data.len() > 1 && !others_have_data.contains(&false);
+    is_exception.then(|| (number, first.name()))
 }
 
+/// Hashes a text to a seed of at most eight digits.
 fn seed_from_text(text: &str) -> u64 {
     text.chars().fold(0, |hash, c| {
         random_u64(hash, Purpose::Explore, c.into(), 0, 0)
@@ -315,7 +331,8 @@ fn parse_seed(cell: &str) -> Result<u64, String> {
         .map_err(|_| format!("the seed {cell} is not a whole number of up to 19 digits"))
 }
 
-/// Includes the forms in which spreadsheets round long numbers.
+/// Whether a cell is a number, including the forms in which spreadsheets round long ones, such as
+/// `1.23E+11`.
 fn is_number(cell: &str) -> bool {
     cell.chars()
         .all(|c| c.is_ascii_digit() || "+-.,E".contains(c))

@@ -12,15 +12,20 @@ pub(super) const MEDIA_TYPE: &str = "application/vnd.oasis.opendocument.spreadsh
 
 #[derive(Default)]
 struct SheetReader {
+    /// The name of the style that is being defined.
     style: String,
+    /// The names of the styles that hide a sheet.
     hidden_styles: BTreeSet<String>,
-    /// `None` for a hidden sheet.
+    /// The current sheet's name; `None` for a hidden sheet.
     name: Option<String>,
-    /// Equal rows and equal cells are stored once, with their number.
+    /// The rows that the current cell fills. The file stores a run of equal rows or equal cells
+    /// once, with its length.
     rows: Range<usize>,
+    /// The columns that the current cell fills.
     columns: Range<usize>,
+    /// The current cell's text, as it is shown.
     text: String,
-    /// A number may be stored without its text.
+    /// The current cell's number. It is used if the cell is stored without its text.
     value: Option<String>,
     /// Whether the cell has a formula, and no type for its result.
     has_untyped_formula: bool,
@@ -36,6 +41,7 @@ pub(super) fn read(
     package.walk("content.xml", &mut |node| reader.visit(node, workbook))
 }
 
+/// The rows or columns that an element fills, if it comes after `previous`.
 fn following(previous: &Range<usize>, repeats: Option<usize>) -> Range<usize> {
     previous.end..previous.end.saturating_add(repeats.unwrap_or(1).max(1))
 }
@@ -86,10 +92,11 @@ impl SheetReader {
             Node::Start("s" | "tab" | "line-break", _) => self.text.push(' '),
             Node::Text(text) if self.is_in_paragraph => self.text += text,
             Node::End("table-cell") if self.name.is_some() => self.finish_cell(workbook)?,
-            Node::End("table") => self
-                .name
-                .take()
-                .map_or(Ok(()), |name| workbook.finish_sheet(name))?,
+            Node::End("table") => {
+                if let Some(name) = self.name.take() {
+                    workbook.finish_sheet(name)?;
+                }
+            }
             _ => {}
         }
         Ok(())
@@ -97,18 +104,24 @@ impl SheetReader {
 
     fn finish_cell(&self, workbook: &mut WorkbookBuilder) -> Result<(), String> {
         let texts = [&self.text].into_iter().chain(&self.value);
-        // Empty cells are repeated up to the end of the sheet.
+        // Empty cells are repeated up to the end of the sheet, so return before expanding them.
         let Some(text) = texts.map(|text| text.trim()).find(|text| !text.is_empty()) else {
-            // An empty result has an empty paragraph, which leaves a space.
+            // A formula with an empty result has an empty paragraph, which leaves a space in
+            // `self.text`. Without even that, the formula was never calculated.
             if self.has_untyped_formula && self.text.is_empty() {
                 workbook.add_uncalculated(self.rows.start, self.columns.start);
             }
             return Ok(());
         };
-        for row in self.rows.clone().take_while(|_| !self.columns.is_empty()) {
-            self.columns
-                .clone()
-                .try_for_each(|column| workbook.set_cell(row, column, text))?;
+
+        // Only `set_cell` limits the work. Without a column it is never called, so skip the rows.
+        if self.columns.is_empty() {
+            return Ok(());
+        }
+        for row in self.rows.clone() {
+            for column in self.columns.clone() {
+                workbook.set_cell(row, column, text)?;
+            }
         }
         Ok(())
     }

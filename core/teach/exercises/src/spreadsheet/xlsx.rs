@@ -11,7 +11,7 @@ use std::io::Cursor;
 const DAYS_LIMIT: f64 = 2_958_466.0;
 /// From 2⁵³ on, a float may have lost digits of a student number.
 const EXACT_INTEGER_LIMIT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
-/// For the memory that styles or shared strings may take, and for the XML that all sheets may refer
+/// Limits the memory that styles or shared strings may take, and the XML that all sheets may refer
 /// to.
 const EXPANDED_BYTES_MAX: usize = 512 << 20;
 /// More than calamine needs to store a style or a string, without its text.
@@ -35,7 +35,7 @@ pub(super) fn read(
     sheets.retain(|sheet| {
         sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible
     });
-    // Any number of sheets can refer to the same part.
+    // Any number of sheets can refer to the same part, so assume that each refers to the largest.
     check_size(sheets.len(), largest_part_bytes)?;
     for sheet in sheets {
         read_cells(&mut workbook, &sheet.name, builder)?;
@@ -121,8 +121,8 @@ fn cell_text(value: DataRef<'_>) -> String {
     }
 }
 
-/// As a number, a date of birth would look like a student number. A time stays a number, since
-/// seeds follow from it.
+/// Writes a date as `2001-04-19`, since as a number, a date of birth would look like a student
+/// number. A time or a duration stays a number, since seeds are derived from that text.
 fn format_date(date: ExcelDateTime) -> String {
     if date.is_duration() || !(1.0..DAYS_LIMIT).contains(&date.as_f64()) {
         return format_number(date.as_f64());
@@ -138,7 +138,7 @@ fn format_number(number: f64) -> String {
     } else if number.fract() == 0.0 {
         number.to_string()
     } else {
-        // Excel shows 15 digits.
+        // Excel shows 15 significant digits, so round to as many.
         format!("{number:.14e}")
             .parse()
             .unwrap_or(number)

@@ -60,16 +60,16 @@ impl Query {
             .trim()
             .split_once(char::is_whitespace)
             .unwrap_or((line.trim(), ""));
-        let one = || EventRef::parse(rest);
+        let parse_event = || EventRef::parse(rest);
         Ok(match word {
-            "clock" => Query::Clock(one()?),
-            "stamp" => Query::Stamp(one()?),
-            "lamport" => Query::Lamport(one()?),
-            "label" => Query::Label(one()?),
-            "order" => Query::Order(one()?),
-            "node" => Query::Node(one()?),
-            "count" => Query::Count(one()?),
-            "exists" => Query::Exists(one()?),
+            "clock" => Query::Clock(parse_event()?),
+            "stamp" => Query::Stamp(parse_event()?),
+            "lamport" => Query::Lamport(parse_event()?),
+            "label" => Query::Label(parse_event()?),
+            "order" => Query::Order(parse_event()?),
+            "node" => Query::Node(parse_event()?),
+            "count" => Query::Count(parse_event()?),
+            "exists" => Query::Exists(parse_event()?),
             "relation" => {
                 match <[EventRef; 2]>::try_from(EventRef::parse_list(&tokenize(rest)?)?) {
                     Ok([a, b]) => Query::Relation(a, b),
@@ -174,11 +174,13 @@ impl Query {
                 let correct = processes
                     .get(node)
                     .ok_or("this event does not belong to a process")?;
-                // A client is not a plausible answer to a question about servers.
-                let is_only = processes.iter().filter(|p| p.role == correct.role).count() == 1;
+                // A client is not a plausible answer to a question about servers, so offer only the
+                // processes with the correct one's role. If no other has that role, offer them all.
+                let is_alone_in_role =
+                    processes.iter().filter(|p| p.role == correct.role).count() == 1;
                 let plausible = processes
                     .iter()
-                    .filter(|p| is_only || p.role == correct.role);
+                    .filter(|p| is_alone_in_role || p.role == correct.role);
                 text_answer(
                     correct.name.clone(),
                     choices,
@@ -187,7 +189,8 @@ impl Query {
             }
             Query::Count(e) => Ok(Answer::Number(e.all(complete_run).len() as u64)),
             Query::Exists(e) => {
-                let correct = usize::from(e.find(complete_run).is_none());
+                let exists = e.find(complete_run).is_some();
+                let correct = if exists { 0 } else { 1 };
                 Ok(Answer::Choice(vec!["yes".into(), "no".into()], correct))
             }
             Query::Label(e) => text_answer(
@@ -215,6 +218,7 @@ fn unquoted_text(token: &Token) -> String {
     }
 }
 
+/// The answer for a clock. A clock with a single component is asked for as a number.
 fn clock_answer(run: &Run, clock: Vec<u32>) -> Answer {
     match clock.as_slice() {
         [one] => Answer::Number((*one).into()),
@@ -225,7 +229,8 @@ fn clock_answer(run: &Run, clock: Vec<u32>) -> Answer {
     }
 }
 
-/// Offers the guide's choices, or else those from the run. Without any, the reader types.
+/// Offers the guide's choices, or else those from the run. If there are none, the reader types the
+/// answer.
 fn text_answer(
     correct: String,
     choices: &[String],
@@ -248,6 +253,7 @@ fn text_answer(
     }
 }
 
+/// The value at a path such as `a.b` in the JSON text `data`.
 fn value_at_path(data: &str, path: &str) -> Result<String, InputError> {
     let mut doc = JsonValue::parse(data)?;
     for key in path.split('.') {

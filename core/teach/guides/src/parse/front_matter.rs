@@ -9,7 +9,7 @@ use crate::markdown::render_block;
 use crate::{GuideError, error_at, fail_at};
 use lightcone_scenario::Labs;
 
-/// Any other key is for another tool, such as Pandoc or Jekyll.
+/// The keys that Lightcone reads. Any other key is for another tool, such as Pandoc or Jekyll.
 const KEYS: [&str; 4] = ["title", "says", "lab", "kind"];
 
 #[derive(Default)]
@@ -35,6 +35,8 @@ impl FrontMatter {
             (Some([]), Some(_), None) => {
                 fail_at(1, "the front matter needs a second line of --- at its end")
             }
+            // There is no front matter. If the author wrote `kind: assignment` anyway, fail rather
+            // than treat the file as a guide, whose solutions are handed out.
             _ if let Some(kind) = lines.iter().find(is_kind) => fail_at(
                 kind.line,
                 "put this at the very top, between two lines of ---",
@@ -46,7 +48,7 @@ impl FrontMatter {
     fn parse(labs: Labs, lines: &[SourceLine<'_>]) -> Result<FrontMatter, GuideError> {
         let mut found = FrontMatter::default();
         let mut has_kind = false;
-        for field in parse_fields(&own_lines(lines))? {
+        for field in parse_fields(&lines_with_known_keys(lines))? {
             let without_comment = field.value.split(" #").next().unwrap_or_default();
             let name = unquoted(without_comment.trim_end());
             let locate = error_at(field.line);
@@ -62,7 +64,9 @@ impl FrontMatter {
                 }
             }
         }
-        // As a guide, it would be handed out with its solutions.
+
+        // Without a `kind`, the file counts as a guide and is handed out with its solutions. If a
+        // line looks like a mistyped `kind: assignment`, ask the author which kind is meant.
         if !has_kind && let Some(mistyped) = lines.iter().find(|l| is_assignment_line(l.text)) {
             return fail_at(
                 mistyped.line,
@@ -74,22 +78,22 @@ impl FrontMatter {
 }
 
 /// The lines with one of the [`KEYS`], and the indented ones that continue them.
-fn own_lines<'a>(lines: &[SourceLine<'a>]) -> Vec<SourceLine<'a>> {
-    let mut own = Vec::new();
-    let mut is_own = false;
+fn lines_with_known_keys<'a>(lines: &[SourceLine<'a>]) -> Vec<SourceLine<'a>> {
+    let mut kept = Vec::new();
+    let mut is_key_known = false;
     for line in lines {
         if line.is_blank() || line.text.starts_with('#') {
             continue;
         }
         if !line.text.starts_with([' ', '\t']) {
             let key = line.text.split(':').next().unwrap_or_default();
-            is_own = KEYS.contains(&key.to_ascii_lowercase().trim());
+            is_key_known = KEYS.contains(&key.to_ascii_lowercase().trim());
         }
-        if is_own {
-            own.push(*line);
+        if is_key_known {
+            kept.push(*line);
         }
     }
-    own
+    kept
 }
 
 /// Whether a line may be meant as `kind: assignment`.
@@ -125,7 +129,7 @@ fn is_line_of(text: &str, mark: char) -> bool {
     text.starts_with(mark) && text.trim_end().chars().all(|c| c == mark)
 }
 
-fn is_rule(text: &str) -> bool {
+fn is_horizontal_rule(text: &str) -> bool {
     text.len() > 2 && "=-*".chars().any(|mark| is_line_of(text, mark))
 }
 
@@ -133,12 +137,13 @@ fn is_rule(text: &str) -> bool {
 #[derive(Default)]
 pub(super) struct Introduction<'a> {
     pub heading: Option<&'a str>,
-    /// Headings and rules are blank, since the page shows the title itself.
+    /// The Markdown. Its `#` headings and horizontal rules are replaced by blank lines, since the
+    /// page shows the title itself.
     lines: Vec<SourceLine<'a>>,
 }
 
 impl<'a> Introduction<'a> {
-    /// Also returns the lines from the first step on.
+    /// Reads the introduction, and returns it with the lines from the first step on.
     pub(super) fn read(lines: &'a [SourceLine<'a>]) -> (Introduction<'a>, &'a [SourceLine<'a>]) {
         let mut found = Introduction::default();
         let mut is_in_code = false;
@@ -153,7 +158,7 @@ impl<'a> Introduction<'a> {
                     .is_some_and(|next| is_line_of(next.text, '='));
                 let heading = text.strip_prefix("# ").or(is_underlined.then_some(text));
                 found.heading = found.heading.or(heading.map(str::trim));
-                if heading.is_some() || is_rule(text) {
+                if heading.is_some() || is_horizontal_rule(text) {
                     text = "";
                 }
             }

@@ -9,19 +9,22 @@ use super::{LEADING_ROWS, RosterColumns, is_email, is_number_or_email};
 use lightcone_base::table::{CsvRow, read_csv};
 use std::cmp::Reverse;
 
-/// More than registrars put above a list.
+/// The most rows that may precede the header. This is more than registrars put above a list.
 const TITLE_ROWS_MAX: usize = 20;
 /// Narrower lists are typed by hand, and need a known header to count as tables.
 pub(super) const TABLE_COLUMNS_MIN: usize = 3;
 
+/// A class list, split into its header and the rows below.
 pub(super) struct SplitList<'a> {
     pub header: CsvRow<'a>,
     /// The rows below the header.
     pub rows: Vec<CsvRow<'a>>,
+    /// Whether there are rows above the header.
     pub has_title: bool,
 }
 
 impl<'a> SplitList<'a> {
+    /// Takes `rows[i]` as the header, and drops the rows above it.
     fn at(mut rows: Vec<CsvRow<'a>>, i: usize) -> SplitList<'a> {
         let header = rows
             .drain(..=i)
@@ -74,6 +77,7 @@ fn has_data(row: &CsvRow<'_>) -> bool {
     row.cells.iter().any(|cell| is_number_or_email(cell))
 }
 
+/// Splits a list into rows, without the `sep=` line that tells Excel the delimiter.
 fn read_rows(list: &str, delimiter: u8) -> Vec<CsvRow<'_>> {
     let mut rows = read_csv(list, delimiter);
     rows.retain(|row| !row.source.starts_with("sep="));
@@ -97,7 +101,7 @@ pub(super) fn numbered_headers(list: &str) -> Vec<String> {
         .cells
 }
 
-/// `None` for a plain list.
+/// Splits a list at its header, or numbers its columns if it has none. `None` for a plain list.
 pub(super) fn split_at_header<'a>(
     list: &'a str,
     selected: &RosterColumns,
@@ -113,6 +117,8 @@ pub(super) fn split_at_header<'a>(
     {
         return Ok(Some(SplitList::at(rows, i)));
     }
+
+    // The list has no header. It is still a table if the user has chosen a column by its number.
     let Some(header) = selected.name.iter().chain(&selected.seed).next() else {
         return Ok(None);
     };
@@ -132,6 +138,7 @@ fn split_at_known_header<'a>(list: &'a str, selected: &RosterColumns) -> Option<
         let scores = (0..rows.len().min(TITLE_ROWS_MAX + 1))
             .map(|i| (header_score(&rows, i, selected), Reverse(i)));
         let (score, Reverse(i)) = scores.max().filter(|(score, _)| *score > 0)?;
+        // Among equal scores, prefer the earlier line, then the delimiter that gives more cells.
         let rank = (score, Reverse(rows[i].line), rows[i].cells.len());
         Some((rank, i, rows))
     };
@@ -179,7 +186,7 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
     let roles = likely_roles(row);
     let is_likely_header = match roles[..] {
         [role] => i == 0 && role == ColumnRole::FullName && known == 0,
-        // Such short words are also names.
+        // Words of up to three letters may also be names, so a row of only those is no header.
         _ if row.cells.iter().all(|cell| cell.len() <= 3) => false,
         _ => roles.len() > 1 && (is_widest_yet || row.cells.len() >= TABLE_COLUMNS_MIN),
     };
@@ -193,7 +200,7 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
     }
 }
 
-/// Moodle also offers the colon as a delimiter.
+/// Splits a list whose delimiter is the colon, which Moodle offers. Its first row must be a header.
 fn split_at_colons(list: &str) -> Option<SplitList<'_>> {
     let rows = read_rows(list, b':');
     let header = rows.first()?;
@@ -208,7 +215,7 @@ fn split_at_colons(list: &str) -> Option<SplitList<'_>> {
 fn is_unknown_header(rows: &[CsvRow<'_>], i: usize) -> bool {
     let row = &rows[i];
     let below = &rows[i + 1..];
-    // A late student may not have a number yet.
+    // A late student may not have a number yet, so allow missing values below the leading rows.
     let fits = |(i, text): (usize, &str)| {
         let is_missing = text.is_empty() || is_placeholder(text);
         is_number_or_email(text) || (i >= LEADING_ROWS && is_missing)

@@ -1,4 +1,8 @@
 //! A class list with columns.
+//!
+//! A column's *role* is what its header says that it holds. *Known* roles come from
+//! [`column_role`]; *likely* roles come from [`likely_column_role`], which accepts more headers. An
+//! *id* column holds seeds or student numbers. A *label* is a heading or a footer among the rows.
 
 mod seeds;
 
@@ -16,17 +20,21 @@ use std::collections::BTreeSet;
 /// The summary names this many of the skipped lines.
 const NAMED_LINES_MAX: usize = 5;
 
+/// The role of each column; `None` if its header is not recognised.
 type Roles = [Option<ColumnRole>];
 /// A student's row and name.
 type Listed<'r, 'a> = (&'r CsvRow<'a>, String);
 
 pub(super) struct RosterTable<'a> {
-    /// Its line is 0 if the list has no header, and the columns are only numbered.
+    /// The header row. Its line is 0 if the list has no header, and the columns are only numbered.
     header: CsvRow<'a>,
+    /// The known role of each column.
     roles: Vec<Option<ColumnRole>>,
-    /// The `roles`, and more. They must not change a list that `roles` reads correctly.
+    /// The known or likely role of each column. These must not change how a list is read if `roles`
+    /// reads it correctly.
     likely_roles: Vec<Option<ColumnRole>>,
     rows: Vec<CsvRow<'a>>,
+    /// Whether there are rows above the header.
     has_title: bool,
 }
 
@@ -35,7 +43,7 @@ pub(super) fn cell<'a>(row: &'a CsvRow<'_>, column: usize) -> &'a str {
 }
 
 impl<'a> RosterTable<'a> {
-    /// `None` for a plain list.
+    /// Finds the header and splits the rows into cells. `None` for a plain list.
     pub(super) fn find(
         list: &'a str,
         selected: &RosterColumns,
@@ -48,7 +56,7 @@ impl<'a> RosterTable<'a> {
         else {
             return Ok(None);
         };
-        // Lists of several groups repeat the header, and Markdown underlines it.
+        // Lists of several groups repeat the header, and Markdown underlines it. Remove such rows.
         rows.retain(|row| row.cells != header.cells && row.source.contains(char::is_alphanumeric));
         let [roles, likely_roles] = [column_role, likely_column_role]
             .map(|role| header.cells.iter().map(|cell| role(cell)).collect());
@@ -66,7 +74,7 @@ impl<'a> RosterTable<'a> {
     /// Repairs typed rows: one with another delimiter than the header's, or with an unquoted comma
     /// in the name.
     fn align_rows(&mut self) {
-        let name = if let [column] = self.name_columns_by(&self.roles)[..] {
+        let name_column = if let [column] = self.name_columns_by(&self.roles)[..] {
             Some(column)
         } else {
             None
@@ -81,9 +89,12 @@ impl<'a> RosterTable<'a> {
             {
                 row.cells = cells;
             }
-            if let Some(name) = name.filter(|name| {
-                row.cells.len() == width + 1 && !is_number_or_email(&row.cells[name + 1])
-            }) {
+
+            // If the row has one cell too many, and text follows the name, a comma split the name.
+            if let Some(name) = name_column
+                && row.cells.len() == width + 1
+                && !is_number_or_email(&row.cells[name + 1])
+            {
                 let rest = row.cells.remove(name + 1);
                 row.cells[name] = format!("{}, {rest}", row.cells[name])
                     .trim_end_matches([',', ' '])
@@ -141,6 +152,8 @@ impl<'a> RosterTable<'a> {
         (0..roles.len()).find(|&column| roles[column] == Some(role) && has_value(column))
     }
 
+    /// The columns that make up the name according to `roles`, in the order in which they are
+    /// printed. Separate first and last names are preferred to a full name.
     fn name_columns_by(&self, roles: &Roles) -> Vec<usize> {
         use ColumnRole::{FirstName, FullName, LastName, LastNamePrefix, Name, SecondLastName};
         let find = |role| self.find_column(roles, role, |cell| !is_number_or_email(cell));
@@ -160,9 +173,12 @@ impl<'a> RosterTable<'a> {
         }
     }
 
+    /// The columns that make up the name. Likely roles are used only if the known ones give no
+    /// name, or only part of it.
     fn name_columns(&self) -> Vec<usize> {
         let known = self.name_columns_by(&self.roles);
         let likely = self.name_columns_by(&self.likely_roles);
+        // The likely columns complete a known one, unless it already contains one of the others.
         let completes = |part: usize| {
             let is_repeated = |other: usize| {
                 self.values(part)
@@ -249,7 +265,8 @@ impl<'a> RosterTable<'a> {
 
     /// The columns with seeds or student numbers, the best one first.
     fn id_columns(&self, selected: &RosterColumns) -> Vec<usize> {
-        // Other lists keep the seeds that follow from their names.
+        // Use likely roles for the seeds only if the list needs them anyway: it has no known
+        // header, or they add to the name. Other lists keep the seeds derived from their names.
         let has_more_names =
             self.name_columns().len() > self.name_columns_by(&self.roles).len().max(1);
         let needs_likely_roles =
@@ -344,7 +361,8 @@ impl<'a> RosterTable<'a> {
         id: Option<usize>,
     ) -> Result<Vec<Listed<'_, 'a>>, String> {
         let mut listed = Vec::new();
-        // In GitHub Classroom, `name` is empty unless the student's profile has one.
+        // In GitHub Classroom, `name` is empty unless the student's profile has one. For such a
+        // row, use the `identifier` column instead.
         let identifier = if names.is_empty() {
             None
         } else {
@@ -356,7 +374,9 @@ impl<'a> RosterTable<'a> {
             let fallback = if is_nameless { identifier } else { None };
             let columns = names.iter().copied().chain(fallback);
             let name = columns.flat_map(words).collect::<Vec<_>>().join(" ");
-            // The open quotation would swallow the students below.
+
+            // A quotation that is not closed swallows the students below it. Reject the list rather
+            // than lose them.
             if row.source.contains('\n') && row.source.matches('"').count() % 2 == 1 {
                 return Err(format!("line {}: a quotation mark is not closed", row.line));
             }
@@ -367,7 +387,8 @@ impl<'a> RosterTable<'a> {
                 ));
             }
             let id = id.map_or("", |id| cell(row, id));
-            if !(name.is_empty() && id.is_empty() || is_summary_row(&name) || is_summary_row(id)) {
+            let is_blank = name.is_empty() && id.is_empty();
+            if !is_blank && !is_summary_row(&name) && !is_summary_row(id) {
                 listed.push((row, name));
             }
         }
@@ -382,6 +403,7 @@ impl<'a> RosterTable<'a> {
             is_summary_row(cell(row, 0)) || row.cells.len() == 1 && is_label(cell(row, 0))
         };
         listed.retain(|(row, name)| !(name.is_empty() && is_footer(row)));
+
         let login = self.login_column();
         let has_identity = |row: &CsvRow<'_>| {
             id.iter()
@@ -391,14 +413,17 @@ impl<'a> RosterTable<'a> {
         let Some(first) = listed.iter().position(|(row, _)| has_identity(row)) else {
             return;
         };
+        // If a real student's name reads like a label, the two cannot be told apart, so keep all
+        // remaining rows.
         if listed
             .iter()
             .any(|(row, name)| has_identity(row) && is_label(name))
         {
             return;
         }
-        // In any language, Google Classroom describes the assignments in rows between the header
-        // and the students.
+
+        // Google Classroom describes the assignments in rows between the header and the students.
+        // Their words depend on the language, so recognise them by their place and missing cells.
         let all_have_logins = login.is_some_and(|c| {
             listed[first..]
                 .iter()

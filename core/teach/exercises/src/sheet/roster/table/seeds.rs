@@ -4,6 +4,9 @@
 //! the like. Then it takes its seed from the student number or the name. This is decided row by
 //! row, or else from the top of the list, so that an unusual row of a late student changes nobody
 //! else's sheet.
+//!
+//! The seed that a row would have in a plain list is its *line seed*. A list of line seeds has one
+//! entry per student, which is `None` if that seed is rejected.
 
 use super::{Listed, RosterTable, cell};
 use crate::sheet::roster::headers::{
@@ -24,7 +27,7 @@ const GRADE_BYTES_MAX: usize = 8;
 const GROUPS_MAX: usize = 12;
 
 pub(super) struct Seeds {
-    /// One for each student.
+    /// One seed for each student.
     pub values: Vec<u64>,
     /// Completes "seeds from".
     pub source: String,
@@ -35,7 +38,7 @@ pub(super) struct Seeds {
 #[derive(Clone, Copy)]
 struct LineSeed {
     value: u64,
-    /// `None` if the seed follows from the whole text.
+    /// The column that holds the seed; `None` if the seed is a hash of the whole row.
     column: Option<usize>,
 }
 
@@ -66,7 +69,8 @@ impl<'a> RosterTable<'a> {
         })
     }
 
-    /// `ids` are the columns with seeds or student numbers, the best one first.
+    /// The seeds of a list whose seed column the lecturer has not chosen. `ids` are the columns
+    /// with seeds or student numbers, the best one first.
     pub(super) fn automatic_seeds(
         &self,
         listed: &[Listed<'_, 'a>],
@@ -83,7 +87,9 @@ impl<'a> RosterTable<'a> {
         }
         warnings.extend(self.reject_texts_with_group(&mut line_seeds, id));
         let values = self.complete_seeds(listed, &line_seeds, ids)?;
-        // Earlier versions took all seeds from `id` as soon as one row did.
+
+        // Earlier versions took all seeds from `id` as soon as one row did. If that gives other
+        // seeds, say how to get them back, since sheets may have been printed with them.
         if line_seeds.iter().any(Option::is_none)
             && let Ok(former) = self.column_seeds(listed, id)
         {
@@ -135,13 +141,14 @@ impl<'a> RosterTable<'a> {
         id.map_or("the names".into(), |id| self.describe_columns(&[id]))
     }
 
-    /// `None` if the seed would be invalid, depend on a mark, or ignore a Seed column.
+    /// A row's line seed; `None` if it would be invalid, depend on a mark, or ignore a Seed column.
     fn line_seed(&self, row: &CsvRow<'_>) -> Option<LineSeed> {
         let line = StudentLine::parse(row.source).ok()?;
         if row.source.contains('\n') {
             return None;
         }
-        // A plain list knows no colons, so it would take the whole row for a name.
+        // A plain list is not split at colons, so it would take such a row for a single name. If
+        // so, the row has no line seed.
         let is_split_at_colons =
             row.cells.len() > 2 && row.source.matches(':').count() + 1 >= row.cells.len();
         if line.cells.len() == 1 && is_split_at_colons {
@@ -172,8 +179,11 @@ impl<'a> RosterTable<'a> {
             .map(|(_, cell)| cell)
     }
 
-    /// In a gradebook, a student without a mark will get one, which must not change the seed. A
-    /// single mark below the first row may be a late student's.
+    /// Whether the first row, or at least two rows, have a mark and no line seed. A single mark
+    /// below the first row may be a late student's.
+    ///
+    /// In a gradebook, a student without a mark will get one, which must not change the seed. So no
+    /// row of a gradebook uses its line seed.
     fn is_gradebook(&self, listed: &[Listed<'_, 'a>], line_seeds: &[Option<LineSeed>]) -> bool {
         let is_mark = |text: &String| text.len() <= "A+".len() || text.contains(char::is_numeric);
         // Under an unknown header, a mark shows by its decimals.
@@ -183,7 +193,8 @@ impl<'a> RosterTable<'a> {
         };
         let mut marked =
             (0..listed.len()).filter(|&i| line_seeds[i].is_none() && has_mark(listed[i].0));
-        marked.next() == Some(0) || marked.next().is_some()
+        let is_first_row_marked = marked.next() == Some(0);
+        is_first_row_marked || marked.next().is_some()
     }
 
     /// Removes the seeds that would change with a student's group. Returns a warning if there were
@@ -200,11 +211,16 @@ impl<'a> RosterTable<'a> {
             .iter()
             .enumerate()
             .find(|(column, header)| is_group_header(header) && !names.contains(column))?;
-        line_seeds
+        let has_text_seed = line_seeds
             .iter()
             .flatten()
-            .find(|seed| seed.column.is_none())?;
-        // Exports from learning platforms, which have addresses, keep their released answer keys.
+            .any(|seed| seed.column.is_none());
+        if !has_text_seed {
+            return None;
+        }
+
+        // A list with addresses is an export from a learning platform, whose released answer keys
+        // must stay valid. Keep its seeds, and only warn.
         let has_address = |&column: &usize| self.values(column).take(LEADING_ROWS).any(is_email);
         if let Some(addresses) = (0..self.roles.len()).find(has_address) {
             let advice = seed_column_advice(&self.header.cells[id.unwrap_or(addresses)]);
@@ -228,6 +244,7 @@ impl<'a> RosterTable<'a> {
         line_seeds: &mut [Option<LineSeed>],
         id: Option<usize>,
     ) -> Vec<String> {
+        // For each column that gives line seeds, the indices of those students and their numbers.
         let mut by_column = BTreeMap::<usize, (Vec<usize>, Vec<u64>)>::new();
         for (row, seed) in line_seeds.iter().enumerate() {
             if let Some(LineSeed {
@@ -244,6 +261,8 @@ impl<'a> RosterTable<'a> {
             for &i in &rejected {
                 line_seeds[rows[i]] = None;
             }
+
+            // Warn only about a column that has a header and gives most of the students a number.
             let header = &self.header.cells[column];
             if 2 * rows.len() <= line_seeds.len() || header.is_empty() {
                 continue;
@@ -318,7 +337,8 @@ impl<'a> RosterTable<'a> {
         line_seeds: &[Option<LineSeed>],
         ids: &[usize],
     ) -> Result<Vec<u64>, String> {
-        // A better column that only later rows fill counts only for them.
+        // Ignore the columns that are worse than the best one that the leading rows fill. A better
+        // column that only later rows fill counts only for them.
         let is_used = |&id: &usize| {
             listed
                 .iter()
@@ -373,7 +393,7 @@ fn cell_seed(
     }
 }
 
-/// A clause for both the page and the command line.
+/// A clause that says how to choose a seed column, both on the page and on the command line.
 fn seed_column_advice(header: &str) -> String {
     let quote = if header.chars().all(char::is_alphanumeric) {
         ""
