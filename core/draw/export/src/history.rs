@@ -57,9 +57,9 @@ impl ClientHistory {
         let mut open: Vec<OpenFault> = Vec::new();
         let mut crashes: BTreeMap<NodeId, u32> = BTreeMap::new();
         if end > 0 {
-            run.initial_contents()
-                .iter()
-                .for_each(|(key, value)| history.push_line(0, &start_line(key, value)));
+            for (key, value) in run.initial_contents().iter() {
+                history.push_line(0, &start_line(key, value));
+            }
         }
         for id in 0..end {
             let record = trace.record(id);
@@ -67,8 +67,8 @@ impl ClientHistory {
                 RecordKind::Request => ("invoke", id),
                 RecordKind::Reply if record.cause_id().is_some() => ("return", record.cause),
                 RecordKind::Deliver | RecordKind::State => {
-                    for end in locks.apply_record(run, id) {
-                        history.push_line(id, &end.json_line(record.at_us));
+                    for expiry in locks.apply_record(run, id) {
+                        history.push_line(id, &expiry.json_line(record.at_us));
                     }
                     continue;
                 }
@@ -81,7 +81,8 @@ impl ClientHistory {
                 }
             };
             let name = &run.names()[usize::from(record.node)];
-            if matches!(run.action_of(operation), Some(Action::Request(request)) if request.operation.name == WORK_OPERATION)
+            if let Some(Action::Request(request)) = run.action_of(operation)
+                && request.operation.name == WORK_OPERATION
             {
                 locks.work_clients.insert(name.clone());
             }
@@ -92,10 +93,8 @@ impl ClientHistory {
                 o.int("session", crashes + 1);
             }
             o.int("at_us", record.at_us);
-            history.push_line(
-                id,
-                &(o.raw("data", &data_with_defaults(run, id)).end() + "\n"),
-            );
+            let line = o.raw("data", &data_with_defaults(run, id)).end() + "\n";
+            history.push_line(id, &line);
         }
         history
     }
@@ -115,6 +114,7 @@ impl ClientHistory {
     ) {
         use RecordKind::{Crash, Heal, Partition, Pause, Restart, Resume};
         let node = run.trace().record(id).node;
+        // The odd position between the last line so far and the next one.
         let position = (2 * self.records.len()).saturating_sub(1);
         let is_ended = |fault: &mut OpenFault| match (fault.kind, kind) {
             // A new partition replaces the previous one.
@@ -178,15 +178,17 @@ fn data_with_defaults(run: &Run, id: RecordId) -> String {
     };
     let before = written(given.args.clone());
     let after = written(given.args.with_defaults(given.operation.args));
-    let open = |object: &str| object[..object.len() - 1].to_string();
-    data.replacen(&open(&before), &open(&after), 1)
+
+    // Match without the closing brace, so that any fields after the request's stay in the data.
+    let unclosed = |object: &str| object[..object.len() - 1].to_string();
+    data.replacen(&unclosed(&before), &unclosed(&after), 1)
 }
 
 /// A lock that ended without a release operation in the history.
 struct LockExpiry {
     process: String,
     resource: String,
-    /// `None` matches any token.
+    /// The lock's token; `None` matches any token.
     token: Option<u64>,
 }
 
@@ -209,11 +211,11 @@ impl LockExpiry {
 /// Tracks a replicated lock service, using the first server to apply each entry.
 #[derive(Default)]
 struct LockTracker {
-    /// The last entry that was applied anywhere.
+    /// The zxid or log index of the last entry that any server has applied.
     last_applied: u64,
     /// Paths of the znodes that represent lock requests.
     lock_znodes: BTreeSet<String>,
-    /// The owner and token of each of `nodes`.
+    /// The owner and token of each lock znode that exists, by path.
     owners: BTreeMap<String, (String, u64)>,
     /// The client of each session.
     sessions: BTreeMap<u64, String>,
@@ -253,6 +255,8 @@ impl LockTracker {
             }
             return Vec::new();
         }
+
+        // Every server applies every entry. Count only the first, and skip the repeats.
         let number = data["zxid"].as_u64().or(data["index"].as_u64());
         let Some(number) = number.filter(|number| *number > self.last_applied) else {
             return Vec::new();
@@ -314,7 +318,8 @@ impl LockTracker {
         })
     }
 
-    /// The locks that an effect of a log entry ends. A client that is only waiting has no token.
+    /// The locks that an effect of a log entry ends, or `None` if it ends none. A client that is
+    /// only waiting has no token, and so no lock to end.
     fn expiries_of_effect(&self, effect: &Value) -> Option<Vec<LockExpiry>> {
         let process = string_field(effect, "client_id")?;
         let resource = string_field(effect, "resource_id")?;

@@ -67,7 +67,7 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                         participant_id(f.from),
                         escape(&f.label)
                     );
-                    // In a summary, a multicast has one mark.
+                    // A multicast would repeat this note for each receiver. A summary has it once.
                     if !(sequence.is_summary && body.ends_with(&note)) {
                         body += &note;
                     }
@@ -130,9 +130,10 @@ fn escape_lines(lines: &[String]) -> String {
 /// Replaces Mermaid's special characters with codes such as `#59;`.
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    // A leading `wrap:` or `nowrap:` is a directive.
+    // Mermaid reads a leading `wrap:` or `nowrap:` as a directive. If the text may start with one,
+    // escape its colons too.
     let words = text.trim_start().to_lowercase();
-    let wraps = words.starts_with("wrap") || words.starts_with("nowrap");
+    let may_be_directive = words.starts_with("wrap") || words.starts_with("nowrap");
     for c in text.chars() {
         match c {
             c if is_control_or_line_break(c) => out.push(' '),
@@ -141,11 +142,11 @@ pub fn escape(text: &str) -> String {
             '#' | ';' | '<' | '>' | '&' | '%' | '$' | '\\' | 'ﬂ' | '¶' => {
                 push_entity_code(&mut out, c)
             }
-            ':' if wraps => push_entity_code(&mut out, c),
+            ':' if may_be_directive => push_entity_code(&mut out, c),
             c => out.push(c),
         }
     }
-    // Mermaid treats a blank text as missing.
+    // Mermaid treats a blank text as missing, so write a no-break space instead.
     if out.trim().is_empty() {
         "#160;".into()
     } else {

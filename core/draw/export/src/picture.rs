@@ -57,19 +57,20 @@ fn points_per_unit(scene: &Scene) -> f32 {
 
 /// The lines that hatch a rectangle. They overshoot its edges, so the caller must clip them.
 fn hatch_lines(r: &Rect) -> Vec<(Point, Point)> {
-    let root = std::f32::consts::SQRT_2;
-    // x + y is constant along each line.
-    let first = r.x + r.y;
-    let last = r.x + r.y + r.w + r.h;
-    let step = HATCH_STEP * root;
-    let begin = (first / step).floor() as i64;
-    let sums = (begin..).map(|k| root * (HATCH_STEP * k as f32 + HATCH_WIDTH / 2.0));
+    use std::f32::consts::SQRT_2;
+
+    // The lines are diagonal, so each is identified by the sum x + y, which is constant along it.
+    let top_left_sum = r.x + r.y;
+    let bottom_right_sum = r.x + r.y + r.w + r.h;
+    let step = HATCH_STEP * SQRT_2;
+    let first_line = (top_left_sum / step).floor() as i64;
+    let sums = (first_line..).map(|k| SQRT_2 * (HATCH_STEP * k as f32 + HATCH_WIDTH / 2.0));
     let ends = |sum: f32| {
         let left = (sum - r.y - r.h).max(r.x) - 1.0;
         let right = (sum - r.y).min(r.x + r.w) + 1.0;
         ((left, sum - left), (right, sum - right))
     };
-    sums.take_while(|sum| *sum < last + HATCH_WIDTH)
+    sums.take_while(|sum| *sum < bottom_right_sum + HATCH_WIDTH)
         .map(ends)
         .filter(|(a, b)| a.0 < b.0)
         .collect()

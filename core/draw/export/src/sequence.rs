@@ -1,5 +1,7 @@
 //! The model shared by the Mermaid and PlantUML exports: a list of notes, sends and message ends.
 //!
+//! A *flight* is one copy of a message on its way, and a *lane* is a process in the diagram.
+//!
 //! Neither language can draw an arrow that spans other rows. A flight records its first and last
 //! row, so that each writer can preserve as much of the order as possible.
 
@@ -14,14 +16,17 @@ use std::collections::BTreeMap;
 
 /// The room for text between two lanes in Mermaid, in ems. Neither language wraps notes by default.
 const LANE_GAP_EM: f32 = 13.0;
-/// Longer lines of a step are hard to read.
+/// A step's sentence is wrapped to at most this many gaps between lanes, since longer lines are
+/// hard to read.
 const STEP_GAPS_MAX: usize = 3;
+/// The copy number of a message as it is sent. Duplicates have higher numbers.
+const FIRST_COPY: u16 = 1;
 
 /// How a flight ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum FlightOutcome {
     Received,
-    /// With the reason.
+    /// The copy is dropped, for this reason.
     Lost(&'static str),
     /// It has not ended among the selected records.
     InTransit,
@@ -36,9 +41,11 @@ pub(super) struct MessageFlight {
     pub(super) label: String,
     pub(super) outcome: FlightOutcome,
     pub(super) sent_us: u64,
+    /// When it was received or lost; `None` while it is in transit.
     pub(super) ended_us: Option<u64>,
     /// The row of the send, if it is among the selected records.
     pub(super) send_row: Option<usize>,
+    /// The row of the receipt or loss, if it is among the selected records.
     end_row: Option<usize>,
 }
 
@@ -50,9 +57,9 @@ pub(super) enum SequenceRow {
     Step(String),
     /// A closed round of messages, from its first lane to its last.
     Bar([NodeId; 2], String),
-    /// A flight begins.
+    /// The flight with this index begins.
     Sent(usize),
-    /// A flight ends.
+    /// The flight with this index ends.
     Ended(usize),
 }
 
@@ -70,8 +77,8 @@ pub(super) struct SequenceDiagram {
 impl SequenceDiagram {
     pub(super) fn from_records(run: &Run, ids: &[RecordId], steps: &[KeyEvent]) -> SequenceDiagram {
         let mut sequence = SequenceDiagram::default();
-        // The copies that have not ended yet, by message and copy.
-        let mut open: BTreeMap<(MessageId, u16), usize> = BTreeMap::new();
+        // The indices of the flights that have not ended yet, by message and copy number.
+        let mut in_transit: BTreeMap<(MessageId, u16), usize> = BTreeMap::new();
         let mut steps = steps.iter().enumerate().peekable();
         for &id in ids {
             while let Some((position, step)) = steps.next_if(|(_, step)| step.id <= id) {
@@ -83,8 +90,8 @@ impl SequenceDiagram {
                 RecordKind::Send => {
                     sequence.add_event_name(run, id);
                     for message in record.message..record.message + u32::from(record.count) {
-                        let flight = sequence.begin_flight(run, message, 1);
-                        open.insert((message, 1), flight);
+                        let flight = sequence.begin_flight(run, message, FIRST_COPY);
+                        in_transit.insert((message, FIRST_COPY), flight);
                         sequence.send_flight(flight);
                     }
                 }
@@ -92,8 +99,10 @@ impl SequenceDiagram {
                 RecordKind::Receive | RecordKind::Drop
                     if let Some(message) = record.message_id() =>
                 {
+                    // A duplicate has no flight yet, nor has a message whose send is not selected.
+                    // If so, add one without a row for the send.
                     let key = (message, record.count);
-                    let flight = open
+                    let flight = in_transit
                         .remove(&key)
                         .unwrap_or_else(|| sequence.begin_flight(run, message, record.count));
                     sequence.end_flight(flight, record);
@@ -102,7 +111,9 @@ impl SequenceDiagram {
                 _ => sequence.add_note(run, id, record),
             }
         }
-        let in_rows = |node: &NodeId| {
+
+        // Show only the processes with a note or a message. If there are none, show them all.
+        let is_involved = |node: &NodeId| {
             sequence
                 .rows
                 .iter()
@@ -113,7 +124,7 @@ impl SequenceDiagram {
                     .any(|flight| flight.from == *node || flight.to == *node)
         };
         let lanes: Vec<NodeId> = (0..run.names().len() as NodeId).collect();
-        let involved: Vec<NodeId> = lanes.iter().copied().filter(in_rows).collect();
+        let involved: Vec<NodeId> = lanes.iter().copied().filter(is_involved).collect();
         let shown = if involved.is_empty() { lanes } else { involved };
         sequence.lanes = shown
             .into_iter()
@@ -133,6 +144,7 @@ impl SequenceDiagram {
         )
     }
 
+    /// Adds a flight without any rows, and returns its index.
     fn add_flight(
         &mut self,
         run: &Run,
@@ -141,7 +153,7 @@ impl SequenceDiagram {
         [from, to]: [NodeId; 2],
         label: String,
     ) -> usize {
-        let label = if copy > 1 {
+        let label = if copy > FIRST_COPY {
             format!("{label}, copy {copy}")
         } else {
             label
@@ -178,10 +190,10 @@ impl SequenceDiagram {
 
     fn add_event_name(&mut self, run: &Run, id: RecordId) {
         let node = run.trace().record(id).node;
-        self.rows.extend(
-            run.event_name(id)
-                .map(|name| SequenceRow::Note(Some(node), vec![name.into()])),
-        );
+        if let Some(name) = run.event_name(id) {
+            self.rows
+                .push(SequenceRow::Note(Some(node), vec![name.into()]));
+        }
     }
 
     fn add_step(&mut self, position: usize, event: &KeyEvent) {
@@ -252,6 +264,8 @@ impl SequenceDiagram {
         matches!(row, SequenceRow::Sent(flight) if self.flights[*flight].from == node)
     }
 
+    /// Whether a row shows something that happens at `node`. A lost message never reaches its
+    /// receiver, so it does not count there.
     fn concerns(&self, row: &SequenceRow, node: NodeId) -> bool {
         match row {
             SequenceRow::Step(_) => false,

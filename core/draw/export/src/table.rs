@@ -46,7 +46,7 @@ impl From<lightcone_base::table::TextTable> for TextTable {
 }
 
 impl TextTable {
-    /// `None` for a picture.
+    /// A panel as a table; `None` for a graph or a ring, which are pictures.
     pub fn from_panel(panel: &Panel) -> Option<TextTable> {
         let (columns, mut rows): (Vec<String>, Vec<Vec<String>>) = match panel {
             Panel::Graph { .. } | Panel::Ring { .. } => return None,
@@ -110,8 +110,8 @@ impl TextTable {
         })
     }
 
-    /// CSV leaves out the conclusion, which is not a row. It has no byte order mark, since it goes
-    /// to the clipboard.
+    /// Writes the table. CSV leaves out the conclusion, which is not a row, and has no byte order
+    /// mark, since it goes to the clipboard.
     pub fn write(&self, format: TableFormat) -> String {
         let (table, conclusion) = match format {
             TableFormat::Csv => return self.lines().map(|cells| csv_line(cells)).collect(),
@@ -129,7 +129,8 @@ impl TextTable {
         }
 
         text.insert_str(0, alphabet_macros(&text));
-        // `tex_escape` writes this command for characters that the standard fonts lack.
+        // `tex_escape` writes `\lcunknown` for characters that the standard fonts lack. If it has
+        // done so, define that command.
         if text.contains(r"\lcunknown") {
             return format!("\\providecommand\\lcunknown[1]{{{{\\tiny U+#1}}}}\n{text}");
         }
@@ -215,7 +216,8 @@ fn markdown_row(cells: &[String]) -> String {
 
 fn latex_row(cells: &[String]) -> String {
     let line = Vec::from_iter(cells.iter().map(|cell| tex_escape(cell))).join(" & ");
-    // The `\\` that ends the previous row would take these as its arguments.
+    // The `\\` that ends the previous row would take a leading `[` or `*` as its argument. If the
+    // row starts with one, put an empty group before it.
     let guard = if line.starts_with(['[', '*']) {
         "{}"
     } else {

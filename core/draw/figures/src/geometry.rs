@@ -61,7 +61,7 @@ pub(crate) fn points_on_ellipse(count: usize, centre: Point, radii: Point) -> Ve
         return vec![centre];
     }
 
-    // Equal angles give unequal arcs on an ellipse, so measure the length along a polygon.
+    // Two points go left and right, so they start three quarters of a turn from the top.
     let first = if count == 2 {
         3 * SAMPLES_PER_QUARTER
     } else {
@@ -71,6 +71,8 @@ pub(crate) fn points_on_ellipse(count: usize, centre: Point, radii: Point) -> Ve
         let (x, y) = unit_circle_sample(first + i);
         (centre.0 + x * radii.0, centre.1 + y * radii.1)
     };
+
+    // Equal angles give unequal arcs on an ellipse, so measure the length along a polygon.
     let mut lengths = vec![0.0];
     for i in 1..=SAMPLES {
         lengths.push(lengths[i - 1] + distance(point(i - 1), point(i)));
@@ -104,11 +106,17 @@ pub fn message_path(a: &NodeBox, b: &NodeBox) -> (Point, Point) {
     let end = inset(b).min(total / 2.0);
 
     // The offset keeps the paths in the two directions apart.
-    let sx = -uy * MESSAGE_OFFSET_PX;
-    let sy = ux * MESSAGE_OFFSET_PX;
+    let offset_x = -uy * MESSAGE_OFFSET_PX;
+    let offset_y = ux * MESSAGE_OFFSET_PX;
     (
-        (a.centre.0 + ux * start + sx, a.centre.1 + uy * start + sy),
-        (b.centre.0 - ux * end + sx, b.centre.1 - uy * end + sy),
+        (
+            a.centre.0 + ux * start + offset_x,
+            a.centre.1 + uy * start + offset_y,
+        ),
+        (
+            b.centre.0 - ux * end + offset_x,
+            b.centre.1 - uy * end + offset_y,
+        ),
     )
 }
 

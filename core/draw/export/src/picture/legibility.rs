@@ -35,7 +35,8 @@ pub fn text_warning(
     )
 }
 
-/// A sentence without its capital letter and full stop; `None` if nothing is missing.
+/// The warning that `format` cannot show these characters, as a sentence without its capital letter
+/// and full stop; `None` if nothing is missing.
 pub fn missing_characters_warning(missing: &[char], format: ExportFormat) -> Option<String> {
     let code = format!("U+{:04X}", u32::from(*missing.first()?));
     let mut listed: String = missing.iter().take(LISTED_MAX).collect();

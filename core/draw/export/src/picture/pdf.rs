@@ -1,6 +1,7 @@
 //! PDF pages the size of their pictures, with embedded fonts and searchable text.
 //!
-//! The caller supplies the font files.
+//! The caller supplies the font files. A *face* is one of these: regular or semibold. A line with a
+//! character that the typeface lacks becomes a *raster text*, which is drawn as a bitmap.
 
 mod raster_text;
 
@@ -36,7 +37,14 @@ pub struct FontFiles<'a> {
 const CIRCLE_HANDLE_FRACTION: f32 = 0.552_285;
 /// PDF objects per face: font, CID font, descriptor, font file, Unicode map and glyph map.
 const OBJECTS_PER_FONT: i32 = 6;
+/// The objects with fixed numbers. The fonts' objects follow them, and then those of the pages.
+const CATALOG: Ref = Ref::new(1);
 const PAGE_TREE: Ref = Ref::new(2);
+const DOCUMENT_INFO: Ref = Ref::new(3);
+const FIRST_FONT_OBJECT: i32 = 4;
+/// Opacities are in hundredths. No item has the unknown one.
+const ALPHA_OPAQUE: u8 = 100;
+const ALPHA_UNKNOWN: u8 = u8::MAX;
 
 /// A font face with its used characters, numbered from 1.
 struct EmbeddedFont<'a> {
@@ -74,23 +82,22 @@ pub fn write(scene: &Scene, theme: Theme, title: &str, faces: FontFiles) -> Vec<
 
 /// Writes a document.
 pub fn write_pages(pages: &[Page], theme: Theme, title: &str, files: FontFiles) -> Vec<u8> {
-    let catalog = Ref::new(1);
-    let info = Ref::new(3);
-    let first = 4;
     let faces: Vec<(EmbeddedFont, i32)> = used_fonts(pages, files)
         .into_iter()
-        .zip((first..).step_by(OBJECTS_PER_FONT as usize))
+        .zip((FIRST_FONT_OBJECT..).step_by(OBJECTS_PER_FONT as usize))
         .collect();
-    let mut next = Ref::new(first + OBJECTS_PER_FONT * faces.len() as i32);
+    let mut next = Ref::new(FIRST_FONT_OBJECT + OBJECTS_PER_FONT * faces.len() as i32);
     let mut pdf = Pdf::new();
-    pdf.catalog(catalog).pages(PAGE_TREE);
-    pdf.document_info(info)
+    pdf.catalog(CATALOG).pages(PAGE_TREE);
+    pdf.document_info(DOCUMENT_INFO)
         .title(TextStr(title))
         .creator(TextStr("Lightcone"));
+
     let regular = ttf_parser::Face::parse(files.regular, 0).ok();
     let mut raster_texts = Vec::new();
-    let mut ids = Vec::new();
+    let mut page_ids = Vec::new();
     for page in pages {
+        // Write a bitmap for each text with a missing glyph, unless an identical text has one.
         for SceneItem { shape, .. } in &page.scene.items {
             let has_missing_glyph = regular
                 .as_ref()
@@ -98,21 +105,26 @@ pub fn write_pages(pages: &[Page], theme: Theme, title: &str, files: FontFiles) 
             if has_missing_glyph
                 && find_raster_text(&raster_texts, shape).is_none()
                 && let Some(key) = text_key(shape)
-                && let Some(raster) = RasterText::write(&mut pdf, &mut next, key, files, theme)
             {
-                raster_texts.push((key, raster));
+                let written = RasterText::write(&mut pdf, &mut next, key, files, theme);
+                if let Some(raster) = written {
+                    raster_texts.push((key, raster));
+                }
             }
         }
+
         let painter = PdfPainter {
             content: Content::new(),
             theme,
             fonts: &faces,
             raster_texts: &raster_texts,
-            alpha: 100,
+            alpha: ALPHA_OPAQUE,
         };
-        ids.push(write_page(&mut pdf, &mut next, page, painter));
+        page_ids.push(write_page(&mut pdf, &mut next, page, painter));
     }
-    pdf.pages(PAGE_TREE).kids(ids).count(pages.len() as i32);
+    pdf.pages(PAGE_TREE)
+        .kids(page_ids)
+        .count(pages.len() as i32);
     for (face, first) in &faces {
         embed_font(&mut pdf, face, *first);
     }
@@ -168,6 +180,7 @@ fn deflate(bytes: &[u8]) -> Vec<u8> {
 
 fn write_link(pdf: &mut Pdf, id: Ref, scene: &Scene, area: &Rect, address: &str) -> Ref {
     let unit_pt = points_per_unit(scene);
+    // A scene measures y from the top, but an annotation measures it from the bottom.
     let top = scene.height - area.y;
     let mut link = pdf.annotation(id);
     link.subtype(AnnotationType::Link)
@@ -184,6 +197,7 @@ fn write_link(pdf: &mut Pdf, id: Ref, scene: &Scene, area: &Rect, address: &str)
     id
 }
 
+/// Writes a page, and returns its object. `next` is the first unused object number.
 fn write_page(
     pdf: &mut Pdf,
     next: &mut Ref,
@@ -210,6 +224,8 @@ fn write_page(
     page.parent(PAGE_TREE)
         .contents(content_id)
         .annotations(links);
+
+    // The page must list the fonts, images and opacities that its content refers to by name.
     let mut resources = page.resources();
     let mut fonts = resources.fonts();
     for (face, first) in painter.fonts {
@@ -291,7 +307,8 @@ fn missing_char_in_shape(shape: &Shape, face: &ttf_parser::Face) -> Option<char>
         .find(|&c| !c.is_ascii() && !c.is_control() && face.glyph_index(c).is_none())
 }
 
-/// Embeds a face. Missing characters remain searchable.
+/// Embeds a face as [`OBJECTS_PER_FONT`] objects, numbered from `first`. The characters that it
+/// lacks have codes too, so they remain searchable.
 fn embed_font(pdf: &mut Pdf, face: &EmbeddedFont, first: i32) {
     let [font_id, cid_id, descriptor_id, file_id, cmap_id, map_id] =
         [0, 1, 2, 3, 4, 5].map(|i| Ref::new(first + i));
@@ -319,6 +336,7 @@ fn embed_font(pdf: &mut Pdf, face: &EmbeddedFont, first: i32) {
             .map(|&c| font::advance(c, face.bold) as f32),
     );
     cid.finish();
+
     let parsed = ttf_parser::Face::parse(face.file, 0).ok();
     let bounds = parsed.as_ref().map(ttf_parser::Face::global_bounding_box);
     let mut descriptor = pdf.font_descriptor(descriptor_id);
@@ -344,10 +362,16 @@ fn embed_font(pdf: &mut Pdf, face: &EmbeddedFont, first: i32) {
     descriptor.finish();
     pdf.stream(file_id, face.file)
         .pair(Name(b"Length1"), face.file.len() as i32);
+
+    // Map each code to its character, so that the text can be searched and copied.
     let mut cmap = UnicodeCmap::<u16>::new(Name(b"Lightcone"), system);
-    face.codes.iter().for_each(|(c, code)| cmap.pair(*code, *c));
+    for (c, code) in &face.codes {
+        cmap.pair(*code, *c);
+    }
     pdf.cmap(cmap_id, &cmap.finish());
-    // Code 0 is unused.
+
+    // Map each code to its glyph. The map is indexed by code, and codes start at 1, so it begins
+    // with an unused entry.
     let glyph = |c: char| {
         parsed
             .as_ref()
@@ -399,6 +423,7 @@ fn page_content(scene: &Scene, unit_pt: f32, mut painter: PdfPainter) -> Vec<u8>
 struct PdfPainter<'a> {
     content: Content,
     theme: Theme,
+    /// Each font with the number of its first object.
     fonts: &'a [(EmbeddedFont<'a>, i32)],
     raster_texts: &'a [(TextKey<'a>, RasterText)],
     /// The current opacity, in hundredths.
@@ -406,6 +431,7 @@ struct PdfPainter<'a> {
 }
 
 impl PdfPainter<'_> {
+    /// The components of a colour, from 0 to 1. The theme gives it as `#rrggbb`.
     fn rgb(&self, ink: ColourRole) -> [f32; 3] {
         let hex = self.theme.hex(ink);
         [1, 3, 5].map(|i| {
@@ -437,7 +463,7 @@ impl PdfPainter<'_> {
     fn end_clip(&mut self) {
         self.content.restore_state();
         // The restored opacity is unknown, so force the next item to set it.
-        self.alpha = u8::MAX;
+        self.alpha = ALPHA_UNKNOWN;
     }
 
     fn add_path(&mut self, points: &[Point]) {
@@ -559,7 +585,7 @@ impl PdfPainter<'_> {
         let codes = face.encode(text);
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
         let anchor_offset = font::text_width(text, *size, *bold) * anchor_fraction(*anchor);
-        // The page's y axis points down here, but the glyphs' points up.
+        // The page's y axis points down here, but the glyphs' points up, so the matrix flips them.
         let matrix = [
             dx,
             dy,
@@ -568,6 +594,8 @@ impl PdfPainter<'_> {
             at.0 - anchor_offset * dx,
             at.1 - anchor_offset * dy,
         ];
+
+        // Draw a raster text as its bitmap, over invisible text that can be searched and copied.
         if let Some(raster_text) = find_raster_text(self.raster_texts, &item.shape) {
             let Rect { x, y, w, h } = raster_text.area;
             self.set_fill(item.ink);
@@ -589,8 +617,10 @@ impl PdfPainter<'_> {
             self.content.restore_state();
             return;
         }
+
         if *halo {
-            // Exclude the halo from search and copy.
+            // The halo is a second copy of the text. Mark it as empty, so that searching and
+            // copying find the text only once.
             let mut mark = self
                 .content
                 .begin_marked_content_with_properties(Name(b"Span"));

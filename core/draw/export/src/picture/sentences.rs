@@ -25,7 +25,7 @@ fn numbered_list(text: &FigureText, escape: &dyn Fn(&str) -> String) -> String {
     list
 }
 
-/// A word processor pastes this as a list of its own.
+/// The sentences as HTML, which a word processor pastes as a native numbered list.
 pub fn html(text: &FigureText) -> String {
     let mut html = String::from("<ol>");
     for step in &text.steps {
@@ -44,7 +44,7 @@ pub fn latex(text: &FigureText, file_stem: &str) -> String {
         "\\begin{figure}".to_string(),
         format!("  \\centerline{{\\includegraphics{{{file_stem}}}}}"),
     ];
-    // LaTeX rejects an empty list.
+    // LaTeX rejects an empty list, so write one only if there are steps.
     if !text.steps.is_empty() {
         lines.push("  \\begin{enumerate}".into());
         for step in &text.steps {

@@ -1,4 +1,8 @@
 //! The geometry of the cluster view. Lengths are in pixels.
+//!
+//! The processes with the same role as the first one form the *ring*. The others go in a *column*
+//! beside it or in *rows* below it. A ring is *small* if the cluster is within both
+//! [`RING_IN_PANE_MAX`] and [`COLUMN_MAX`]. A *node* is the box of a process.
 
 use crate::geometry::{NodeBox, lerp, points_on_ellipse};
 use lightcone_diagram::font::text_width;
@@ -107,7 +111,8 @@ pub fn height_in_pane(width: f32, roles: &[String], pane_height: f32) -> f32 {
 }
 
 /// Places the first role on a ring, and the others in a column beside it or in rows below it.
-/// `user_positions` has the user's positions, as fractions of `size`.
+/// `user_positions` has the centre of each process that the user has dragged, as fractions of
+/// `size`, and `None` for the others.
 pub fn lay_out_nodes(
     names: &[String],
     roles: &[String],
@@ -400,19 +405,19 @@ pub(super) fn label_candidates(
 pub(super) fn badge_candidates(node_box: &NodeBox, width: f32, middle: Point) -> [Point; 10] {
     let (x, y) = node_box.centre;
     let aside = node_box.half_size.0 + width / 2.0 + 9.0;
-    let out = if x < middle.0 { -aside } else { aside };
-    let far = node_box.half_size.1 + 26.0;
-    let diagonal = out * 0.7;
+    let outwards = if x < middle.0 { -aside } else { aside };
+    let vertical = node_box.half_size.1 + 26.0;
+    let diagonal = outwards * 0.7;
     [
-        (x + out, y),
-        (x - out, y),
-        (x, y + far),
-        (x, y - far),
-        (x + diagonal, y + far),
-        (x + diagonal, y - far),
-        (x - diagonal, y + far),
-        (x - diagonal, y - far),
-        (x, y + 1.5 * far),
-        (x, y - 1.5 * far),
+        (x + outwards, y),
+        (x - outwards, y),
+        (x, y + vertical),
+        (x, y - vertical),
+        (x + diagonal, y + vertical),
+        (x + diagonal, y - vertical),
+        (x - diagonal, y + vertical),
+        (x - diagonal, y - vertical),
+        (x, y + 1.5 * vertical),
+        (x, y - 1.5 * vertical),
     ]
 }
