@@ -174,14 +174,15 @@ impl Execution {
         if self.clocks != ClockKind::Inferred {
             return None;
         }
+        if self.hosts.len() > INFERRED_HOSTS_MAX {
+            let count = self.hosts.len();
+            return Some(format!(
+                "{count} processes exceed the limit of {INFERRED_HOSTS_MAX}, so there are no arrows"
+            ));
+        }
+
         let fields = self.events.iter().flat_map(|event| &event.fields);
         let subject = match fields.filter(|(name, _)| name == UNJOINED_FIELD).count() {
-            _ if self.hosts.len() > INFERRED_HOSTS_MAX => {
-                let count = self.hosts.len();
-                return Some(format!(
-                    "{count} processes exceed the limit of {INFERRED_HOSTS_MAX}, so there are no arrows"
-                ));
-            }
             0 => return None,
             1 => "1 line about a message is".into(),
             count => format!("{count} lines about messages are"),

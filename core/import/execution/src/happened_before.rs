@@ -84,10 +84,17 @@ impl Execution {
         if self.is_before(other, one) {
             return Relation::After;
         }
+        if self.clocks == ClockKind::Inferred {
+            return Relation::Unknown;
+        }
+        if self.clocks != ClockKind::Lamport {
+            return Relation::Concurrent;
+        }
+
+        // Lamport clocks can only rule out an order: no event precedes one with a smaller or equal
+        // clock.
         let stamp = |n: u32| self.lamport.get(n as usize);
         match stamp(one).cmp(&stamp(other)) {
-            _ if self.clocks == ClockKind::Inferred => Relation::Unknown,
-            _ if self.clocks != ClockKind::Lamport => Relation::Concurrent,
             std::cmp::Ordering::Less => Relation::NotAfter,
             std::cmp::Ordering::Equal => Relation::Concurrent,
             std::cmp::Ordering::Greater => Relation::NotBefore,

@@ -99,7 +99,8 @@ fn shortest_failing_prefix(
             .unwrap_or(0);
         match check_prefix(history, &returns[..middle], end_position, limits) {
             CausalResult::Violated(contradiction) => {
-                (failing_len, contradiction_found) = (middle, contradiction)
+                failing_len = middle;
+                contradiction_found = contradiction;
             }
             CausalResult::Consistent | CausalResult::LimitExceeded => passing_len = middle,
         }
@@ -124,7 +125,8 @@ fn check_prefix(
     end_position: usize,
     limits: SearchLimits,
 ) -> CausalResult {
-    // The relation needs one bit per pair, and saturation clones it.
+    // The relation needs one bit per pair, and saturation clones it. Give up if one copy would take
+    // more than a quarter of the memory limit.
     if (history.operations.len() / 8).saturating_mul(history.operations.len()) > limits.bytes / 4 {
         return CausalResult::LimitExceeded;
     }
@@ -132,13 +134,18 @@ fn check_prefix(
         Ok(prefix) => prefix,
         Err(contradiction) => return CausalResult::Violated(contradiction),
     };
+
+    // For each read, the index of its chosen write. The prefix is causal if any selection has no
+    // contradiction.
     let mut selection = vec![0; prefix.candidate_writes.len()];
-    let mut first = None;
+    let mut first_contradiction = None;
     let mut states_used = 0;
     loop {
         match prefix.find_contradiction(&selection) {
             None => return CausalResult::Consistent,
-            Some(contradiction) => first = first.or(Some(contradiction)),
+            Some(contradiction) => {
+                first_contradiction = first_contradiction.or(Some(contradiction))
+            }
         }
         // Each attempt costs one state per operation.
         states_used += prefix.operations.len().max(1);
@@ -154,7 +161,7 @@ fn check_prefix(
         selection[digit] += 1;
         selection[..digit].fill(0);
     }
-    first.map_or(CausalResult::Consistent, CausalResult::Violated)
+    first_contradiction.map_or(CausalResult::Consistent, CausalResult::Violated)
 }
 
 impl<'a> HistoryPrefix<'a> {
@@ -167,7 +174,8 @@ impl<'a> HistoryPrefix<'a> {
             .last()
             .and_then(|n| history.operations[*n].return_place())
             .unwrap_or(0);
-        // Without times, a read may have seen a write that is listed after it.
+        // Without times, a read may have seen a write that is listed after it. For such a
+        // history, keep the calls after `end_position` too.
         let is_timed = history.has_real_time();
         let called = history
             .operations
@@ -225,8 +233,11 @@ impl<'a> HistoryPrefix<'a> {
             }
         }
         for (read, write) in &reads_from {
-            write.iter().for_each(|write| causality.add(*write, *read));
+            if let Some(write) = write {
+                causality.add(*write, *read);
+            }
         }
+
         if let Some(n) = (0..self.operations.len()).find(|n| causality.precedes(*n, *n)) {
             let operation = self.operations[n];
             let description = format!("“{operation}” is part of a causal cycle");
@@ -301,7 +312,7 @@ impl<'a> HistoryPrefix<'a> {
     }
 }
 
-/// The writes that a read may have seen.
+/// The writes that a read may have seen. `None` is the initial value.
 fn candidate_writes(
     operations: &[&Operation],
     read: &Operation,

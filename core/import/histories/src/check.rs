@@ -63,6 +63,7 @@ pub struct IncrementalCheck {
     slices_per_part: usize,
     /// How many of them the current part has used.
     slices_used: usize,
+    /// The part whose turn it is, with its search.
     current: Option<(Part, OrderSearch)>,
     results: Vec<CheckResult>,
 }
@@ -114,8 +115,11 @@ impl IncrementalCheck {
         let (mut part, mut search) = match self.current.take() {
             Some(search) => search,
             None => {
-                if self.pending.is_empty() && !self.begin_round(history) {
-                    return false;
+                if self.pending.is_empty() {
+                    let has_begun = self.begin_round(history);
+                    if !has_begun {
+                        return false;
+                    }
                 }
                 let Some(mut part) = self.pending.pop() else {
                     return false;
@@ -289,6 +293,7 @@ fn split_into_parts(history: &History, consistency: Consistency) -> Vec<Part> {
     parts.into_values().rev().collect()
 }
 
+/// The operation to blame for a failure: the last change to the failing operation's key.
 fn conflicting_change(history: &History, result: &CheckResult) -> Option<usize> {
     let failing = &history.operations[*result.breaks.first()?];
     // Where several answers were possible, no single operation is to blame. The last change

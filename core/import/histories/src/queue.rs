@@ -214,7 +214,9 @@ pub(crate) fn check_total(operations: &[&Operation], undrained: bool) -> SearchR
     let mut empty_since = 0;
     for operation in operations {
         match &operation.call {
-            Call::Enqueue(value) => drop(attempted.insert(value)),
+            Call::Enqueue(value) => {
+                attempted.insert(value);
+            }
             Call::Dequeue(Some(Value::Nil)) => empty_since = operation.invoked.place,
             Call::Dequeue(Some(value)) => {
                 *dequeued.entry(value).or_default() += 1;

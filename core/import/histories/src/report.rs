@@ -6,13 +6,15 @@ use super::verdict::{CheckResult, Consistency, Verdict};
 /// The verdict on the first line. A failure adds the longest valid prefix and the operation that
 /// cannot follow it.
 pub fn format_report(history: &History, result: &CheckResult) -> String {
-    let details = match result.verdict {
-        _ if result.consistency.is_workload() => format_summary(history, result) + "\n",
-        Verdict::Yes if result.consistency == Consistency::TotalQueue => {
-            format_summary(history, result) + "\n"
+    let is_valid_total_queue =
+        result.verdict == Verdict::Yes && result.consistency == Consistency::TotalQueue;
+    let details = if result.consistency.is_workload() || is_valid_total_queue {
+        format_summary(history, result) + "\n"
+    } else {
+        match result.verdict {
+            Verdict::Yes | Verdict::Unknown => String::new(),
+            Verdict::No => format_violation(history, result),
         }
-        Verdict::Yes | Verdict::Unknown => String::new(),
-        Verdict::No => format_violation(history, result),
     };
     format!("{}\n{details}", format_verdict(result))
 }

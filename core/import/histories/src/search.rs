@@ -5,6 +5,9 @@
 //! a list's first remaining return may come next. A single list enforces real-time order; one list
 //! per process enforces program order.
 //!
+//! To *place* an operation is to append it to the order being built. A *configuration* is a set of
+//! placed operations with the resulting state. A *node* is a call or a return in a list.
+//!
 //! Three optimisations save most of the work without affecting the result:
 //! - A read that matches the state is placed at once, since it changes nothing.
 //! - An operation that never returned is skipped where it would change nothing.
@@ -63,7 +66,7 @@ pub(super) enum OrderConstraint {
 /// An entry of the backtracking stack.
 struct StackEntry {
     operation: usize,
-    /// The state before.
+    /// The state before the operation.
     previous_state: u32,
     /// The list that it was taken from.
     list: usize,
@@ -92,11 +95,13 @@ struct ResumePoint {
 pub(super) struct OrderSearch {
     operations: Vec<Operation>,
     states: StateTable,
-    /// Node 2n is the call of operation n, and 2n + 1 its return. The list heads follow after
-    /// those.
+    /// Each node's successor in its list. Node 2n is the call of operation n, and 2n + 1 its
+    /// return. The list heads follow after those.
     next: Vec<u32>,
+    /// Each node's predecessor in its list.
     previous: Vec<u32>,
     list_count: usize,
+    /// One bit for each operation, which is set while it is placed.
     placed_bits: Vec<u64>,
     /// Incremental XOR hash of the set of placed operations.
     placed_hash: u64,
@@ -128,6 +133,19 @@ enum SliceResult {
     Paused,
 }
 
+fn call_node(operation: usize) -> u32 {
+    2 * operation as u32
+}
+
+fn return_node(operation: usize) -> u32 {
+    call_node(operation) + 1
+}
+
+/// The operation whose call or return a node is.
+fn operation_of(node: u32) -> usize {
+    node as usize / 2
+}
+
 impl OrderSearch {
     /// Starts a search for an order of `operations` that the model allows.
     pub(super) fn new(
@@ -141,22 +159,29 @@ impl OrderSearch {
         names.dedup();
         let is_real_time = order == OrderConstraint::RealTime;
         let list_count = if is_real_time { 1 } else { names.len().max(1) };
+
+        // Sort the calls and returns by their positions in the history.
         let mut nodes: Vec<(usize, u32)> = Vec::with_capacity(2 * n);
         for (i, operation) in operations.iter().enumerate() {
             let called = operation.invoked.place;
-            nodes.push((called, 2 * i as u32));
-            // Program order is the order of calls, even if a process does not wait for replies.
+            nodes.push((called, call_node(i)));
+            // Program order is the order of calls, even if a process does not wait for replies. For
+            // that order, put each return right after its call.
             let ended = operation
                 .returned
                 .map(|position| if is_real_time { position.place } else { called });
-            nodes.extend(ended.map(|index| (index, 2 * i as u32 + 1)));
+            if let Some(ended) = ended {
+                nodes.push((ended, return_node(i)));
+            }
         }
         nodes.sort_unstable();
+
+        // Append each node to its list. `last` has the end of each list, at first its head.
         let mut next = vec![LIST_END; 2 * n + list_count];
         let mut previous = vec![LIST_END; 2 * n + list_count];
         let mut last: Vec<u32> = (0..list_count).map(|g| (2 * n + g) as u32).collect();
         for (_, node) in nodes {
-            let process = &*operations[node as usize / 2].process;
+            let process = &*operations[operation_of(node)].process;
             let list = if is_real_time {
                 0
             } else {
@@ -166,6 +191,7 @@ impl OrderSearch {
             previous[node as usize] = last[list];
             last[list] = node;
         }
+
         let is_one_key = is_real_time && !operations.iter().any(|o| matches!(o.call, Call::Txn(_)));
         let mut search = OrderSearch {
             unplaced_count: operations.iter().filter(|o| o.returned.is_some()).count(),
@@ -210,15 +236,19 @@ impl OrderSearch {
             SliceResult::OrderFound => Some(SearchResult::Order(
                 self.placed.iter().map(|p| p.operation).collect(),
             )),
-            // Pruning may have hidden the longest prefix, so search again to find it.
-            SliceResult::Exhausted if self.pruner.prepare_rerun(self.best_progress()) => {
+            SliceResult::Exhausted => {
+                let needs_rerun = self.pruner.prepare_rerun(self.best_progress());
+                if !needs_rerun {
+                    return Some(SearchResult::NoOrder(self.take_longest_prefix()));
+                }
+
+                // Pruning may have hidden the longest prefix, so search again to find it.
                 self.visited = VisitedConfigs::new(self.operations.len());
                 self.best_dead_end = None;
                 self.refuted = true;
                 self.start();
                 None
             }
-            SliceResult::Exhausted => Some(SearchResult::NoOrder(self.take_longest_prefix())),
             SliceResult::LimitReached if self.refuted => {
                 Some(SearchResult::NoOrder(LongestPrefix::default()))
             }
@@ -281,9 +311,9 @@ impl OrderSearch {
     }
 
     fn place(&mut self, operation: usize, previous_state: u32, list: usize, forced: bool) {
-        self.unlink(2 * operation as u32);
+        self.unlink(call_node(operation));
         if self.operations[operation].returned.is_some() {
-            self.unlink(2 * operation as u32 + 1);
+            self.unlink(return_node(operation));
             self.unplaced_count -= 1;
         }
         self.placed.push(StackEntry {
@@ -298,10 +328,10 @@ impl OrderSearch {
         let placed = self.placed.pop()?;
         self.common_prefix_len = self.common_prefix_len.min(self.placed.len());
         if self.operations[placed.operation].returned.is_some() {
-            self.relink(2 * placed.operation as u32 + 1);
+            self.relink(return_node(placed.operation));
             self.unplaced_count += 1;
         }
-        self.relink(2 * placed.operation as u32);
+        self.relink(call_node(placed.operation));
         self.toggle_placed(placed.operation);
         Some(placed)
     }
@@ -318,6 +348,9 @@ impl OrderSearch {
                 return SliceResult::Paused;
             }
             steps -= 1;
+
+            // At a return or the end of a list, that list has no more candidates. Try the next
+            // list. If there is none, this is a dead end.
             if !Self::is_call(node) {
                 if list + 1 < self.list_count {
                     list += 1;
@@ -338,7 +371,8 @@ impl OrderSearch {
                     }
                 };
                 if self.visited.may_have_forgotten() {
-                    // Otherwise the alternatives to this choice would explore its dead end again.
+                    // Record this configuration again. If it has been forgotten, the alternatives
+                    // to this choice would otherwise explore its dead end once more.
                     self.visit(choice.operation, state);
                     self.toggle_placed(choice.operation);
                 }
@@ -347,7 +381,9 @@ impl OrderSearch {
                 node = self.next[2 * choice.operation];
                 continue;
             }
-            let n = node as usize / 2;
+
+            // Place this call if possible, and then start again from the first list.
+            let n = operation_of(node);
             let Some(next) = self.try_call(state, n) else {
                 node = self.next[node as usize];
                 continue;
@@ -388,16 +424,13 @@ impl OrderSearch {
             self.find_frontier(candidate);
         }
         let hash = self.placed_hash ^ mix_in(0, u64::from(state) ^ 0x5bd1_e995_0000_0000);
-        self.visited.insert(
-            self.placed.len(),
-            hash,
-            if is_short {
-                &self.placed_bits
-            } else {
-                &self.frontier
-            },
-            state,
-        )
+        let placed_set = if is_short {
+            &self.placed_bits
+        } else {
+            &self.frontier
+        };
+        self.visited
+            .insert(self.placed.len(), hash, placed_set, state)
     }
 
     /// Collects the words of `placed_bits`, with their indices, that hold the operations that may
@@ -405,14 +438,15 @@ impl OrderSearch {
     /// was called before the first of these returns.
     fn find_frontier(&mut self, candidate: usize) {
         self.frontier.clear();
-        let mut last = None;
+        let mut last_word = None;
         for list in 0..self.list_count {
             let mut node = self.head(list);
             while Self::is_call(node) || node as usize == 2 * candidate + 1 {
-                let n = node as usize / 2;
-                if n != candidate && last.replace(n / 64) != Some(n / 64) {
-                    self.frontier
-                        .extend([(n / 64) as u64, self.placed_bits[n / 64]]);
+                let n = operation_of(node);
+                let word = n / 64;
+                if n != candidate && last_word != Some(word) {
+                    last_word = Some(word);
+                    self.frontier.extend([word as u64, self.placed_bits[word]]);
                 }
                 node = self.next[node as usize];
             }
@@ -436,7 +470,7 @@ impl OrderSearch {
         let mut is_observed = false;
         let mut node = self.head(0);
         for _ in 0..prune::LOOKAHEAD_NODES_MAX {
-            if node == 2 * read as u32 + 1 {
+            if node == return_node(read) {
                 if !has_matching_write {
                     self.pruner.record_pruning(read);
                     return None;
@@ -447,7 +481,7 @@ impl OrderSearch {
                     self.states.overwritten_state()
                 });
             }
-            let n = node as usize / 2;
+            let n = operation_of(node);
             if Self::is_call(node) && n != candidate {
                 has_matching_write |= may_lead_to(&self.operations[n], next_read);
                 is_observed |= self.states.may_be_seen_by(state, &self.operations[n]);
@@ -462,7 +496,7 @@ impl OrderSearch {
         for list in 0..self.list_count {
             let mut node = self.head(list);
             while Self::is_call(node) {
-                let n = node as usize / 2;
+                let n = operation_of(node);
                 let operation = &self.operations[n];
                 let is_valid_read = operation.call.only_reads()
                     && self.states.next_state(state, n, operation).is_some();
@@ -480,11 +514,13 @@ impl OrderSearch {
 
     /// At a dead end, updates the longest prefix found so far.
     fn record_dead_end(&mut self, state: u32) {
+        // In real time, progress is the position of the first return that is not placed. In program
+        // order, it grows as fewer operations remain.
         let reached = if self.is_real_time {
             let Some(first) = self.first_return(0) else {
                 return;
             };
-            self.operations[first as usize / 2]
+            self.operations[operation_of(first)]
                 .returned
                 .map_or(0, |position| position.place)
         } else {
@@ -501,7 +537,7 @@ impl OrderSearch {
             order.extend(self.placed[order.len()..].iter().map(|p| p.operation));
             self.common_prefix_len = order.len();
             let first_returns = (0..self.list_count).filter_map(|list| self.first_return(list));
-            let unplaceable = first_returns.map(|node| node as usize / 2).collect();
+            let unplaceable = first_returns.map(operation_of).collect();
             let prefix = LongestPrefix {
                 order,
                 unplaceable,

@@ -252,13 +252,17 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+        #![proptest_config(ProptestConfig {
+            failure_persistence: None,
+            ..ProptestConfig::default()
+        })]
 
         #[test]
         fn json_clocks_parse_as_serde_json_parses_them(map in prop::collection::btree_map("[ab\"\\\\\né :,}]{0,4}", any::<u64>(), 0..4)) {
             let text = serde_json::to_string(&map).expect("JSON");
             let clock = ParsedClock::parse(&text).expect("a clock");
-            let found: BTreeMap<_, _> = clock.names.into_iter().map(String::from).zip(clock.counters).collect();
+            let found: BTreeMap<_, _> =
+                clock.names.into_iter().map(String::from).zip(clock.counters).collect();
             prop_assert_eq!(found, map);
         }
     }

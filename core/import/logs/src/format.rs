@@ -1,5 +1,8 @@
 //! Built-in log formats. Dedicated parsers are many times faster than regular expressions and
 //! cannot hang.
+//!
+//! A *host* is a process in a log. An event's *own counter* is its host's entry in its vector
+//! clock. A *row* has the byte ranges of one event's parts.
 
 mod detect;
 mod line_template;
@@ -41,6 +44,7 @@ const DETECTION_BYTES: usize = 100_000;
 const PAYLOAD_LINES_MAX: usize = 3;
 /// A line that starts and ends with this separates executions.
 const EXECUTION_SEPARATOR: &str = "===";
+
 /// A log format that needs no expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LogFormat {
@@ -78,12 +82,12 @@ pub fn suggested_expression(text: &str) -> Option<String> {
 
 /// What a text in no known format seems to be, and how to write it instead.
 pub fn describe_unknown_log(text: &str) -> String {
+    if suggested_expression(text).is_some() {
+        return "this seems to be a log with vector clocks that have no brackets; check the \
+                expression for them"
+            .into();
+    }
     let clock_hint = match clock_like_value(text) {
-        _ if suggested_expression(text).is_some() => {
-            return "this seems to be a log with vector clocks that have no brackets; check the \
-                    expression for them"
-                .into();
-        }
         Some(example) => format!(
             "a log with vector clocks such as “{example}”, but no word fits them as the host"
         ),
@@ -136,7 +140,8 @@ impl LogFormat {
         if !without_vectors::has_bare_vectors(start) && has_processes() {
             return Some(LogFormat::WithoutClocks);
         }
-        // The reader of the closest format says which line is wrong.
+
+        // No format fits. Return the closest one anyway, since its reader says which line is wrong.
         with_clocks
             .filter(|format| format.expression().is_some())
             .or(is_json.then_some(LogFormat::JsonLines))
@@ -152,27 +157,25 @@ impl LogFormat {
     /// The form of text with clocks or message ids that fits best, if any does.
     fn detect_with_clocks(text: &str) -> Option<LogFormat> {
         let start = truncate_to_bytes(text, DETECTION_BYTES);
-        // A truncated event could look like one in another format.
+        // A truncated event could look like one in another format. If the sample is only part of
+        // the text, end it after a clock line, or at least after a whole line.
         let cut = if start.len() < text.len() {
             last_clock_line_end(start).or_else(|| start.rfind('\n'))
         } else {
             None
         };
         let start = &start[..cut.unwrap_or(start.len())];
+
+        // Take the fixed format that finds the most events with a description, if it misses none.
         let event_counts = [
             LogFormat::OneLine,
             LogFormat::EventFirst,
             LogFormat::HostFirst,
         ]
         .map(|format| {
-            (
-                format,
-                format
-                    .event_ranges(start)
-                    .iter()
-                    .filter(|row| !row.description.is_empty())
-                    .count(),
-            )
+            let rows = format.event_ranges(start);
+            let described = rows.iter().filter(|row| !row.description.is_empty());
+            (format, described.count())
         });
         let exact = event_counts
             .into_iter()
@@ -184,6 +187,8 @@ impl LogFormat {
         {
             return exact;
         }
+
+        // Otherwise look for vector clocks in any notation, or for Lamport clocks and message ids.
         let samples = detect::sample_by_notation(text);
         let has_vectors = samples.iter().any(|sample| sample.dominates(text));
         let plain = if has_vectors || without_vectors::has_bare_vectors(start) {
@@ -218,11 +223,12 @@ impl LogFormat {
             2 * clocks > line_count
                 || (sends > 0 && receives > 0 && 4 * (sends + receives) >= line_count)
         };
-        let is_prefixed = 2 * text
+
+        // If most lines start with a logger's prefix, try only the format that skips it.
+        let prefixed_lines = text
             .lines()
-            .filter(|line| prefix::starts_with_logger_prefix(line))
-            .count()
-            > line_count;
+            .filter(|line| prefix::starts_with_logger_prefix(line));
+        let is_prefixed = 2 * prefixed_lines.count() > line_count;
         [LogFormat::Plain, LogFormat::PrefixedPlain]
             .into_iter()
             .skip(usize::from(is_prefixed))
@@ -412,12 +418,11 @@ fn parse_one_line_event(line: &str, offset: usize) -> Option<EventRanges> {
 
 /// If the line separates two executions, returns the label of the next one.
 pub(super) fn parse_separator(line: &str) -> Option<&str> {
-    let start = line
-        .trim_end()
-        .strip_suffix(EXECUTION_SEPARATOR)
-        .and_then(|_| {
-            prefix::suffixes_after_fields(line).find(|rest| rest.starts_with(EXECUTION_SEPARATOR))
-        })?;
+    if !line.trim_end().ends_with(EXECUTION_SEPARATOR) {
+        return None;
+    }
+    let start =
+        prefix::suffixes_after_fields(line).find(|rest| rest.starts_with(EXECUTION_SEPARATOR))?;
     let inner = start
         .strip_prefix(EXECUTION_SEPARATOR)?
         .trim_end()

@@ -154,10 +154,10 @@ impl LockTable {
                         && h.mode == holder.mode
                         && (h.token == holder.token || h.token.is_none() || holder.token.is_none())
                 };
-                match unmatched.iter().position(|h| same(h)) {
-                    Some(index) => drop(unmatched.remove(index)),
-                    None => return false,
-                }
+                let Some(index) = unmatched.iter().position(|h| same(h)) else {
+                    return false;
+                };
+                unmatched.remove(index);
             }
         }
         unmatched.is_empty()

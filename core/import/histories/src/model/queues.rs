@@ -41,10 +41,9 @@ impl Queues {
                 let head = self
                     .head_index(operation)
                     .map_or(Value::Nil, |index| next.remove(index).value);
-                result
-                    .as_ref()
-                    .is_none_or(|result| *result == head)
-                    .then_some(())?;
+                if result.as_ref().is_some_and(|result| *result != head) {
+                    return None;
+                }
             }
             _ => return None,
         }

@@ -20,7 +20,9 @@ impl Store {
     fn with_value(&self, key: &Option<Rc<str>>, value: Value) -> Store {
         let mut next = self.clone();
         match (self.find_index(key), value) {
-            (Ok(index), Value::Nil) => drop(next.0.remove(index)),
+            (Ok(index), Value::Nil) => {
+                next.0.remove(index);
+            }
             (Err(_), Value::Nil) => {}
             (Ok(index), value) => next.0[index].1 = value,
             (Err(index), value) => next.0.insert(index, (key.clone(), value)),

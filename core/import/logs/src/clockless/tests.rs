@@ -632,7 +632,11 @@ fn an_expression_needs_no_clock() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     #[ignore = "long: cargo xtask test runs it"]
@@ -646,14 +650,23 @@ proptest! {
             let at = text.floor_char_boundary(at.index(text.len() + 1));
             text.replace_range(at..text.floor_char_boundary(at + length), &new);
         }
-        let log = read_without_clocks(&text, &ClocklessOptions { process: Some(ProcessRule::parse(rule)), files: &[] });
+        let log = read_without_clocks(
+            &text,
+            &ClocklessOptions { process: Some(ProcessRule::parse(rule)), files: &[] },
+        );
         let events: usize = log.executions.iter().map(|execution| execution.events.len()).sum();
         let lines = text.lines().filter(|line| line.contains(char::is_alphanumeric)).count();
         prop_assert_eq!(events + log.left_over.map_or(0, |(_, count)| count), lines, "{}", text);
         for execution in &log.executions {
             let steps = execution.placements();
-            prop_assert!(execution.events.iter().all(|event| event.short_time().is_some() == event.time().is_some()));
-            prop_assert!(execution.messages.iter().all(|(from, to)| steps[*from as usize].step < steps[*to as usize].step));
+            prop_assert!(
+                execution.events.iter()
+                    .all(|event| event.short_time().is_some() == event.time().is_some())
+            );
+            prop_assert!(
+                execution.messages.iter()
+                    .all(|(from, to)| steps[*from as usize].step < steps[*to as usize].step)
+            );
         }
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! No list of loggers could be complete, but vector clocks verify themselves: with the right
 //! layout, each host's own counter goes up by one from event to event.
+//!
+//! A *layout* is a [`LineTemplate`]: where a line has its host, clock and description. A counter
+//! *ticks* when it goes up. A layout *explains* a line if it finds a host and its clock there.
 
 use super::line_template::{
     ClockNotation, DescriptionPosition, HostAndClock, HostPosition, LineTemplate,
@@ -25,6 +28,7 @@ pub(super) struct NotationSample<'a> {
     notation: ClockNotation,
     /// How many such lines the whole log has.
     total_lines: usize,
+    /// The sampled lines, each with its clocks in any notation.
     lines: Vec<(&'a str, LineClocks<'a>)>,
 }
 
@@ -96,7 +100,8 @@ impl<'a> NotationSample<'a> {
             .iter()
             .filter(|(key, counter)| *counter == 1 || values.contains(&(*key, counter - 1)));
         // Between the runs of a long log every counter jumps, and most of them do not tick again
-        // within a run.
+        // within a run. So require steps for only half of the values or of the lines, whichever
+        // are fewer.
         2 * steps.count() >= values.len().min(self.lines.len()).max(1)
             && self
                 .clocks()
@@ -170,9 +175,10 @@ impl<'a> NotationSample<'a> {
             .into_iter()
             .filter_map(|template| Some((template, self.score(template)?)))
         {
-            best = best
-                .filter(|(_, best)| *best >= score)
-                .or(Some((template, score)));
+            if best.is_none_or(|(_, best_score)| score > best_score) {
+                best = Some((template, score));
+            }
+            // A line earns at most 2 points, so no other layout can do better than this.
             if score == 2 * self.lines.len() {
                 break;
             }
@@ -220,11 +226,18 @@ impl<'a> NotationSample<'a> {
                 Some(parsed_clock.counters.len()) == width
                     && parsed_clock.counters.iter().any(|c| *c > 0)
             };
-            let mut last = BTreeMap::new();
-            let stalls = lists.iter().filter(|ListClockEvent { host, counters }| {
-                let own = columns.get(host).and_then(|column| counters.get(*column));
-                own.is_some() && own <= last.insert(*host, own).flatten()
-            });
+
+            // Count the events in which the host's own counter does not tick.
+            let mut last_counters = BTreeMap::new();
+            let mut stalls = 0;
+            for ListClockEvent { host, counters } in &lists {
+                if let Some(own) = columns.get(host).and_then(|column| counters.get(*column)) {
+                    let previous = last_counters.insert(*host, own);
+                    if Some(own) <= previous {
+                        stalls += 1;
+                    }
+                }
+            }
             // A word that is the same in every line is the host only if one counter ticks in every
             // line.
             let stalls_max = match columns.len() {
@@ -232,7 +245,7 @@ impl<'a> NotationSample<'a> {
                 _ if is_common_position => lists.len(),
                 _ => lists.len() / 5,
             };
-            if stalls.count() > stalls_max {
+            if stalls > stalls_max {
                 return None;
             }
             (

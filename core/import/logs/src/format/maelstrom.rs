@@ -266,14 +266,16 @@ fn parse_message(reader: &mut LiteralReader<'_>) -> Option<LoggedMessage> {
         .iter()
         .filter(|(key, _)| !HEADER_KEYS.contains(&key.as_ref()))
         .collect();
-    let arguments = match arguments[..] {
-        _ if matches!(&*kind, "init" | "topology") => String::new(),
-        [(_, only)] => summarise(only),
-        _ => arguments
+    let arguments = if matches!(&*kind, "init" | "topology") {
+        String::new()
+    } else if let [(_, only)] = arguments[..] {
+        summarise(only)
+    } else {
+        arguments
             .iter()
             .map(|(key, value)| format!("{key}={}", summarise(value)))
             .collect::<Vec<_>>()
-            .join(", "),
+            .join(", ")
     };
     let name = shorten(&kind, ARGUMENTS_CHARS_MAX);
     let label = if arguments.is_empty() {

@@ -123,7 +123,11 @@ fn generate_log(
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     #[ignore = "long: cargo xtask test runs it"]
@@ -146,7 +150,8 @@ proptest! {
 
     #[test]
     fn a_damaged_log_gives_events_or_one_sentence(
-        (prefix, notation, template) in (select(PREFIXES), select(NOTATIONS), select(LINE_TEMPLATES)),
+        (prefix, notation, template) in
+            (select(PREFIXES), select(NOTATIONS), select(LINE_TEMPLATES)),
         edits in prop::collection::vec((any::<prop::sample::Index>(), 0usize..9, "[\\[\\]{}\"':,=\\\\ \n0-9⟨“é-]{0,3}"), 1..9),
     ) {
         let mut text = generate_log(&[], prefix, notation, template);
@@ -157,7 +162,8 @@ proptest! {
         let lines = text.lines().count();
         match LogParser::detect(&text).map(|expression| read_log(&text, 1, &expression, None)) {
             Ok(log) => {
-                let events: usize = log.executions.iter().map(|execution| execution.events.len()).sum();
+                let events: usize =
+                    log.executions.iter().map(|execution| execution.events.len()).sum();
                 prop_assert!(events + log.left_over.map_or(0, |(_, count)| count) <= lines, "{}", text);
             }
             Err(message) => prop_assert_eq!(message.lines().count(), 1),
@@ -353,7 +359,11 @@ fn logs_without_vector_clocks_are_detected_by_ids_and_lamport_clocks() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn built_in_parsers_agree_with_their_expressions(

@@ -29,7 +29,8 @@ pub(super) fn for_each_event(text: &str, on_event: &mut dyn FnMut(EventRanges)) 
             clock = clock.or(value("/\\ Clock = "));
             end = offset + line.len();
         }
-        // In the initial state, no host has done anything yet.
+
+        // In the initial state, no host has done anything yet, so that state is not an event.
         let is_initial = |clock| {
             ParsedClock::parse(clock)
                 .is_some_and(|parsed_clock| parsed_clock.counters.iter().all(|c| *c == 0))

@@ -532,12 +532,18 @@ fn a_click_on_a_word_marks_it_and_its_like() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), cases: 100, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        rng_seed: RngSeed::Fixed(1),
+        cases: 100,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     #[ignore = "long: cargo xtask test runs it"]
     fn a_damaged_log_has_a_faithful_preview_and_no_backward_arrow(
-        (style, steps, is_map) in (select(STYLES), select(vec![&EXCHANGE[..], &STORE]), any::<bool>()),
+        (style, steps, is_map) in
+            (select(STYLES), select(vec![&EXCHANGE[..], &STORE]), any::<bool>()),
         edits in prop::collection::vec((any::<prop::sample::Index>(), 0usize..9, "[\\[\\]{}\"':,.|=> \n0-9节é→-]{0,4}"), 1..9),
         (part, rule) in (select(&LinePart::ALL[..]), prop::option::of(select(&["0", "2", "node", "after", "none", "file"][..]))),
     ) {
@@ -555,7 +561,10 @@ proptest! {
         }
         for execution in imported.log.executions {
             let steps = execution.placements();
-            prop_assert!(execution.messages.iter().all(|(from, to)| steps[*from as usize].step < steps[*to as usize].step));
+            prop_assert!(
+                execution.messages.iter()
+                    .all(|(from, to)| steps[*from as usize].step < steps[*to as usize].step)
+            );
         }
     }
 }

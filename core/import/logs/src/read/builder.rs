@@ -19,8 +19,9 @@ pub(super) struct RawEvent<'a> {
     pub(super) line: usize,
     pub(super) host: &'a str,
     pub(super) clock: Option<&'a str>,
-    /// A message id, like `receive`.
+    /// The id of the message that the event sends.
     pub(super) send: Option<&'a str>,
+    /// The id of the message that the event receives.
     pub(super) receive: Option<&'a str>,
     pub(super) text: String,
     pub(super) fields: Vec<(String, String)>,
@@ -44,7 +45,9 @@ pub(super) struct ExecutionBuilder {
     pub(super) counts_only_writes: Option<bool>,
     /// Clocks without host names, by event. They can be resolved only when all hosts are known.
     list_clocks: Vec<(usize, Vec<u64>)>,
+    /// The index of the event that sends each message, by message id.
     sent: BTreeMap<String, u32>,
+    /// The id of each received message, with the index of the event that receives it.
     received: Vec<(String, u32)>,
 }
 
@@ -65,15 +68,19 @@ impl ExecutionBuilder {
         let source = raw.clock.map(str::trim).filter(|clock| !clock.is_empty());
         let clock = match source.map(|source| self.parse_clock(source)).transpose() {
             Ok(clock) => clock.unwrap_or_default(),
-            Err(message) => return self.errors.push(Warning::new(raw.line, &message)),
+            Err(message) => {
+                self.errors.push(Warning::new(raw.line, &message));
+                return;
+            }
         };
-        if let Some(id) = raw.send
-            && self.sent.insert(id.to_string(), n).is_some()
-        {
-            self.errors.push(Warning::new(
-                raw.line,
-                &format!("message {id} is sent twice, but message ids must be unique"),
-            ));
+        if let Some(id) = raw.send {
+            let earlier_send = self.sent.insert(id.to_string(), n);
+            if earlier_send.is_some() {
+                self.errors.push(Warning::new(
+                    raw.line,
+                    &format!("message {id} is sent twice, but message ids must be unique"),
+                ));
+            }
         }
         if let Some(id) = raw.receive {
             self.received.push((id.to_string(), n));
@@ -185,14 +192,19 @@ impl ExecutionBuilder {
     /// Renumbers the hosts by their first events, and validates the execution.
     pub(super) fn finish(mut self, label: String) -> Execution {
         self.resolve_list_clocks();
+
+        // A host that is only mentioned in clocks has no events, and so gets no new id.
         let mut new_host_ids = vec![None; self.host_names.len()];
         let mut hosts = Vec::new();
         for event in &self.events {
-            new_host_ids[event.host as usize].get_or_insert_with(|| {
-                hosts.push(self.host_names[event.host as usize].clone());
-                hosts.len() as u32 - 1
-            });
+            let old_id = event.host as usize;
+            if new_host_ids[old_id].is_none() {
+                new_host_ids[old_id] = Some(hosts.len() as u32);
+                hosts.push(self.host_names[old_id].clone());
+            }
         }
+
+        // Rewrite the clocks. For each host without events, note the first line that mentions it.
         let mut unknown_hosts: BTreeMap<u32, usize> = BTreeMap::new();
         for event in &mut self.events {
             event.host = new_host_ids[event.host as usize].unwrap_or_default();
@@ -201,7 +213,9 @@ impl ExecutionBuilder {
             for (host, entry) in event.clock.iter().rev() {
                 match new_host_ids[host as usize] {
                     Some(new_id) => clock.push((new_id, entry)),
-                    None if entry > 0 => drop(unknown_hosts.entry(host).or_insert(event.line)),
+                    None if entry > 0 => {
+                        unknown_hosts.entry(host).or_insert(event.line);
+                    }
                     None => {}
                 }
             }
@@ -229,6 +243,9 @@ impl ExecutionBuilder {
             impossible: self.errors,
             ..Execution::default()
         };
+
+        // Order the events by the best evidence in the log: vector clocks, message ids, Lamport
+        // clocks, or else the text.
         if self.has_vectors || execution.events.is_empty() {
             execution.lamport = Vec::new();
             execution.sort_hosts_by(|host| self.columns.get(host));

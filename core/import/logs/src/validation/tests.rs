@@ -222,7 +222,11 @@ fn a_delimiter_separates_and_names_executions() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn a_broken_log_is_read_as_far_as_it_goes(
@@ -248,7 +252,10 @@ proptest! {
         for execution in &log.executions {
             prop_assert!(execution.placements().iter().all(|placed| placed.step > 0));
             let (pairs, n) = (execution.pairs(), execution.events.len() as u64);
-            prop_assert_eq!(pairs.happens_before + pairs.concurrent + pairs.open, n * n.saturating_sub(1) / 2);
+            prop_assert_eq!(
+                pairs.happens_before + pairs.concurrent + pairs.open,
+                n * n.saturating_sub(1) / 2
+            );
             for warning in execution.gaps.iter().chain(&execution.impossible) {
                 prop_assert!((1..=lines).contains(&warning.line) && !warning.what.contains('\n'), "{warning:?}");
             }

@@ -91,7 +91,9 @@ impl WorkloadTally {
         for value in values {
             match self.values.get(value) {
                 Some(shared) => value.clone_from(shared),
-                None => drop(self.values.insert(value.clone())),
+                None => {
+                    self.values.insert(value.clone());
+                }
             }
         }
     }

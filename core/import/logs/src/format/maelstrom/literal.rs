@@ -85,8 +85,10 @@ impl<'a> LiteralReader<'a> {
 
     fn nested_value(&mut self, depth: usize) -> Option<Literal<'a>> {
         self.rest = self.rest.trim_ascii_start();
+        if depth > DEPTH_MAX {
+            return None;
+        }
         match self.rest.as_bytes() {
-            _ if depth > DEPTH_MAX => None,
             [b'{', ..] => self.map(depth),
             [b'[', ..] if self.eat("[Array]") || self.eat("[Object]") => Some(self.omitted()),
             [b'[', ..] => self.list(["[", "]"], depth),

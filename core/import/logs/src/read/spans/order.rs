@@ -115,7 +115,10 @@ impl Search<'_> {
             }
             // Spans link to each other in a circle. The execution's checks report the message that
             // goes backwards.
-            None => drop(self.causes[self.stack[self.stack.len() - 1]].pop()),
+            None => {
+                let top = self.stack[self.stack.len() - 1];
+                self.causes[top].pop();
+            }
         }
     }
 }

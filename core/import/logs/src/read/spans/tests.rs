@@ -478,11 +478,18 @@ fn a_very_deep_trace_needs_no_recursion() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(59), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(59),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn no_timestamps_lose_or_reverse_an_arrow(
-        spans in prop::collection::vec((0..100_usize, 0..4_usize, 0..5_usize, 1..50_u32, 0..50_u32), 1..30),
+        spans in prop::collection::vec(
+            (0..100_usize, 0..4_usize, 0..5_usize, 1..50_u32, 0..50_u32),
+            1..30,
+        ),
     ) {
         let kinds = ["-", "CLIENT", "SERVER", "PRODUCER", "CONSUMER"];
         let (mut rows, mut expected) = (Vec::new(), 0);
@@ -490,8 +497,11 @@ proptest! {
             let parent = parent.checked_rem(n);
             let parent_id = parent.map_or("-".into(), |parent| (parent + 1).to_string());
             rows.push(format!("{} {parent_id} s{service} {} x {start} {duration}", n + 1, kinds[*kind]));
-            if let Some(parent) = parent.map(|parent| spans[parent]).filter(|parent| parent.1 != *service) {
-                let signs = usize::from(*duration > parent.4) + usize::from(*start > parent.3 + parent.4);
+            if let Some(parent) =
+                parent.map(|parent| spans[parent]).filter(|parent| parent.1 != *service)
+            {
+                let signs =
+                    usize::from(*duration > parent.4) + usize::from(*start > parent.3 + parent.4);
                 let is_asynchronous = kinds[parent.2] != "CLIENT" && signs > usize::from(kinds[*kind] == "SERVER");
                 let is_message = kinds[parent.2] == "PRODUCER" || kinds[*kind] == "CONSUMER";
                 expected += if is_message || is_asynchronous { 1 } else { 2 };
@@ -504,7 +514,10 @@ proptest! {
 
     #[test]
     fn circular_and_repeated_ids_are_survived(
-        spans in prop::collection::vec((1..6_u32, 1..7_u32, 1..6_u32, 0..3_u32, 0..6_u32, 1..9_u32), 1..12),
+        spans in prop::collection::vec(
+            (1..6_u32, 1..7_u32, 1..6_u32, 0..3_u32, 0..6_u32, 1..9_u32),
+            1..12,
+        ),
     ) {
         let request = |(id, parent, link, service, kind, start): &(u32, u32, u32, u32, u32, u32)| {
             let ids = format!(r#""traceId":"1","spanId":"{id}","parentSpanId":"{parent}","links":[{{"traceId":"1","spanId":"{link}"}}]"#);

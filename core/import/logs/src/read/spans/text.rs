@@ -117,10 +117,12 @@ fn url_path(url: &str) -> &str {
 pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String, String)> {
     let is_inferred = event.is_inferred;
     let is_end = matches!(action, Action::End | Action::Return | Action::Result);
-    let time = match (span.start, span.duration) {
-        _ if is_inferred => None,
-        (Some(start), Some(duration)) if is_end => Some(start + duration),
-        (start, _) => start,
+    let time = if is_inferred {
+        None
+    } else if is_end && let (Some(start), Some(duration)) = (span.start, span.duration) {
+        Some(start + duration)
+    } else {
+        span.start
     };
 
     // The diagram labels and colours arrows by this.
