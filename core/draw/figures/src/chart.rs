@@ -9,7 +9,7 @@ use lightcone_engine::Run;
 use lightcone_spec::Aggregation;
 use lightcone_trace::hints::Hue;
 
-/// Dashes tell the lines apart without colour.
+/// The colour and dash pattern of each line in a chart. Dashes tell the lines apart without colour.
 const LINE_STYLES: [(Hue, Option<(f32, f32)>); 8] = [
     (Hue::Blue, None),
     (Hue::Amber, Some((7.0, 4.0))),
@@ -118,7 +118,7 @@ fn value_axis_title(run: &Run, chart: &Chart, end_us: u64) -> String {
 /// Charts over the same time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Charts {
-    /// Each with the title of its axis of values.
+    /// Each chart with the title of its value axis.
     charts: Vec<(Chart, String)>,
     end_us: u64,
 }
@@ -151,7 +151,7 @@ impl Charts {
         self
     }
 
-    /// A single chart fills the room. Several stand in a grid, which is as tall as they need.
+    /// Draws the charts. A single one fills the room; several form a grid as tall as they need.
     pub fn draw(&self, (width, height): Point) -> Drawing {
         let columns = (((width + CELL_GAP) / (CELL_SIZE.0 + CELL_GAP)) as usize)
             .min(self.charts.len())

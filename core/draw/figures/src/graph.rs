@@ -115,7 +115,8 @@ fn circle_centres(nodes: &[GraphNode], (width, height): Point) -> Vec<Point> {
     let middle = width / 2.0;
     let radius_x = (width / 2.0 - widest - 2.0).min(40.0 * nodes.len().max(3) as f32);
     match nodes.len() {
-        // An ellipse would leave the room below a triangle unused.
+        // Three nodes on an ellipse would leave the room below them unused, so stretch the triangle
+        // over the whole height instead.
         3 => vec![
             (middle, MARGIN_Y),
             (middle + radius_x, height - MARGIN_Y),

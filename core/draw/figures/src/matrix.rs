@@ -1,4 +1,7 @@
 //! Rows of aligned boxes, such as replicated logs.
+//!
+//! A *pin* marks a boundary between two columns of a row, with a line or a wedge. A row's *status*
+//! is the text after its last column. A *tone* is a number that selects a colour.
 
 use crate::drawing::{Drawing, Font, join_parts, largest, state_hue};
 use lightcone_base::format::capitalised;
@@ -342,7 +345,7 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
 
     if is_changed && cell.look != CellStyle::Empty {
         drawing.outline(rect, CELL_CORNER_RADIUS, 3.0, ColourRole::ink(hue));
-        // On a filled box, the outline needs a gap to be seen.
+        // A solid box has the same colour as the outline, so separate the two with a thin gap.
         if cell.look == CellStyle::Solid {
             drawing.outline(rect.padded(-2.0, -2.0), 2.5, 1.0, ColourRole::Paper);
         }

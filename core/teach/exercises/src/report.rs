@@ -43,6 +43,7 @@ pub struct ReportInput {
 
 pub use lightcone_diagram::event_name;
 
+/// The event with a name such as `P1.3`, which is the third event of P1.
 fn find_event(run: &Run, name: &str) -> Option<RecordId> {
     let (process, number) = name.rsplit_once('.')?;
     let node = run.names().iter().position(|known| known == process)?;
@@ -126,6 +127,7 @@ fn format_causal_path(
 ) -> String {
     let all = causality::path(run.trace(), from, to);
     let node = |i: usize| all.get(i).map(|id| run.trace().record(*id).node);
+    // Keep only the first and the last event of each stretch on one lane.
     let turns =
         (0..all.len()).filter(|&i| i == 0 || node(i - 1) != node(i) || node(i + 1) != node(i));
     let mut names: Vec<String> = turns.map(|i| event_names.name(all[i])).collect();
@@ -218,7 +220,8 @@ impl Report<'_> {
         let story = Story::of(self.run);
         let time = |id: RecordId| format_amount(self.run.trace().record(id).at_us, "");
 
-        // The numbers are those in the figures, from which an author can exclude a step.
+        // The numbers must match those in the figures. If the author has excluded a step from the
+        // figures, list it without a number.
         let mut numbered = 0_u32;
         let mut rows = Vec::new();
         for event in ResolvedSteps::with_story(self.run, &story).events {

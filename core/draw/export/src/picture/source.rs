@@ -5,11 +5,13 @@ use lightcone_base::decode::{DecodedText, decode};
 use lightcone_diagram::svg::{SCENARIO_ID, escape};
 use lightcone_scenario::Scenario;
 
+/// The start of a PNG's last chunk. The source goes just before it.
 const PNG_END: &[u8] = b"\0\0\0\0IEND";
 /// The chunk's type and keyword, then empty fields for compression, language and translation.
 const PNG_LABEL: &[u8] = b"iTXtlightcone-source\0\0\0\0\0";
 const PDF_START: &[u8] = b"%PDF-";
-/// A comment just before this line moves no object, so the cross-reference table stays valid.
+/// The source goes in a comment just before this line. That moves no object, so the cross-reference
+/// table stays valid.
 const PDF_END: &[u8] = b"\nstartxref";
 const PDF_LABEL: &[u8] = b"\n%lightcone-source ";
 
@@ -75,11 +77,12 @@ pub fn decode_source(file: &[u8]) -> Result<DecodedText, String> {
         ("PNG image", PNG_END, source)
     } else if file.starts_with(PDF_START) {
         let source = find_last(file, PDF_LABEL).map(|at| read_pdf_comment(file, at));
-        // Other programs may end their lines differently.
+        // Other programs may end their lines differently, so look for the end without its newline.
         ("PDF document", PDF_END.trim_ascii(), source)
     } else {
         return decode(file);
     };
+    // The outer `None` means that the file has no source, and the inner one that it is unreadable.
     match source {
         Some(Some(text)) => Ok(DecodedText {
             text,
@@ -104,7 +107,8 @@ fn read_png_chunk(file: &[u8], label_at: usize) -> Option<String> {
         .then(|| source.into())
 }
 
-/// A comment ends with its line, so the source is quoted as JSON.
+/// A PDF comment with the source and its checksum. A comment ends with its line, so the source is
+/// quoted as JSON.
 fn pdf_comment(source: &str) -> Vec<u8> {
     let line = serde_json::json!([crc(source.as_bytes()), source]).to_string();
     [PDF_LABEL, line.as_bytes()].concat()

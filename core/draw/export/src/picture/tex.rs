@@ -100,7 +100,8 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
                 out += "\\end{scope}\n";
             }
         }
-        // Nobody could find such a label by its commands.
+        // Some letters are written as commands, so a search for the label would not find it. If
+        // the label has such a letter, repeat it in a comment.
         if let Shape::Text { text, .. } = &item.shape
             && text
                 .chars()
@@ -175,7 +176,7 @@ impl TikzWriter {
         let stroke =
             |width: f32| format!("{ink},line width={}bp{alpha}", self.format_length(width));
         match &item.shape {
-            // TeX cannot resize a box of zero height.
+            // A blank text has zero height, and TeX cannot resize such a box, so leave it out.
             Shape::Text { text, .. }
                 if text.chars().all(|c| c.is_whitespace() || c.is_control()) =>
             {

@@ -16,7 +16,8 @@ use std::f32::consts::PI;
 /// From the centre of a message to the tip of its arrow.
 const POINTER_PX: f32 = 15.0;
 const ORIGIN: Point = (0.0, 0.0);
-/// One for each kind of message after the first, which is a disc. Further kinds reuse them.
+/// The symbol for each kind of message after the first, which is a disc. Further kinds reuse these
+/// shapes.
 const MESSAGE_POLYGONS: [&[Point]; 6] = [
     &[(-4.4, -4.4), (4.4, -4.4), (4.4, 4.4), (-4.4, 4.4)],
     &[(0.0, -6.0), (6.0, 0.0), (0.0, 6.0), (-6.0, 0.0)],
@@ -58,7 +59,7 @@ impl MessageMarker {
         }
     }
 
-    /// The fraction of its path travelled.
+    /// The fraction of its path that the message has travelled, from 0 to 1.
     pub fn progress(&self, now_us: f64) -> f32 {
         let duration_us = self
             .flight
@@ -174,6 +175,7 @@ pub fn badge_symbol(status: BadgeStatus) -> Drawing {
     symbol
 }
 
+/// The timer that expires first; `None` if the process has none or has crashed.
 pub(super) fn next_timer(process: &ProcessFrame) -> Option<&TimerFrame> {
     if process.status == Status::Crashed {
         return None;
@@ -184,8 +186,11 @@ pub(super) fn next_timer(process: &ProcessFrame) -> Option<&TimerFrame> {
 /// A process's next timer, drawn as a rim that shortens.
 #[derive(Clone, Copy, Debug)]
 pub struct TimerArc {
+    /// The index of the process.
     pub process: usize,
+    /// The simulated time at which the timer was set.
     armed_us: u64,
+    /// The simulated time at which the timer expires.
     due_us: u64,
 }
 

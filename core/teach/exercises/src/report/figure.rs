@@ -21,7 +21,8 @@ const SMALL_RUN_EVENTS: usize = 80;
 /// The most events in a report that draws or lists each, and the most steps in any other.
 const EVENTS_MAX: usize = 200;
 const STEPS_MAX: usize = 60;
-/// Leaves room for the report's title and the section's heading on an A4 page.
+/// The greatest height of a figure. It leaves room for the report's title and the section's heading
+/// on an A4 page.
 const HEIGHT_MAX_MM: f32 = 232.0;
 
 /// The pages of a run's figure, and the events in them.
@@ -87,7 +88,8 @@ impl ReportFigures {
             view = builder.fit(axis, range.clone());
         }
         let mut figure = builder.draw(&view);
-        // Only the story axis can make room for every name.
+        // If some events have no room for their names, redraw on the story axis, since only that
+        // axis can make room for every name.
         if figure.scene.clockless > 0 && axis != Axis::Story {
             figure = builder.draw(&builder.fit(Axis::Story, range.clone()));
         }
@@ -140,7 +142,8 @@ impl<'a> FigureBuilder<'a> {
         let is_minor = |id: RecordId| {
             index.is_bookkeeping(trace, id) || trace.record(id).kind == RecordKind::Timeout
         };
-        // A table with gaps would have clocks that jump for no visible reason.
+        // Folding minor events leaves gaps in the table, so its clocks jump for no visible reason.
+        // If the run is small and its events are listed, draw all of them instead.
         let needs_all = lists_events
             && is_small
             && detail != Some(DetailLevel::Overview)
@@ -163,7 +166,8 @@ impl<'a> FigureBuilder<'a> {
         base.named = events_in_questions(run, questions);
         base.numbers_events = lists_events && !has_lab_names;
         let level = match detail {
-            // A bar has no clocks, so its events would be missing from the table.
+            // The automatic level may draw events as a bar, which has no clocks, so they would be
+            // missing from the table. If there is a table, use a summary instead.
             Some(DetailLevel::Automatic) if lists_events => DetailLevel::Summary,
             _ => detail.unwrap_or(DetailLevel::Summary),
         };
