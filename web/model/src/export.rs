@@ -1,4 +1,14 @@
 //! Export options and commands, and the picture or records that they select from a session.
+//!
+//! An export is either a *picture* (SVG, PNG, PDF, TeX or Typst) or a text that lists records. The
+//! picture of a run is made in three stages:
+//!
+//! 1. A [`DiagramView`] says which part of the space-time *diagram* to draw, and how.
+//! 2. Laying it out gives a *figure* ([`RunFigure`]): the diagram with its legend and caption.
+//! 3. The figure's *scene* ([`Scene`]) holds its shapes and texts, which each format writes out.
+//!
+//! The *view* in [`ViewChoice`] and [`ExportCommand::View`] is something else: what a pane shows,
+//! such as a lab's table.
 
 mod figures;
 mod marks;
@@ -76,9 +86,13 @@ pub fn figure_steps(s: &Session) -> impl Iterator<Item = &StoryStep> {
     s.story.steps().iter().filter(|step| step.event.step.figure)
 }
 
-/// The number of the last of those that the cursor has reached, or else of the first.
+/// The number that a figure gives to the last step that the cursor has reached. It is 1 if the
+/// cursor has reached none yet, and `None` if there are no [`figure_steps`].
 pub fn current_step(s: &Session) -> Option<u32> {
-    figure_steps(s).next()?;
+    let has_steps = figure_steps(s).next().is_some();
+    if !has_steps {
+        return None;
+    }
     let reached = figure_steps(s).filter(|step| step.event.id < s.run().position());
     Some(reached.count().max(1) as u32)
 }
@@ -101,7 +115,8 @@ pub struct ExportOptions {
     pub theme: Theme,
     /// PNG pixels per picture unit, from 1 to 4.
     pub scale: u8,
-    /// A view, a log or a history has only a title.
+    /// The texts to leave out. The picture of a pane's view, a log or a history has no caption, so
+    /// only `title` applies to it.
     pub omitted: OmittedTexts,
     /// Shows the selected events and the cut.
     pub marks: bool,
@@ -156,8 +171,8 @@ impl ExportOptions {
         base * f64::from(self.scale)
     }
 
-    /// The options with the highest resolution, up to the chosen one, at which a PNG can hold a
-    /// picture.
+    /// Lowers [`Self::scale`] until a PNG can hold the scene. If no scale is small enough, the
+    /// options stay as they are.
     pub fn limited_to(self, scene: &Scene) -> ExportOptions {
         let fits = |options: &ExportOptions| {
             options.png_scale(scene) * f64::from(scene.width.max(scene.height)) <= PNG_SIDE_MAX_PX
@@ -243,9 +258,12 @@ pub enum ExportCommand {
     Save(ExportOptions),
     CopyPicture(ExportOptions),
     CopyText(ExportOptions),
-    /// These two leave the dialog open, since the picture is still to be saved.
+    /// Copies the figure's sentences. The dialog stays open, since the picture is still to be
+    /// saved.
     CopySentences(ExportOptions, SentenceFormat),
+    /// Rewords the figure's texts. The dialog stays open.
     SetReplacements(Replacements),
+    /// Exports what a pane shows instead of the diagram.
     View(ExportOptions, ViewChoice, Destination),
     /// Exports the log or history that the dialog was opened for.
     File(ExportOptions, Destination),
@@ -254,7 +272,7 @@ pub enum ExportCommand {
     CopyEmbedCode(EmbedKind),
 }
 
-/// Four lines at column width.
+/// The longest link that a caption shows. It fills four lines at column width.
 pub const CAPTION_LINK_CHARS: usize = 240;
 /// Length of an animation's loop.
 const ANIMATION_SECONDS: f32 = 10.0;
@@ -276,7 +294,9 @@ pub struct ExportPicture {
 
 /// The run and index to export, where they differ from the session's.
 pub struct ExportedRun {
+    /// `None` stands for the session's run.
     run: Option<Run>,
+    /// `None` stands for the session's index.
     index: Option<DiagramIndex>,
 }
 
@@ -284,7 +304,8 @@ impl ExportedRun {
     pub fn new(s: &Session, range: ExportRange) -> ExportedRun {
         let run = match range {
             ExportRange::Visible => None,
-            // These must not depend on how far the user has played.
+            // Steps and time ranges must not depend on how far the user has played, so they are
+            // taken from the completed run.
             ExportRange::Highlights
             | ExportRange::CurrentStep
             | ExportRange::Steps
@@ -373,7 +394,7 @@ impl ExportPicture {
         })
     }
 
-    /// `None` for binary formats.
+    /// The picture as SVG, TeX or Typst. `None` for the other formats.
     pub(crate) fn to_text(&self, s: &Session, options: &ExportOptions) -> Option<String> {
         let scene = &self.figure.scene;
         let theme = options.theme;
@@ -457,7 +478,7 @@ fn exported_axis_range(
     }
 }
 
-/// A view that is fitted to the exported range, in a preset size or in the size on screen.
+/// The diagram fitted to the exported range, in a preset size or in the size on screen.
 fn fitted_view(
     s: &Session,
     run: &Run,
@@ -465,13 +486,18 @@ fn fitted_view(
     options: &ExportOptions,
     screen_size: (f32, f32),
 ) -> DiagramView {
+    // Start with the user's settings, but without the cursor and the limit of what has been played.
     let mut base = DiagramView {
         now_us: None,
         seen_us: None,
         omitted: options.omitted,
         ..s.unframed_view(screen_size.0, screen_size.1)
     };
-    if options.size.is_some() || index.filter().is_some() {
+    // Only a causal past has a filtered index.
+    let is_causal_past = index.filter().is_some();
+    // A preset size and a causal past ignore the direction of time on screen. On a page or in a
+    // column, the request's `orientation` may still turn the diagram.
+    if options.size.is_some() || is_causal_past {
         base.orientation = Orientation::Right;
     }
 
@@ -479,7 +505,7 @@ fn fitted_view(
         .size
         .map_or(FigureSize::FixedWidth, FigureSize::Preset);
     let is_story = options.range.is_of_steps();
-    let story = FigureRequest::story(size, exported_axis_range(s, run, index, options));
+    let defaults = FigureRequest::story(size, exported_axis_range(s, run, index, options));
     let height_max_mm = if options.is_half_page {
         FigureRequest::HALF_PAGE_HEIGHT_MM
     } else {
@@ -491,12 +517,14 @@ fn fitted_view(
         has_caption: has_caption(options),
         orientation: options.orientation,
         height_max_mm,
-        ..story
+        ..defaults
     };
 
+    // A range of steps gets the level of detail that is in effect on screen. Any other range is an
+    // overview only if the screen shows one, and a causal past never is.
     let level = if is_story {
         s.effective_detail()
-    } else if s.viewport.is_overview() && index.filter().is_none() {
+    } else if s.viewport.is_overview() && !is_causal_past {
         DetailLevel::Overview
     } else {
         DetailLevel::Summary
@@ -508,14 +536,17 @@ fn fitted_view(
     if options.marks && has_marks(s) {
         marked = Some(fit(with_marks(s, run, index, base.clone())));
     }
-    // The caption must not speak of an event that lies outside the figure.
-    let has_its_events = |view: &DiagramView| {
+    // The marks add sentences about the selected events to the caption. If one of those events lies
+    // outside the figure, fit it again without marks.
+    let shows_named_events = |view: &DiagramView| {
         let (first, end) = visible_records(run.trace(), index, view);
         view.named.iter().all(|id| (first..end).contains(id))
     };
     let mut view = marked
-        .filter(has_its_events)
+        .filter(shows_named_events)
         .unwrap_or_else(|| fit(without_marks(base)));
+
+    // Keep only the steps that lie before the exported run's cursor.
     view.excerpt
         .events
         .retain(|event| event.id < run.position());
@@ -537,13 +568,15 @@ pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramV
     };
 
     let now = s.cursor_units();
-    // A fitted axis has no room to spare.
-    if !s.is_in_the_past() && view.scale.is_none() && (view.from..view.to).contains(&now) {
+    // If nothing after the cursor is known, the rest of the window is empty, so crop it. An axis
+    // with a scale is fitted to the run and has no such empty part.
+    let is_axis_fitted = view.scale.is_some();
+    if !s.is_in_the_past() && !is_axis_fitted && (view.from..view.to).contains(&now) {
+        let span = view.to - view.from;
         // Leave room for the mark at the cursor.
-        view.to = view
-            .to
-            .min(now + (view.to - view.from) * MARGIN_FRACTION)
-            .max(view.from + (view.to - view.from) * WINDOW_FRACTION_MIN);
+        let after_cursor = now + span * MARGIN_FRACTION;
+        let earliest_end = view.from + span * WINDOW_FRACTION_MIN;
+        view.to = view.to.min(after_cursor).max(earliest_end);
     }
     view
 }
@@ -605,7 +638,8 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
             .write_records_with_steps(run, &select_records(s, options).ids(run))
             .unwrap_or_default();
     }
-    // A text has no size, so it follows the horizontal figure for a page.
+    // What a summary shows depends on the figure's size, but a text has none. Use the size of a
+    // horizontal figure for a page.
     let size = (FigurePreset::Page.width(), FigurePreset::Page.width());
     let view = match options.range {
         ExportRange::Visible => visible_view(s, size),

@@ -43,7 +43,7 @@ pub(crate) fn may_animate(page: &Page) -> bool {
 
 pub fn command_for_key(page: &Page, press: &KeyPress) -> Option<GuideCommand> {
     let key = press.key.as_str();
-    // A key that is held down would rush past questions.
+    // Ignore repeats, because a key that is held down would rush past questions.
     if page.mode != PageMode::Presentation || press.is_repeat || press.control || press.alt {
         return None;
     }
@@ -54,6 +54,7 @@ pub fn command_for_key(page: &Page, press: &KeyPress) -> Option<GuideCommand> {
     match key {
         "PageDown" => Some(GuideCommand::Slide(SlideTarget::Next)),
         "PageUp" => Some(GuideCommand::Slide(SlideTarget::Previous)),
+        // A form field needs the remaining keys itself.
         _ if is_typing => None,
         " " | "Enter" if press.target.is_keyboard_focused_button => None,
         " " | "ArrowRight" | "Enter" => Some(GuideCommand::Slide(SlideTarget::Next)),

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordSelection {
     pub first: RecordId,
-    /// Exclusive.
+    /// The record after the last one.
     pub end: RecordId,
     /// Message kinds to omit.
     pub hidden: Vec<String>,
@@ -25,7 +25,7 @@ impl RecordSelection {
     pub fn ids(&self, run: &Run) -> Vec<RecordId> {
         let filtered_index = (!self.past_of.is_empty())
             .then(|| DiagramIndex::filtered(run, RecordFilter::past_of(run, &self.past_of)));
-        let hidden = |id: RecordId| {
+        let is_hidden = |id: RecordId| {
             let kind = message_kind_of_record(run, run.trace().record(id));
             kind.is_some_and(|kind| self.hidden.iter().any(|hidden| hidden == kind))
         };
@@ -33,7 +33,7 @@ impl RecordSelection {
             filtered_index
                 .as_ref()
                 .is_some_and(|index| index.excludes(id))
-                || hidden(id)
+                || is_hidden(id)
         };
         (self.first..self.end.min(run.trace().len()))
             .filter(|&id| !is_excluded(id))

@@ -1,4 +1,7 @@
 //! The handlers and variables of a program's run, computed when a view asks for them.
+//!
+//! A [`Handler`] is one call into the program, traced line by line. It is *faulty* if it raised an
+//! exception or violated a safety rule.
 
 use super::RecordIdsCacheKey;
 use lightcone_engine::Run;
@@ -12,13 +15,15 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Enough for the selected event, the hovered one and every process that has failed.
+/// Room for the handlers of the selected event, the hovered one and every failed process.
 const CACHED_HANDLERS_MAX: usize = 100;
 
-/// Finding a handler may replay part of the run.
+/// The handlers found so far. They are kept because finding one may replay part of the run.
 #[derive(Default)]
 pub(super) struct HandlerCache {
+    /// Identifies the run that the record ids belong to.
     key: Cell<Option<RecordIdsCacheKey>>,
+    /// The handler behind each record that was looked up, or `None` if the record has none.
     handlers: RefCell<BTreeMap<RecordId, Option<Rc<Handler>>>>,
 }
 
@@ -78,18 +83,18 @@ impl Debugger<'_> {
     /// The first handler before the cursor that raised an exception or violated a safety rule.
     pub(super) fn faulty_handler(&self) -> Option<Rc<Handler>> {
         self.run.violations().iter().find_map(|violation| {
-            self.run
-                .scenario()
-                .lab
-                .spec()
-                .rule(violation.rule)
-                .filter(|rule| rule.sort == RuleKind::Safety)?;
-            // An exception in a rule is no process's fault.
+            let rule = self.run.scenario().lab.spec().rule(violation.rule)?;
+            if rule.sort != RuleKind::Safety {
+                return None;
+            }
+            // An exception in a rule's own code also violates `NO_ERRORS`, but is no process's
+            // fault. So blame the handler for that violation only if it failed itself.
             self.handler(violation.id)
                 .filter(|handler| violation.rule != NO_ERRORS || handler.trace.failure.is_some())
         })
     }
 
+    /// The latest records before the cursor, newest first.
     fn recent_records(&self) -> impl Iterator<Item = RecordId> {
         (self.run.trace().first()..self.run.position())
             .rev()

@@ -22,14 +22,15 @@ impl SpeakerCue {
     }
 
     fn from_guide(player: &GuidePlayer) -> SpeakerCue {
-        let next = match &player.correct_answer {
-            _ if !player.has_unrevealed_solution() => player
-                .guide
-                .steps
-                .get(player.current_step + 1)
-                .map(|step| step.title.clone()),
-            Some(answer) => Some(format!("The answer: {}", answer.text())),
-            None => Some("The solution of the task".into()),
+        // The next key press reveals the step's answer or solution before it moves on.
+        let next = if player.has_unrevealed_solution() {
+            match &player.correct_answer {
+                Some(answer) => Some(format!("The answer: {}", answer.text())),
+                None => Some("The solution of the task".into()),
+            }
+        } else {
+            let next_step = player.guide.steps.get(player.current_step + 1);
+            next_step.map(|step| step.title.clone())
         };
         SpeakerCue {
             says: String::new(),
@@ -38,18 +39,23 @@ impl SpeakerCue {
         }
     }
 
-    fn from_run(
-        Slides {
+    fn from_run(slides: &Slides) -> SpeakerCue {
+        let Slides {
             run, deck, number, ..
-        }: &Slides,
-    ) -> SpeakerCue {
+        } = slides;
         let stop = &deck.stops[*number];
-        // Without notes of their own, speakers get the lab's explanation of the event.
-        let explanation = || Some(run.rule_for_event(stop.event?)?.0);
-        let notes = Some(stop.notes.clone()).filter(|notes| !notes.is_empty());
+        // If the slide has no notes, show the lab's explanation of its event instead.
+        let notes = if stop.notes.is_empty()
+            && let Some(event) = stop.event
+            && let Some((explanation, _reference)) = run.rule_for_event(event)
+        {
+            explanation
+        } else {
+            stop.notes.clone()
+        };
         SpeakerCue {
             says: format!("{} {}", stop.says, stop.remark).trim().into(),
-            notes: notes.or_else(explanation).unwrap_or_default(),
+            notes,
             next: deck.stops.get(number + 1).map(|next| next.says.clone()),
         }
     }
@@ -62,6 +68,6 @@ pub(crate) fn open_speaker_view(page: &mut Page) {
                 .into(),
         );
     }
-    // Otherwise the next Space would press the button again.
+    // Take the focus off the button, or the next Space would press it again.
     page.platform.focus(Region::PresentationText);
 }
