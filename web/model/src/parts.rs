@@ -1,7 +1,7 @@
 //! Says which parts of a split build a link or a command needs.
 //!
-//! The shell can play a run and act on it. Each lab is a part, and so are the constants of
-//! [`Part`] and all other tools.
+//! The *shell* is the code that the page downloads first. It can play a run and act on it. A *part*
+//! is code that follows later: each lab, each constant of [`Part`], and all other tools.
 
 use crate::branches::BranchCommand;
 use crate::command::{Command, SessionCommand};
@@ -57,12 +57,14 @@ pub fn starts_with_plain_run(platform: &dyn Platform) -> bool {
         && link.value("live").is_none()
 }
 
+/// Whether the address opens a guide, an exercise (`x`) or a presentation.
 fn teaches(platform: &dyn Platform, link: &Link) -> bool {
     let request = link.value("guide").or(link.value("x"));
     request.or(platform.query_param("present")).is_some()
 }
 
-/// A reload may restore any tool, but finds the parts in the cache.
+/// Whether the page needs all parts from the start. An embed with code does. So does a reload,
+/// which may restore any tool, but finds the parts in the browser's cache.
 fn opens_tools_at_startup(platform: &dyn Platform) -> bool {
     platform.is_reload_or_history_navigation()
         || platform
@@ -79,10 +81,24 @@ fn opens_tools(platform: &dyn Platform, link: &Link) -> bool {
 pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
     let fragment = platform.url_fragment();
     let link = Link::parse(platform.labs(), &fragment);
-    let mut parts = match &link.target {
-        _ if fragment.is_empty() => vec![Part::Named(platform.labs().native[0].summary().id)],
-        _ if link.has_program(platform.labs()) => vec![Part::All, Part::Interpreter],
-        _ if opens_tools(platform, &link) => vec![Part::All],
+    let mut parts = if fragment.is_empty() {
+        vec![Part::Named(platform.labs().native[0].summary().id)]
+    } else if link.has_program(platform.labs()) {
+        vec![Part::All, Part::Interpreter]
+    } else if opens_tools(platform, &link) {
+        vec![Part::All]
+    } else {
+        for_link_target(platform, &link.target, &fragment)
+    };
+    if teaches(platform, &link) {
+        parts.push(Part::TEACHING);
+    }
+    parts
+}
+
+/// The parts that open a link's run, if the link has no program and opens no tools.
+fn for_link_target(platform: &dyn Platform, target: &LinkTarget, fragment: &str) -> Vec<Part> {
+    match target {
         LinkTarget::Builtin(lab, _) => vec![lab_part(platform.labs(), Some(lab))],
         LinkTarget::Run(json) if json.contains("\"script\"") => {
             vec![
@@ -100,17 +116,14 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
         ],
         LinkTarget::Guide(_) => vec![lab_part(
             platform.labs(),
-            guide_from_hash(platform.labs(), &fragment)
+            guide_from_hash(platform.labs(), fragment)
                 .map(|(source, _)| initial_lab(platform.labs(), source).summary().id),
         )],
         LinkTarget::Invalid(..) => vec![Part::All],
-    };
-    if teaches(platform, &link) {
-        parts.push(Part::TEACHING);
     }
-    parts
 }
 
+/// The part of a built-in lab, or all parts if the id is missing or unknown.
 fn lab_part(labs: Labs, id: Option<&str>) -> Part {
     labs.native
         .iter()
@@ -216,7 +229,8 @@ pub(crate) fn for_command(
         Command::WithWarnings(command, _) => {
             for_command(command, session, platform).contains(&Part::Interpreter)
         }
-        // So far, the program may only have played its recording.
+        // An open program may only have played its recording so far. Any other command may make it
+        // run, which needs the interpreter.
         _ => session.program().is_some(),
     };
 

@@ -1,4 +1,8 @@
 //! What the lab screen shows around the diagram: two panes or a tool, and a column of sections.
+//!
+//! A *pane* is one of the two places below the diagram: 0 is the left one, and 1 the right one. It
+//! shows a *view*, such as a table or the cluster, which is identified by its title. The *lesson's*
+//! views are those that a guide's step or the scenario is about.
 
 use crate::descriptions::mentioned_panel;
 use crate::session::Session;
@@ -9,6 +13,9 @@ use lightcone_program::VARIABLES_VIEW;
 use lightcone_trace::frame::Panel;
 
 pub use lightcone_figures::{CLOCK_TABLE_VIEW, RELATION_VIEW};
+
+const LEFT_PANE: usize = 0;
+const RIGHT_PANE: usize = 1;
 
 /// A tool takes the place of both panes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,7 +112,7 @@ pub enum ScreenCommand {
 pub struct ScreenState {
     pub tool: Option<Tool>,
     pub(crate) enlarged_pane: Option<usize>,
-    /// The views that the user has chosen.
+    /// The title of the view that the user has chosen for each pane.
     chosen_views: [Option<String>; 2],
     /// The pane that was set last, which is the one that a phone shows.
     last_pane: Option<usize>,
@@ -145,9 +152,20 @@ fn preferred_pane(s: &Session, title: &str) -> usize {
     let is_picture = |panel: &Panel| {
         panel.title() == title && matches!(panel, Panel::Graph { .. } | Panel::Ring { .. })
     };
-    usize::from(
-        ![CLUSTER_VIEW, RELATION_VIEW].contains(&title) && !s.panels().iter().any(is_picture),
-    )
+    if [CLUSTER_VIEW, RELATION_VIEW].contains(&title) || s.panels().iter().any(is_picture) {
+        LEFT_PANE
+    } else {
+        RIGHT_PANE
+    }
+}
+
+/// The pane of the main view. A program's main view is its first, and a lab's is its second.
+fn main_pane(s: &Session) -> usize {
+    if s.program().is_some() {
+        LEFT_PANE
+    } else {
+        RIGHT_PANE
+    }
 }
 
 impl ScreenState {
@@ -178,6 +196,8 @@ impl ScreenState {
         self.expanded.clear();
     }
 
+    /// Puts a view into a pane. `shown` are the views in the panes now. If the other pane has the
+    /// view, the two swap.
     pub(crate) fn set_pane(&mut self, shown: [String; 2], pane: usize, title: String) {
         self.chosen_views = shown.clone().map(Some);
         if shown[1 - pane] == title {
@@ -189,7 +209,8 @@ impl ScreenState {
     }
 
     pub(crate) fn forget_views(&mut self) {
-        (self.chosen_views, self.last_pane) = Default::default();
+        self.chosen_views = [None, None];
+        self.last_pane = None;
         self.guide_views.clear();
     }
 
@@ -235,12 +256,11 @@ impl ScreenState {
         if needed.contains(&true) {
             return needed;
         }
-        // A program's main view is its first.
         let main = self
             .lesson_views(s)
             .first()
             .copied()
-            .unwrap_or(panes[usize::from(s.program().is_none())]);
+            .unwrap_or(panes[main_pane(s)]);
         panes.map(|title| title == main)
     }
 
@@ -255,15 +275,15 @@ impl ScreenState {
         } else {
             fallback
         };
+
+        // Give each of the lesson's views a pane, without replacing another one of them.
         let lesson = self.lesson_views(s);
         for title in &lesson {
             if !panes.contains(title) {
-                let pane = preferred_pane(s, title);
-                panes[if lesson.contains(&panes[pane]) {
-                    1 - pane
-                } else {
-                    pane
-                }] = title;
+                let preferred = preferred_pane(s, title);
+                let is_taken = lesson.contains(&panes[preferred]);
+                let pane = if is_taken { 1 - preferred } else { preferred };
+                panes[pane] = title;
             }
         }
         panes
@@ -286,7 +306,7 @@ impl ScreenState {
             && self.guide_views.is_empty()
             && !panes.contains(&VARIABLES_VIEW.into())
         {
-            panes[1] = VARIABLES_VIEW.into();
+            panes[RIGHT_PANE] = VARIABLES_VIEW.into();
         }
         panes
     }
@@ -306,20 +326,20 @@ impl ScreenState {
         self.last_pane
             .or_else(of_lesson)
             .or_else(|| s.comparison().and_then(|_| of_lab()))
-            .unwrap_or(0)
+            .unwrap_or(LEFT_PANE)
     }
 
     pub(crate) fn last_chosen_view(&self) -> Option<String> {
         self.chosen_views[self.last_pane?].clone()
     }
 
-    /// A projector has room for two views only if the lesson needs both.
+    /// The views in a presentation. A projector has little room, so there are two only if the
+    /// lesson needs both.
     pub fn presented_views(&self, s: &Session) -> Vec<String> {
         let lesson = self.lesson_views(s);
         if lesson.is_empty() || self.last_pane.is_some() {
-            // A program's main view is its first.
-            let main_pane = usize::from(s.program().is_none());
-            return vec![self.panes(s)[self.last_pane.unwrap_or(main_pane)].clone()];
+            let pane = self.last_pane.unwrap_or(main_pane(s));
+            return vec![self.panes(s)[pane].clone()];
         }
         lesson.into_iter().map(String::from).collect()
     }

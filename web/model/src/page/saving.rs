@@ -17,11 +17,11 @@ use lightcone_scenario::Scenario;
 pub(super) const STORED_RUN_FRAGMENT: &str = "s=stored";
 /// The session that a reload restores, whether or not it is the user's work.
 const TAB_RUN_KEY: &str = "lightcone.run";
-/// The session before that one, so that Back restores its view too.
+/// The session of the history entry that was left last, so that Back restores its view too.
 const PREVIOUS_TAB_RUN_KEY: &str = "lightcone.left";
 /// The history entry that [`TAB_RUN_KEY`] belongs to.
 const TAB_RUN_ENTRY_KEY: &str = "lightcone.run-entry";
-/// In the links of released start screens, a run's id follows.
+/// Precedes a saved run's id in the links that the start screens of released versions wrote.
 const RELEASED_ID_FIELD: &str = "&recent=";
 
 const SAVE_WORK_BUTTON: (&str, Command) = ("Save all work", Command::Work(WorkCommand::SaveBackup));
@@ -37,8 +37,8 @@ pub fn run_link(item: &Item) -> String {
     stored_run_fragment(item.version, item.has_program) + "&end=1"
 }
 
-/// Whether the page has been loaded again in the entry with this [tag](Page::entry_tag). The address
-/// cannot tell, because the old page may write it after the browser has begun to reload.
+/// Whether the page has been loaded again in the entry with this [tag](Page::entry_tag). The
+/// address cannot tell, because the old page may write it after the browser has begun to reload.
 pub(crate) fn is_reload_of(platform: &dyn Platform, tag: &str) -> bool {
     let entry = platform.history_entry_id();
     platform.is_reload_or_history_navigation()
@@ -66,6 +66,8 @@ fn tab_session(platform: &dyn Platform, fragment: &str) -> Option<String> {
     })
 }
 
+/// The saved run that the address refers to: by its id, by its version, or by the hash of the link
+/// that it was saved under. If the version has been replaced, this is the newest one.
 fn linked_item<'a>(platform: &dyn Platform, runs: &'a [Item]) -> Option<&'a Item> {
     let fragment = platform.url_fragment();
     let newest = |id: u64| runs.iter().find(|run| run.version.id == id);
@@ -93,7 +95,8 @@ pub(super) enum Address {
     Link(String),
 }
 
-/// `runs` are the saved runs.
+/// What the address stands for. This tab's session comes first, then a saved run from `runs`, and
+/// then the link itself.
 pub(super) fn resolve_address(platform: &dyn Platform, runs: &[Item]) -> Address {
     let fragment = platform.url_fragment();
     let item = linked_item(platform, runs);
@@ -174,7 +177,8 @@ impl Page {
     /// Warns once after a save has failed. Returns whether the page must render.
     pub(super) fn report_unsaved_work(&mut self) -> bool {
         let is_unsaved = self.work.has_unsaved_work();
-        if std::mem::replace(&mut self.url.has_storage_warning, is_unsaved) == is_unsaved {
+        let was_unsaved = std::mem::replace(&mut self.url.has_storage_warning, is_unsaved);
+        if was_unsaved == is_unsaved {
             return false;
         }
         if is_unsaved {
@@ -184,7 +188,7 @@ impl Page {
         } else if self.notices.button() == Some(SAVE_WORK_BUTTON) {
             self.notices.dismiss();
         }
-        // A task says whether its solution is saved.
+        // A task says whether its solution is saved. An empty change makes it render again.
         self.store.change(|_| ());
         true
     }

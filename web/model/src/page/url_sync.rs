@@ -2,6 +2,10 @@
 //!
 //! Each entry in the browser's history has its own run and undo steps, which Back and Forward
 //! restore.
+//!
+//! The *fragment*, or hash, is the part of the address after `#`. A *stand-in* is the run that is
+//! shown when a link fails. A *placeholder* is any run that the user has not asked for: a stand-in,
+//! or the run behind the start screen or behind a guide or program that is still loading.
 
 use super::notices::SAVE_FILE_BUTTON;
 use super::saving::{Address, resolve_address, stored_run_fragment};
@@ -28,16 +32,18 @@ const ENTRIES_MAX: usize = 50;
 
 /// The URL and history entries as the page last saw them.
 pub(crate) struct UrlState {
+    /// The fragment that the page last opened or wrote. Clearing it makes the address count as new.
     hash: RefCell<String>,
     /// The entry of the browser's history that the open run belongs to.
     entry: HistoryEntryId,
     /// The runs of the entries left most recently, oldest first, each with its own undo history.
     previous_entries: Vec<PreviousEntry>,
-    /// The pending write.
+    /// The timer for the next write of the URL.
     write_timer: Option<Guard>,
     /// Whether the user has been told that a save has failed.
     pub(super) has_storage_warning: bool,
-    /// The tab may close before a timer fires. The code editor sends its last edit only then.
+    /// Whether the tab may be about to close. Changes are then saved at once, because a timer may
+    /// never fire, and the code editor sends its last edit only at that point.
     pub(super) is_leaving: bool,
     /// The address asks for a program that has not loaded yet. It and the stored run are kept for
     /// another attempt.
@@ -134,7 +140,7 @@ impl Page {
         }
     }
 
-    /// Keeps the link in the address.
+    /// Shows the error, and makes the open run a stand-in so that the link stays in the address.
     pub(crate) fn report_failed_link(&mut self, message: String) {
         self.url.stand_in = Some(self.store.read().scenario_cache_key());
         self.notices.error(message);
@@ -148,6 +154,7 @@ impl Page {
         }
     }
 
+    /// If a stand-in is shown, opens the address again with the next message.
     pub(super) fn retry_failed_link(&self) {
         if self.url.stand_in.is_some() {
             self.url.hash.borrow_mut().clear();
@@ -179,6 +186,8 @@ impl Page {
             return;
         }
         self.platform.take_stopped_load();
+
+        // After Back or Forward, restore the entry's run from memory if it is still there.
         let revisited = self
             .platform
             .history_entry_id()
@@ -230,7 +239,7 @@ impl Page {
     pub(crate) fn schedule_url_write(&mut self) {
         let title = match self.imported_file() {
             Some(file) => file.title(),
-            _ if self.experiment.is_open => "Experiment".into(),
+            None if self.experiment.is_open => "Experiment".into(),
             None if self.on_start_screen => "Start".into(),
             None => self.store.read().title(),
         };
@@ -265,8 +274,10 @@ impl Page {
         self.url.entry.0.to_bits().to_string()
     }
 
+    /// Saves the open run, unless it is a placeholder or an experiment is open.
+    ///
     /// A closing tab calls this directly, since it may handle no further message. For the same
-    /// reason, the Script panel may have a text that the page has not seen.
+    /// reason, it passes the Script panel's text as `typed_script`: the page may not have seen it.
     pub fn save_open_run(&self, typed_script: Option<String>) {
         if !self.shows_placeholder() && !self.experiment.is_open {
             if let Some(typed) = typed_script
@@ -328,7 +339,8 @@ impl Page {
             return Some(link);
         }
 
-        // A long program of the gallery has a name.
+        // The run is too long for a link. If it is an unchanged example from the gallery, the link
+        // can name its program and scenario instead.
         let lab = format!(
             "{}/{}",
             scenario.lab.spec().id,
@@ -347,7 +359,8 @@ impl Page {
         Some(link)
     }
 
-    /// Saves the run if it is the user's work, or if its address cannot hold it.
+    /// Saves the run if it is the user's work, or if its address cannot hold it. Returns the
+    /// fragment for the address.
     fn save_and_choose_address(&self) -> String {
         let is_guide_run = self.shows_guide_run();
         // An embed, an assignment and a feedback link have published their tests already.
@@ -361,7 +374,8 @@ impl Page {
         };
         if let Some(link) = self.run_fragment(channel) {
             if is_guide_run || self.shows_example() {
-                // What the user has made of it before stays as it is.
+                // A guide's run or an example is not the user's work. Detach it from any item that
+                // was saved earlier, so that this item stays as it is.
                 self.store.read().tree().work.version.set(None);
             } else {
                 self.save_run(&link);
@@ -449,6 +463,7 @@ pub(super) enum LinkProblem {
     Failure(String),
 }
 
+/// The session to show with any problem of its link, or an error if there is no run to show.
 type LinkResult = Result<(Session, Option<LinkProblem>), String>;
 
 /// The session that the URL describes; `None` without a fragment.

@@ -1,4 +1,6 @@
 //! Decides which parts of the lab screen are shown.
+//!
+//! [`crate::screen`] defines sections, panes, views, tools and sheets.
 
 use super::{Page, PageMode};
 use crate::controllers::program;
@@ -16,7 +18,7 @@ const SMALL_GRAPH_NODES_MAX: usize = 4;
 /// A narrower diagram has one pane below it.
 const TWO_PANES_WIDTH_MIN_PX: f64 = 700.0;
 
-/// From top to bottom.
+/// The sections of the column, from top to bottom.
 pub const SECTIONS: [Section; 6] = [
     Section::Settings,
     Section::Steps,
@@ -52,8 +54,8 @@ impl Page {
         self.throttle.is_laying_out()
     }
 
-    /// Beside the editor, the sections lie above and below the diagram until one of them is
-    /// expanded.
+    /// Whether the sections lie above and below the diagram. They do so beside the editor, until
+    /// one of them is expanded.
     pub fn is_compact(&self) -> bool {
         let is_wide = self.mode == PageMode::Normal && !self.is_phone();
         is_wide
@@ -62,8 +64,8 @@ impl Page {
             && self.guide.player.is_none()
     }
 
-    /// In a user's own run about clocks, the answers for the selected event matter more than the
-    /// steps.
+    /// Whether the facts about the selected event come before the steps. They matter more in a
+    /// user's own run about clocks.
     pub fn puts_event_first(&self) -> bool {
         let s = self.store.read();
         s.has_script()
@@ -80,6 +82,7 @@ impl Page {
             || (self.imported_kind().is_some() && self.is_diagram_covered())
     }
 
+    /// Whether the chosen sheet is the editor, but there is no editor to show.
     fn is_code_missing(&self) -> bool {
         self.screen.sheet == Sheet::Code && !program::shows_editor(self)
     }
@@ -99,6 +102,7 @@ impl Page {
         (self.mode == PageMode::Normal && !self.is_phone() && !needs_all).then_some(player)
     }
 
+    /// The guide, if it hides the controls that its step does not need.
     fn limiting_guide(&self) -> Option<Ref<'_, GuidePlayer>> {
         self.guide_with_optional_controls()
             .filter(|player| !player.shows_all_controls)
@@ -119,6 +123,8 @@ impl Page {
         !(has_news || is_pointed_at || self.screen.is_expanded(section))
     }
 
+    /// Whether to hide the view of the variables.
+    ///
     /// A gallery algorithm shows its variables only together with its code, unless a guide names
     /// them or the algorithm has no other view.
     fn hides_variables(&self) -> bool {

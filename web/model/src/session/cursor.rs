@@ -357,8 +357,10 @@ impl Session {
 
     /// Where a time lies on the time slider, from 0 to 1. The slider is spaced like a fitted axis.
     pub fn slider_fraction(&self, us: f64) -> f64 {
+        if us >= self.end_us() {
+            return 1.0;
+        }
         match self.slider_scale() {
-            _ if us >= self.end_us() => 1.0,
             Some(scale) if us > 0.0 => scale.px_at_time(us) / scale.px_at_time(self.end_us()),
             _ => us / self.end_us(),
         }

@@ -1,6 +1,6 @@
 //! Edits a run as a drawing: events and arrows at fixed times.
 //!
-//! A drawing is an ordinary scenario. Each edit reads the strokes from the trace, changes one, and
+//! A drawing is an ordinary scenario. Each edit reads the requests from the trace, changes one, and
 //! writes all actions again, so that no other arrow moves.
 
 use super::completed_run;
@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 /// Drawn events snap to whole milliseconds.
 const GRID_US: u64 = 1_000;
-/// Every edit replays the run.
+/// A run with more actions cannot be drawn on, because every edit replays the whole run.
 const DRAWING_ACTIONS_MAX: usize = 2_000;
 /// The argument that has a message's text.
 const MESSAGE_TEXT_ARG: &str = "message";
@@ -48,6 +48,7 @@ pub enum DrawCommand {
 
 pub(super) struct Drawing {
     requests: Vec<DrawnRequest>,
+    /// The names that the user has given to events.
     names: Vec<(LanePoint, String)>,
 }
 
@@ -59,7 +60,7 @@ impl Drawing {
         }
     }
 
-    /// Returns the label for undo, or `None` if nothing has changed.
+    /// Applies a command. Returns the label for undo, or `None` if nothing has changed.
     pub(super) fn edit(
         &mut self,
         run: &Run,
@@ -99,6 +100,7 @@ impl Drawing {
                 let before = drawn.endpoints();
                 drawn.move_endpoint(point, to_us);
                 let after = drawn.endpoints();
+                // Names move with their events.
                 for (named, _) in names {
                     *named = before
                         .iter()
@@ -159,11 +161,13 @@ impl Drawing {
         Some(scenario)
     }
 
+    /// The drawing as a scenario's actions: each request, followed by one action for each of its
+    /// messages that fixes the time of arrival or drops it. A held message gets no action.
     pub(super) fn planned_actions(&self) -> Vec<PlannedAction> {
         let mut requests = self.requests.clone();
         requests.sort_by_key(|drawn| drawn.at_us);
         let mut actions = Vec::new();
-        let mut sent = BTreeMap::new();
+        let mut count_by_link = BTreeMap::new();
         for DrawnRequest {
             at_us,
             request,
@@ -178,7 +182,10 @@ impl Drawing {
                 act: Action::Request(request),
             });
             for (to, arrival) in arrivals {
-                let n = *sent.entry((from, to)).and_modify(|n| *n += 1).or_insert(1);
+                // An action names a message by its number on its link, counted from 1.
+                let count = count_by_link.entry((from, to)).or_insert(0);
+                *count += 1;
+                let n = *count;
                 if held_for.contains(&to) {
                     continue;
                 }
@@ -205,7 +212,7 @@ struct DrawnRequest {
     request: RequestAction,
     /// Each receiver and the time of arrival; `None` if the message is lost.
     arrivals: Vec<(NodeId, Option<u64>)>,
-    /// The receivers for which it is still held.
+    /// The receivers whose message is still held.
     held_for: Vec<NodeId>,
 }
 
@@ -278,6 +285,9 @@ fn drawn_requests(run: &Run) -> Vec<DrawnRequest> {
             received.insert(record.message, record.at_us);
         }
     }
+
+    // Give each message to the request that has caused it. The run has nothing left to do, so a
+    // message that is still in flight is held.
     let held = run.frame().in_flight;
     for id in 0..trace.message_count() {
         let message = trace.message(id);
@@ -360,7 +370,8 @@ pub fn unused_message_text(run: &Run) -> String {
         .unwrap_or_default()
 }
 
-/// A name belongs to an event's number on its lane, which an edit can change.
+/// The events' names by place. A scenario ties a name to the event's number on its lane, but an
+/// edit can change that number.
 fn named_points(run: &Run) -> Vec<(LanePoint, String)> {
     run.trace()
         .ids()

@@ -25,7 +25,8 @@ pub(super) struct Forecast {
 
 impl Forecast {
     /// A copy of the run that has been simulated as far as playback would go, if that is quick.
-    /// With `awaits_messages`, that is until those in transit at the end have arrived.
+    /// With `awaits_messages`, that is until the messages in transit at the end have arrived. A run
+    /// that `is_slow` to simulate gets a lower limit on its records.
     pub(super) fn new(
         run: &Run,
         index: &DiagramIndex,
@@ -33,12 +34,12 @@ impl Forecast {
         is_slow: bool,
         awaits_messages: bool,
     ) -> Option<Forecast> {
-        let budget = if is_slow {
+        let records_max = if is_slow {
             FITTED_RECORDS_MAX
         } else {
             OVERVIEW_RECORDS_MAX
-        }
-        .checked_sub(run.trace().len())?;
+        };
+        let budget = records_max.checked_sub(run.trace().len())?;
         let mut run = run_at_latest_record(run);
         let mut until_us = run.scenario().until_us.max(run.now_us());
         let mut index = index.clone();
@@ -53,6 +54,7 @@ impl Forecast {
             let Some(arrival_us) = last_significant_arrival_us(&run, &run.frame(), &index) else {
                 break;
             };
+            // Continue until that arrival, but to at most twice the scenario's length.
             until_us = arrival_us.min(2 * run.scenario().until_us).max(until_us);
         }
         Some(Forecast {

@@ -1,4 +1,9 @@
 //! Writes a session into a link or storage, and restores it from there.
+//!
+//! A link's *fields* are pairs of a short key and a value. The *view settings* are the fields that
+//! say how the run is shown; [`Session::view_settings`] lists them. The others are `t` (the
+//! cursor's time), `e` (its position among the records), `b` (the built-in scenario that the run
+//! began as), `n` (the branch's name), `moment` and `live`.
 
 use super::Session;
 use super::moments::Moments;
@@ -24,6 +29,7 @@ pub(crate) const CLOCK_LABEL_NAMES: [(ClockLabels, &str); 5] = [
     (ClockLabels::Both, "both"),
     (ClockLabels::Own, "own"),
 ];
+/// Levels of detail by their names in a link. `None` shows every event.
 pub(crate) const DETAIL_NAMES: [(Option<DetailLevel>, &str); 4] = [
     (None, "1"),
     (Some(DetailLevel::Summary), "0"),
@@ -46,9 +52,12 @@ pub(super) const SELECTION_KEY: &str = "i";
 /// View settings as key-value pairs.
 pub type ViewSettings = Vec<(String, String)>;
 
-/// Applies one setting and returns whether its value is valid.
+/// Applies one setting and returns whether its value is valid. It is also called, with `None`, for
+/// a setting that is missing.
 type SettingParser = fn(&mut Session, Option<&str>) -> bool;
 
+/// The settings by key, in the order in which they are applied. The order matters: a change of axis
+/// resets the window, for example.
 const SETTING_PARSERS: [(&str, SettingParser); 14] = [
     ("l", Session::apply_labels_setting),
     ("a", Session::apply_axis_setting),
@@ -122,7 +131,7 @@ impl Session {
             .filter(|t| (1..=TIME_US_MAX).contains(t))
         {
             session.playback.pause();
-            // The link's other fields refer to past events.
+            // The link's other fields refer to events before that time, so simulate those now.
             session.run.seek_time(at_us, LINK_SYNCHRONOUS_RECORDS_MAX);
             session.start_long_seek(at_us as f64);
         }
@@ -133,6 +142,7 @@ impl Session {
     /// Applies a link's view settings and moment. Returns a warning about invalid ones.
     pub(crate) fn apply_link_view(&mut self, link: &Link) -> Option<String> {
         let warning = self.apply_link_fields(|key| link.value(key));
+        // Going to a moment may select its event. Keep the link's selection instead.
         let selected = self.selection.selected();
         let moment_warning = link
             .value("moment")
@@ -193,6 +203,7 @@ impl Session {
         {
             put("b", builtin.to_string());
         }
+        // The time alone does not give the position if the cursor is between simultaneous records.
         if self.run.trace().count_until(self.playback.now_us()) != self.run.position() {
             put("e", self.run.position().to_string());
         }
@@ -320,20 +331,21 @@ impl Session {
                 .find(|(k, _)| k == key)
                 .map(|(_, v)| v.as_str())
         };
-        if value("a").is_none() && value("w").is_some_and(|window| window != DEFAULT_WINDOW) {
-            // In released versions, such a window was in the units of this axis.
+        let has_own_window = value("w").is_some_and(|window| window != DEFAULT_WINDOW);
+        // Links of released versions may give a window without an axis. Such a window is in the
+        // units of the default view's axis, so switch to that.
+        if value("a").is_none() && has_own_window {
             self.viewport.set_axis(self.viewport.default_view().axis);
         }
         let is_valid = SETTING_PARSERS.map(|(key, apply)| apply(self, value(key)));
-        if value("r").is_none()
-            && value("f") == Some("0")
-            && value("w").is_some_and(|window| window != DEFAULT_WINDOW)
-        {
-            // A released link that is zoomed in is about messages that an overview might close.
+        // Links of released versions may be zoomed in without giving a level of detail. Show the
+        // summary then, because an overview might hide the messages that the link is about.
+        let is_zoomed = value("f") == Some("0") && has_own_window;
+        if value("r").is_none() && is_zoomed {
             self.detail.choose_level(Some(DetailLevel::Summary));
         }
         self.update_framing();
-        // The default window may be narrower here and miss the cursor.
+        // The default window may be narrower than on the sender's screen, and so miss the cursor.
         if value("w") == Some(DEFAULT_WINDOW) && !self.viewport.contains(self.cursor_units()) {
             self.keep_cursor_in_view();
         }
@@ -344,12 +356,13 @@ impl Session {
         let invalid: Vec<String> = invalid
             .map(|((key, _), _)| format!("“{key}={}”", value(key).unwrap_or_default()))
             .collect();
-        (!invalid.is_empty()).then(|| {
-            format!(
-                "Part of the link is invalid and was ignored: {}.",
-                invalid.join(", ")
-            )
-        })
+        if invalid.is_empty() {
+            return None;
+        }
+        Some(format!(
+            "Part of the link is invalid and was ignored: {}.",
+            invalid.join(", ")
+        ))
     }
 
     fn apply_labels_setting(&mut self, value: Option<&str>) -> bool {
@@ -445,7 +458,7 @@ impl Session {
     }
 
     fn apply_search_setting(&mut self, value: Option<&str>) -> bool {
-        // The search field shows its own errors.
+        // Every query counts as valid here, because the search field shows its own errors.
         self.start_search(value.unwrap_or_default().into());
         self.refresh_tools();
         true
@@ -458,6 +471,8 @@ impl Session {
         parsed.is_some() || value.is_none()
     }
 
+    /// The value of `r`, or an empty text to leave it out. A zoomed view always gets one, because
+    /// it would otherwise be read as a link of a released version.
     fn detail_setting(&self) -> &'static str {
         let is_default = self.detail.chosen_level() == Some(DetailLevel::Automatic)
             && !self.viewport.is_zoomed();

@@ -1,5 +1,9 @@
 //! The steps that the screen shows: the scenario's own, and automatic ones where those do not
 //! apply.
+//!
+//! The engine's [`Story`] groups a run's records into episodes and writes an *automatic step* for
+//! them. A scenario's *own steps* are those that an author has written. Each step begins at an
+//! event, and has a *stop*: the record at which playback rests.
 
 use super::{ScenarioCacheKey, completed_run};
 use lightcone_base::format::capitalised;
@@ -17,8 +21,9 @@ pub struct StoryStep {
     pub event: KeyEvent,
     /// Its text before the user's replacements.
     original_text: String,
-    /// The time at which playback rests, and the record there.
+    /// The time at which playback rests.
     pub at_us: u64,
+    /// The record at which playback rests.
     pub(super) stop: RecordId,
     /// The event that "Why?" explains: an author's, a fault or repair, or the one that decides the
     /// outcome.
@@ -37,19 +42,21 @@ impl StoryStep {
 /// The steps of a run, in its order.
 #[derive(Default)]
 pub struct StoryState {
+    /// The run's episodes and all its automatic steps, including those that an author has replaced.
     episodes: Arc<Story>,
+    /// The steps that the screen shows.
     steps: Vec<StoryStep>,
     /// One sentence for each step of the scenario that cannot be shown.
     problems: Vec<String>,
     /// Whether the run is a built-in scenario.
     is_builtin: bool,
-    /// The scenario and its end.
+    /// The scenario that the steps were written for, and the [time](story_end_us) that they cover.
     key: Option<(ScenarioCacheKey, u64)>,
     /// How many records were known, if the run was too long to simulate in advance.
     known_records: Option<u32>,
-    /// Continues the story as such a run grows.
+    /// Continues the story when the run grows, without reading all its records again.
     builder: Option<StoryBuilder>,
-    /// Whether only its last steps were written again, as in a live run.
+    /// Whether the last update wrote only the story's last steps again, as in a live run.
     is_provisional: bool,
 }
 
@@ -94,7 +101,7 @@ impl StoryState {
         self.key.is_some_and(|(scenario, _)| scenario == key)
     }
 
-    /// While the page is busy, the story does not grow with its run.
+    /// Whether the story needs an update. While the page is busy, new records alone are no reason.
     pub(super) fn is_outdated(&self, run: &Run, key: ScenarioCacheKey, is_busy: bool) -> bool {
         let has_grown = self
             .known_records
@@ -107,6 +114,8 @@ impl StoryState {
         id >= self.episodes.log.record_count()
     }
 
+    /// Drops the builder if it has read the record at `position`, so that the next update starts
+    /// from the beginning.
     pub(super) fn forget_from(&mut self, position: RecordId) {
         if !self.lacks(position) {
             self.builder = None;
@@ -141,7 +150,8 @@ impl StoryState {
         };
     }
 
-    /// `whole_run` is the run simulated to its end, unless it is too long for that.
+    /// Writes all steps again. `whole_run` is the run simulated to its end, unless it is too long
+    /// for that.
     pub(super) fn update(
         &mut self,
         current: &Run,
@@ -322,6 +332,7 @@ impl StoryState {
             let other = trace.record(*other);
             other.cause == input && other.kind != RecordKind::Persist
         };
+        // Try a received message first, and then what the process did about it in that instant.
         let own = (input == id).then_some(id);
         let mut candidates = own
             .into_iter()
@@ -339,7 +350,9 @@ impl StoryState {
             return None;
         }
         let episode = log.episode(owner);
-        let nearest = (id..run.position().min(episode.end + 1)).chain((episode.first..id).rev());
+        let later = id..run.position().min(episode.end + 1);
+        let earlier = (episode.first..id).rev();
+        let nearest = later.chain(earlier);
         let mut records = nearest.filter(|&other| log.owner(other) == Some(owner));
         records
             .find_map(|other| run.reasons(other).into_iter().next())
@@ -408,6 +421,8 @@ impl StoryState {
         edit: StepEdit,
         at_selection: Option<Step>,
     ) -> Result<(&'static str, Scenario), String> {
+        // A new text for an automatic step is stored as a replacement. Any other edit turns all
+        // steps into the scenario's own.
         if let StepEdit::SetText(index, text) = &edit
             && let Some(step) = self.steps.get(*index)
             && step.event.is_automatic()
@@ -473,7 +488,8 @@ impl StoryState {
     }
 }
 
-/// Playback may pass the scenario's end, and a link then does too.
+/// The time up to which the story is told. That is the scenario's end, or the run's time if
+/// playback or a link has gone past it.
 fn story_end_us(run: &Run) -> u64 {
     run.scenario().until_us.max(run.now_us())
 }

@@ -12,11 +12,13 @@ pub(super) const UNDO_STEPS_MAX: usize = 100;
 /// Limit on the actions in all undo steps together, at about 100 bytes each.
 const UNDO_ACTIONS_MAX: usize = 200_000;
 
-/// An undo step.
+/// The state of the session before a change.
 #[derive(Clone)]
 pub(super) struct UndoStep {
     pub tree: BranchTree,
+    /// The cursor's time.
     pub at_us: f64,
+    /// The number of records before the cursor.
     pub position: u32,
     pub view_settings: ViewSettings,
     /// Describes the change that followed.
@@ -100,7 +102,7 @@ fn exchange(
     Some(step)
 }
 
-/// Cached runs of the other branches.
+/// Cached runs of the branches that are not shown, oldest first.
 #[derive(Default)]
 pub(super) struct RunCache(Vec<(BranchId, Run)>);
 

@@ -1,4 +1,10 @@
 //! The axis of the diagram, and the part of it that is in view.
+//!
+//! Positions on the axis are in *units*, which are microseconds on the time axis. The *window* is
+//! the range of units in view. The story axis can be *fitted* to a run: a *scale* then maps its
+//! units to pixels unevenly. The window has its *natural span* if one pixel of the scale takes one
+//! pixel of the screen. A *fraction* is a position in the window, from 0 at its start to 1 at its
+//! end.
 
 use lightcone_diagram::{
     Axis, AxisScale, DefaultView, DiagramIndex, FIT_TOLERANCE, Framing, LOGICAL_STEP, OverviewPlan,
@@ -13,6 +19,7 @@ use std::sync::Arc;
 const GLIDE_S: f64 = 0.08;
 /// The diagram's assumed width until it is measured.
 const DEFAULT_WIDTH_PX: f64 = 1_440.0;
+/// The part of the diagram's width that the lanes' names take.
 const LANE_NAMES_PX: f64 = 90.0;
 /// Pixels per logical unit that leave room for marks and message labels.
 const UNIT_PX: f64 = 67.0;
@@ -20,6 +27,12 @@ const UNIT_PX: f64 = 67.0;
 const CURSOR_FRACTION: f64 = 0.65;
 /// Largest fraction before the cursor, while following or at the end of the run.
 const CURSOR_FRACTION_MAX: f64 = 0.86;
+/// Fraction before the cursor after it has left the window at the start.
+const CURSOR_FRACTION_REWOUND: f64 = 0.1;
+/// Fraction before the cursor when the user returns to following it.
+const CURSOR_FRACTION_RESUMED: f64 = 0.7;
+/// How far a window's length may be from the natural span and still count as that.
+const NATURAL_SPAN_TOLERANCE_PX: f64 = 1.5;
 /// Limits on the logical units in the default window.
 const WINDOW_UNITS_MIN: f64 = 5.0;
 const WINDOW_UNITS_MAX: f64 = 30.0;
@@ -123,7 +136,8 @@ impl Viewport {
         from + fraction * span
     }
 
-    /// The ends of a scale also stand for all earlier and later times.
+    /// Limits a position to the scale's range, whose ends also stand for all earlier and later
+    /// times.
     fn clamped(&self, units: f64) -> f64 {
         self.scale()
             .map_or(units, |scale| units.clamp(scale.range().0, scale.range().1))
@@ -132,10 +146,9 @@ impl Viewport {
     /// Whether the window shows the scale at the size for which it was made.
     fn has_natural_span(&self) -> bool {
         self.scale().is_some()
-            && self
-                .fitted
-                .as_ref()
-                .is_some_and(|(_, axis_px)| (self.window_px().1 - axis_px).abs() < 1.5)
+            && self.fitted.as_ref().is_some_and(|(_, axis_px)| {
+                (self.window_px().1 - axis_px).abs() < NATURAL_SPAN_TOLERANCE_PX
+            })
     }
 
     /// Shows the scale at its own size, and keeps the window's start if the run does not fit.
@@ -187,12 +200,15 @@ impl Viewport {
         let span = self.window_px().1;
         let from = self.px(self.clamped(now)) - span * fraction;
         match self.scale() {
+            // The whole run fits.
             Some(scale) if span >= scale.length() - 1.0 && self.has_natural_span() => {
                 self.window = scale.range()
             }
+            // The window would pass the end of the run.
             Some(scale) if from + span >= scale.length() && span < scale.length() => {
                 self.window = (self.units(scale.length() - span), scale.range().1)
             }
+            // The window would begin before the run.
             Some(scale) if from <= 0.0 => self.window = (scale.range().0, self.units(span)),
             Some(_) => self.set_window_px(from, span),
             None => self.set_window_px(from.max(range_with_margins(span).0), span),
@@ -227,10 +243,12 @@ impl Viewport {
         if fraction > CURSOR_FRACTION_MAX && !shows_end {
             self.place(now, CURSOR_FRACTION_MAX);
         } else if fraction < 0.0 {
-            self.place(now, 0.1);
+            self.place(now, CURSOR_FRACTION_REWOUND);
         }
     }
 
+    /// Multiplies the window's length by `factor`, around the position at `fraction`. Does nothing
+    /// if the window would become too short, or longer than `span_max` units.
     pub(super) fn zoom(&mut self, factor: f64, fraction: f64, span_max: f64) {
         let before = self.window;
         let centre = self.px_at_fraction(fraction);
@@ -262,7 +280,7 @@ impl Viewport {
     pub(super) fn resume_following(&mut self, now: f64) {
         self.follows_cursor = true;
         if !self.contains(now) {
-            self.place(now, 0.7);
+            self.place(now, CURSOR_FRACTION_RESUMED);
         }
     }
 
@@ -404,7 +422,8 @@ impl Viewport {
         true
     }
 
-    /// Shows the run up to `end`, and follows the cursor from `now` on.
+    /// Shows the run up to `end`, and follows the cursor from `now` on. With `scrolls`, a fitted
+    /// axis gets its default window and scrolls instead of being squeezed.
     pub(super) fn fit(&mut self, run: &Run, end: f64, now: f64, scrolls: bool) {
         self.follows_cursor = true;
         match self.scale() {
