@@ -112,7 +112,7 @@ impl BranchTree {
         }
     }
 
-    /// In order of creation.
+    /// All branches, in order of creation.
     pub fn branches(&self) -> &[Branch] {
         &self.branches
     }
@@ -283,6 +283,7 @@ impl BranchTree {
         self.branches.retain(|b| b.id != id);
         for branch in self.branches.iter_mut().filter(|b| b.parent == Some(id)) {
             branch.parent = removed.parent;
+            // The child shares no more records with its new parent than the removed branch did.
             if removed.parent.is_some() && removed.shared_records < branch.shared_records {
                 branch.forked_at_us = removed.forked_at_us;
                 branch.shared_records = removed.shared_records;

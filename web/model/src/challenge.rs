@@ -82,6 +82,7 @@ pub struct ActiveChallenge {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ChallengeState {
     pub active: Option<ActiveChallenge>,
+    /// The [`storage_key`] of each solved challenge.
     solved: BTreeSet<String>,
 }
 
@@ -136,12 +137,13 @@ impl ActiveChallenge {
         })
     }
 
-    /// Parses a key made by [`key`].
+    /// Parses a key made by [`storage_key`].
     fn from_storage_key(labs: Labs, key: &str) -> Option<ActiveChallenge> {
         let mut parts = key.split('/');
         let lab = labs.find(parts.next()?)?;
         let name = parts.next()?;
-        ActiveChallenge::new(lab, name, parts.next().is_some())
+        let is_reverse = parts.next().is_some();
+        ActiveChallenge::new(lab, name, is_reverse)
     }
 
     /// The demo scenario's description and its kinds of action.
@@ -179,7 +181,8 @@ impl ChallengeState {
         self.solved.extend(solved.map(String::from));
     }
 
-    /// The stored form.
+    /// The stored form: the keys of the solved cards, separated by spaces. The active card comes
+    /// first, with [`ACTIVE_PREFIX`], unless it has been solved.
     pub(crate) fn to_text(&self) -> String {
         let unsolved = self
             .active
@@ -232,10 +235,10 @@ impl ChallengeState {
         let Some(mut active) = ActiveChallenge::new(lab, name, is_reverse) else {
             return ChallengeEffect::None;
         };
-        if let Some(previous) = self
-            .active
-            .take()
-            .filter(|t| t.lab == active.lab && t.switch.name == name)
+        // Restarting the same card keeps its hints and the computer's solution.
+        if let Some(previous) = self.active.take()
+            && previous.lab == active.lab
+            && previous.switch.name == name
         {
             active.hints_given = previous.hints_given;
             active.reference_solution = previous.reference_solution;
@@ -247,12 +250,12 @@ impl ChallengeState {
 
     /// Replays the user's actions without the rule.
     fn replay_without_rule(&mut self, session: &Session) -> ChallengeEffect {
-        let Some(active) = self.active.as_mut().filter(|t| {
-            t.is_reverse
+        let Some(active) = self.active.as_mut().filter(|active| {
+            active.is_reverse
                 && session
                     .tree()
                     .original_scenario
-                    .equals_ignoring_title(&t.start_scenario)
+                    .equals_ignoring_title(&active.start_scenario)
         }) else {
             return ChallengeEffect::ShowError("A different run is open. Restart the challenge.");
         };
@@ -292,6 +295,8 @@ impl ChallengeState {
             return ChallengeEffect::None;
         };
         active.hints_given = (active.hints_given + 1).min(HINTS_MAX);
+
+        // The last hint lists the demo's shrunk actions. Start shrinking when it is first given.
         if active.hints_given < HINTS_MAX
             || active.reference_solution != ReferenceSolution::NotRequested
         {
@@ -309,7 +314,7 @@ impl ChallengeState {
         let Some(active) = self
             .active
             .as_mut()
-            .filter(|t| t.reference_solution == ReferenceSolution::Shrinking)
+            .filter(|active| active.reference_solution == ReferenceSolution::Shrinking)
         else {
             return;
         };

@@ -12,7 +12,7 @@ pub struct ClockRow {
     pub id: RecordId,
     pub name: String,
     pub description: String,
-    /// Before and after; `None` while a guide asks for them.
+    /// The process's clock before and after the event; `None` while a guide asks for them.
     pub clocks: Option<[Vec<u32>; 2]>,
 }
 
@@ -34,14 +34,13 @@ pub fn short_description(s: &Session, id: RecordId) -> String {
 /// The Lamport clock after an event, for the column that the table has while the diagram shows both
 /// clocks.
 pub fn lamport_cell(s: &Session, id: RecordId) -> Option<String> {
-    let text = || {
-        if s.question.are_clocks_hidden(id) {
-            "?".into()
-        } else {
-            s.run().trace().record(id).lamport.to_string()
-        }
-    };
-    has_lamport_column(s).then(text)
+    if !has_lamport_column(s) {
+        None
+    } else if s.question.are_clocks_hidden(id) {
+        Some("?".into())
+    } else {
+        Some(s.run().trace().record(id).lamport.to_string())
+    }
 }
 
 pub fn has_lamport_column(s: &Session) -> bool {

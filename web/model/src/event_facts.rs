@@ -99,9 +99,11 @@ pub(crate) fn list_events(
             .or_else(|| display_event_name(run, id))
     };
     let names = Vec::from_iter(listed.into_iter().filter_map(name)).join(", ");
-    match omitted {
-        _ if events.is_empty() => "None".into(),
-        0 => names,
-        _ => format!("{names} and {} more", with_thousands(omitted as u64)),
+    if events.is_empty() {
+        "None".into()
+    } else if omitted == 0 {
+        names
+    } else {
+        format!("{names} and {} more", with_thousands(omitted as u64))
     }
 }

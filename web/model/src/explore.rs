@@ -2,6 +2,8 @@
 //!
 //! There is no clock or worker here: messages come in with a timestamp, and effects go out as a
 //! [`ExploreEffect`].
+//!
+//! A *switch* breaks a part of the protocol on purpose. *Shrinking* minimises a failing run.
 
 #[cfg(test)]
 mod tests;
@@ -96,7 +98,7 @@ pub struct RunningSearch {
     pub runs_tried: u64,
     /// Maximum number of runs; 0 when only shrinking or trying all orders.
     pub max_runs: u64,
-    /// Whether all orders are tried. Then `tried` counts states.
+    /// Whether all orders are tried. Then `runs_tried` counts states.
     pub is_systematic: bool,
     /// Describes the run to find.
     pub goal_description: &'static str,
@@ -105,9 +107,9 @@ pub struct RunningSearch {
     /// The run being shrunk.
     pub failing_run: Option<FailingRunSummary>,
     pub shrink_progress: Option<ShrinkProgress>,
-    /// Working time between the worker's first and latest message. `last_message_ms` is when the
-    /// latest arrived.
+    /// Working time between the worker's first and latest message.
     elapsed_ms: f64,
+    /// When the latest message arrived. Pausing resets it, so that the pause is not counted.
     last_message_ms: Option<f64>,
     /// Runs tried at the first message.
     initial_runs_tried: Option<u64>,
@@ -171,11 +173,15 @@ pub struct Explorer {
     pub condition: String,
     /// Maximum number of runs.
     pub max_runs: u64,
-    /// The faults that the user has chosen, after those that the lab tolerated at that time.
+    /// The faults that the lab tolerated when the user last chose, and the chosen ones. The choice
+    /// applies only while the open lab tolerates the same faults.
     faults: Option<(Vec<Fault>, Vec<Fault>)>,
     /// Maximum faults per run.
     pub max_faults: Option<u32>,
+    /// The open run's lab and switches when the user last chose, and the chosen switches. The
+    /// choice applies only while the open run still has the former.
     switches: Option<(LabAndSwitches, Vec<&'static str>)>,
+    /// A lab's id, and the rules of that lab that the search does not check.
     ignored_rules: Option<(&'static str, Vec<&'static str>)>,
 }
 
@@ -183,14 +189,11 @@ pub type ExplorerStore = Rc<Store<Explorer>>;
 
 impl Default for Explorer {
     fn default() -> Self {
-        let status = SearchStatus::Idle;
-        let mode = SearchMode::Random;
-        let condition = String::new();
         Explorer {
-            status,
+            status: SearchStatus::Idle,
             lab: None,
-            mode,
-            condition,
+            mode: SearchMode::Random,
+            condition: String::new(),
             max_runs: 1_000,
             faults: None,
             max_faults: None,
@@ -252,7 +255,7 @@ impl Explorer {
             .is_some_and(|(old, new)| old != new)
     }
 
-    /// Also true while paused.
+    /// Whether a search is in progress, even if it is paused.
     pub fn is_running(&self) -> bool {
         matches!(self.status, SearchStatus::Running(_))
     }
@@ -329,6 +332,9 @@ impl Explorer {
             Ok(limits) => limits,
             Err(reason) => return ExploreEffect::ShowError(reason),
         };
+
+        // A random search keeps only the open run's setup and seed. The other modes replay its
+        // actions, so it must have some.
         let mut scenario = open_scenario.clone();
         if self.mode == SearchMode::Random {
             let setup = open_scenario.setup.clone();
@@ -392,6 +398,7 @@ impl Explorer {
         if watched.is_empty() {
             return Err("Select at least one rule to check.".into());
         }
+        // In `Limits`, an empty list stands for all rules.
         if watched.len() == spec.rules.len() {
             watched.clear();
         }

@@ -1,6 +1,10 @@
 //! The consistency check and chart of a history, taken from the open run or from a file.
 //!
 //! Short checks run on the page; longer ones restart in a worker.
+//!
+//! A *history* lists the calls and returns of client operations. Its *model* is the data type that
+//! they act on, such as a register. Each consistency level of the model has a *result*, which
+//! consists of *judgements* ([`CheckResult`]) on *parts* of the history, such as keys or locks.
 
 mod incremental;
 #[cfg(test)]
@@ -79,11 +83,13 @@ pub struct HistoryCheckState {
     pub geometry: HistoryGeometry,
     /// The operations in the diagram, in the order of their calls.
     pub(crate) shown_operations: Vec<usize>,
-    /// In pixels.
+    /// How far the diagram is scrolled to the right and down, in pixels.
     scroll: (f32, f32),
+    /// The canvas's width and height in pixels.
     pub(crate) size: (f32, f32),
     /// The operation to scroll to once the canvas's size is known.
     pub(crate) scroll_target: Option<usize>,
+    /// The text that `history` was parsed from.
     pub(crate) text: String,
     /// The record for each line of `text`, if the history is the open run's.
     records: Vec<RecordId>,
@@ -128,14 +134,12 @@ impl HistoryCheckState {
             return;
         }
         let parsed = if operations.text.is_empty() {
-            Ok((
-                if self.model.is_workload() {
-                    Model::Register
-                } else {
-                    self.model
-                },
-                History::default(),
-            ))
+            let model = if self.model.is_workload() {
+                Model::Register
+            } else {
+                self.model
+            };
+            Ok((model, History::default()))
         } else {
             parse_with_best_model(&operations.text)
         };
@@ -215,7 +219,7 @@ impl HistoryCheckState {
                 self.history = Rc::new(history);
                 self.restart_check();
             }
-            // Line numbers mean nothing for a run.
+            // The user never sees the text of a run's history, so leave out the line number.
             Err(e) if self.file_name.is_none() => {
                 self.error = Some(format!("This run's history cannot be checked: {}.", e.what))
             }
@@ -226,6 +230,7 @@ impl HistoryCheckState {
     pub(crate) fn set_model(&mut self, model: Model) {
         match parse_history(&self.text, model) {
             Ok(mut history) => {
+                // A run's faults are not in the text, so carry them over.
                 history
                     .faults
                     .append(&mut Rc::make_mut(&mut self.history).faults);
@@ -333,8 +338,10 @@ impl HistoryCheckState {
         Some(TestVerdict::new(&self.history, self.worst_result()?))
     }
 
+    /// A sentence to add if the history would get another verdict as a Maelstrom test.
+    ///
     /// A test without node logs has no bar for its verdict, and looks like any other history of
-    /// registers.
+    /// registers. So every file with such a history may get the note.
     fn failed_test_note(&self) -> Option<String> {
         let may_be_test = self.file_name.is_some()
             && matches!(self.model, Model::Register | Model::CasRegister | Model::Kv);
@@ -342,13 +349,13 @@ impl HistoryCheckState {
         if !may_be_test {
             return None;
         }
-        let differs = test.verdict != self.worst_result()?.verdict;
-        differs.then(|| {
-            format!(
-                " {} As a Maelstrom test, it is therefore not valid.",
-                test.evidence
-            )
-        })
+        if test.verdict == self.worst_result()?.verdict {
+            return None;
+        }
+        Some(format!(
+            " {} As a Maelstrom test, it is therefore not valid.",
+            test.evidence
+        ))
     }
 
     /// Explains the current verdict.
@@ -428,6 +435,7 @@ impl HistoryCheckState {
         self.geometry = HistoryGeometry::new(&self.history, &judgements);
         self.selected = self.selected.filter(|selected| shown.contains(selected));
         self.shown_operations = shown;
-        (self.scroll, self.scroll_target) = ((0.0, 0.0), self.first_violating_operation());
+        self.scroll = (0.0, 0.0);
+        self.scroll_target = self.first_violating_operation();
     }
 }

@@ -3,7 +3,9 @@
 /// Removes the item, or appends it if it is missing.
 pub(crate) fn toggle<T: PartialEq>(list: &mut Vec<T>, item: T) {
     match list.iter().position(|other| *other == item) {
-        Some(index) => drop(list.remove(index)),
+        Some(index) => {
+            list.remove(index);
+        }
         None => list.push(item),
     }
 }

@@ -259,10 +259,11 @@ impl LogViewerState {
 
     /// The upper or lower execution with its view.
     pub fn execution_and_view(&self, on_compared: bool) -> Option<(&Execution, &ExecutionView)> {
-        let (execution_index, view) = match &self.compared {
-            Some(other) if on_compared => (other.execution_index, &other.view),
-            _ if on_compared => return None,
-            _ => (self.execution_index, &self.view),
+        let (execution_index, view) = if on_compared {
+            let compared = self.compared.as_ref()?;
+            (compared.execution_index, &compared.view)
+        } else {
+            (self.execution_index, &self.view)
         };
         Some((self.log.executions.get(execution_index)?, view))
     }

@@ -1,4 +1,8 @@
 //! The user's report: runs and experiments, which any tab can add to.
+//!
+//! The *draft* is the report as it is edited and stored, with one *section* per run or experiment.
+//! The *current* section is the run or experiment from which the dialog was opened. It need not be
+//! in the draft, and is not always the *selected* section, which edits apply to.
 
 mod section;
 
@@ -92,19 +96,19 @@ impl ReportEditor {
             self.seen = Some(version);
             self.draft = draft;
         } else if self.seen.is_some_and(|seen| self.work.get(seen).is_none()) {
-            // The user has deleted it.
+            // The stored report is gone and has no successor, so the user has deleted it.
             self.current = None;
             self.change(ReportEdit::StartNew);
         }
         self.current = Some(current.clone());
-        let is_version = |section: &Section| {
+        let has_same_origin = |section: &Section| {
             let runs = section.run().zip(current.run());
             runs.is_some_and(|(a, b)| a.origin == b.origin)
         };
         if let Some(index) = self.current_index() {
             self.selected = index;
             self.apply(ReportEdit::ReplaceWithCurrent);
-        } else if let Some(index) = self.draft.sections.iter().rposition(is_version) {
+        } else if let Some(index) = self.draft.sections.iter().rposition(has_same_origin) {
             self.selected = index;
         } else {
             self.adopt_released_draft();
@@ -112,6 +116,7 @@ impl ReportEditor {
         }
     }
 
+    /// Fills the current section with the draft that a released version stored for its run, if any.
     fn adopt_released_draft(&mut self) {
         if let Some(current) = &mut self.current
             && let Some(run) = current.run()
@@ -158,6 +163,8 @@ impl ReportEditor {
 
     /// Makes a change and saves the report.
     pub fn apply(&mut self, edit: ReportEdit) {
+        // If another tab has saved the report since, continue with its draft where that is safe.
+        // Otherwise both revisions stay.
         if let Some((version, theirs)) = self.successor()
             && self.also_applies_to(&theirs, &edit)
         {
@@ -242,7 +249,7 @@ impl ReportEditor {
             (ReportEdit::RemoveQuestion(pair), Some(section)) => {
                 section.input.questions.retain(|other| *other != pair);
             }
-            // A second click on the same button.
+            // The edit no longer applies, as after a second click on the same button.
             _ => {}
         }
     }

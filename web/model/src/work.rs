@@ -4,6 +4,9 @@
 //! only then removes those that the tab has seen. So tabs need no lock: concurrent edits both stay,
 //! and an interrupted save loses nothing. Local storage is used because it answers at once, even
 //! while the tab is closing.
+//!
+//! An *item* is one piece of work, such as a run. Its id stays the same through all edits, and its
+//! *revision* is a hash of its content. A [`Version`] names one revision of one item.
 
 mod backup;
 mod item;
@@ -38,12 +41,14 @@ pub enum WorkCommand {
 /// A save that storage has refused so far.
 struct PendingSave {
     item: Item,
+    /// The revisions to remove once the item has been written.
     replaces: Vec<Version>,
 }
 
 pub struct WorkStore {
     platform: Rc<dyn Platform>,
-    /// These can be listed, opened and backed up until the tab closes.
+    /// The saves that have failed. Their items can be listed, opened and backed up until the tab
+    /// closes.
     pending: RefCell<Vec<PendingSave>>,
     /// An embedded page stores nothing.
     is_read_only: Cell<bool>,
@@ -83,7 +88,7 @@ impl WorkStore {
         items
     }
 
-    /// Newest first. There are several after concurrent edits.
+    /// The revisions of an item, newest first. There are several after concurrent edits.
     pub fn revisions(&self, kind: Kind, id: u64) -> Vec<Item> {
         let mut items = self.items(Some(kind));
         items.retain(|item| item.version.id == id);
@@ -169,8 +174,11 @@ impl WorkStore {
         let removed = before.lines().filter(|line| !after.contains(line)).count();
         let line_count = before.lines().count();
         let is_rewrite = removed > (line_count / 4).max(2) || (removed == 2 && line_count == 2);
+        if is_rewrite {
+            // Save a new item, so that the old text stays.
+            return self.save(item, None);
+        }
         let seen = match last {
-            _ if is_rewrite => None,
             Some(last) if last.revision == hash(before) => Some(last),
             _ => self.find_revision(item.version.kind, hash(before)),
         };
@@ -183,7 +191,8 @@ impl WorkStore {
             return;
         }
         let mut pending = self.pending.take();
-        // A revision that was never written leaves its predecessors to this one.
+        // If this save replaces a pending one, drop that, and take over the revisions that it would
+        // have removed.
         pending.retain(|earlier| {
             let version = earlier.item.version;
             let is_replaced = version == item.version || replaces.contains(&version);
@@ -203,14 +212,19 @@ impl WorkStore {
     /// Repeats the saves that have failed.
     pub(crate) fn retry(&self) {
         let mut pending = self.pending.take();
-        pending.retain(|save| !self.write(save));
+        pending.retain(|save| {
+            let is_written = self.write(save);
+            !is_written
+        });
         self.pending.replace(pending);
     }
 
+    /// Writes an item and removes the revisions that it replaces. Returns whether that succeeded.
     fn write(&self, save: &PendingSave) -> bool {
         let storage = self.platform.storage();
         let key = save.item.version.key();
         let value = save.item.to_value();
+        // If storage is full, make room by compressing the runs of released versions, one by one.
         while !storage.write(Local, &key, &value) {
             if !released::compress_one_run(storage) {
                 return false;
@@ -219,7 +233,8 @@ impl WorkStore {
         for version in &save.replaces {
             self.remove_stored(*version);
         }
-        if save.item.is_listed() && !self.has_requested_persistence.replace(true) {
+        if save.item.is_listed() && !self.has_requested_persistence.get() {
+            self.has_requested_persistence.set(true);
             storage.request_persistence();
         }
         true
@@ -236,6 +251,7 @@ impl WorkStore {
         for version in versions {
             self.remove_stored(version);
         }
+        // Deleting may have made room for the pending saves.
         self.retry();
     }
 

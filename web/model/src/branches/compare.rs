@@ -261,14 +261,15 @@ impl<'a> Side<'a> {
 
     /// What only this run's story tells about an instant, as part of a sentence.
     fn unique_clause(&self, other: &Side<'_>, at_us: u64) -> Option<String> {
-        // A story may leave out an event that both runs have.
-        self.unique_event(at_us)?;
+        // The other story may merely leave out an event that both runs have. So a clause counts
+        // only if this run has an event at that instant that the other run lacks.
+        let event_description = self.unique_event(at_us)?;
         let told: Vec<String> = other.clauses_at(at_us).collect();
         let text = self.clauses_at(at_us).find(|text| !told.contains(text))?;
         let (word, rest) = text.trim_end_matches('.').split_once(' ')?;
         match word {
-            // It refers to an earlier clause.
-            "It" => self.unique_event(at_us),
+            // The word "It" refers to an earlier clause, so describe the event instead.
+            "It" => Some(event_description),
             "The" | "Nothing" => Some(format!("{} {rest}", word.to_lowercase())),
             _ => Some(format!("{word} {rest}")),
         }

@@ -102,6 +102,10 @@ fn difference_units(run: &Run, index: &DiagramIndex, axis: Axis, first: &FirstDi
 /// The top left and the bottom right.
 type Corners = (Point, Point);
 
+fn overlap((a_min, a_max): Corners, (b_min, b_max): Corners) -> bool {
+    a_min.0 < b_max.0 && b_min.0 < a_max.0 && a_min.1 < b_max.1 && b_min.1 < a_max.1
+}
+
 /// A box around each point. Boxes that would overlap become one, so that they hide nothing.
 fn merged_boxes(points: impl Iterator<Item = Point>) -> Vec<Corners> {
     let mut boxes: Vec<Corners> = Vec::new();
@@ -109,13 +113,10 @@ fn merged_boxes(points: impl Iterator<Item = Point>) -> Vec<Corners> {
         let mut min = (x - BOX_HALF_SIDE_PX, y - BOX_HALF_SIDE_PX);
         let mut max = (x + BOX_HALF_SIDE_PX, y + BOX_HALF_SIDE_PX);
         // Each merge enlarges the box, which may then overlap another one.
-        while let Some(i) = boxes
-            .iter()
-            .position(|(a, b)| a.0 < max.0 && min.0 < b.0 && a.1 < max.1 && min.1 < b.1)
-        {
-            let (a, b) = boxes.swap_remove(i);
-            min = (min.0.min(a.0), min.1.min(a.1));
-            max = (max.0.max(b.0), max.1.max(b.1));
+        while let Some(i) = boxes.iter().position(|other| overlap(*other, (min, max))) {
+            let (other_min, other_max) = boxes.swap_remove(i);
+            min = (min.0.min(other_min.0), min.1.min(other_min.1));
+            max = (max.0.max(other_max.0), max.1.max(other_max.1));
         }
         boxes.push((min, max));
     }

@@ -42,6 +42,7 @@ pub struct SavedSession {
     /// The URL fragment that this state belongs to.
     pub hash: String,
     pub tree: BranchTree,
+    /// The cursor's time.
     pub at_us: u64,
     /// Number of records before the cursor.
     pub position: u32,
@@ -146,7 +147,7 @@ impl SavedSession {
         }
         let spec = origin.lab.spec();
         let builtin = builtin.and_then(|id| spec.scenario(&id)).map(|b| b.id);
-        let next = branches.iter().map(|b| b.id).max().unwrap_or(0) + 1;
+        let next_id = branches.iter().map(|b| b.id).max().unwrap_or(0) + 1;
         let compared = o
             .take("compared")
             .map(|doc| read_compared(&doc, spec))
@@ -161,7 +162,7 @@ impl SavedSession {
             work: Rc::new(work),
             branches,
             current,
-            next_id: next,
+            next_id,
             builtin_id: builtin,
             original_scenario: Rc::new(origin),
         };
@@ -212,7 +213,7 @@ fn read_compared(
     Ok((branch, variant))
 }
 
-/// Requires parents to precede their children, which rules out cycles.
+/// Reads the list of branches. Parents must precede their children, which rules out cycles.
 fn read_branches(labs: Labs, value: &JsonValue<'_>) -> Result<Vec<Branch>, InputError> {
     let mut branches: Vec<Branch> = Vec::new();
     for item in value.list()? {

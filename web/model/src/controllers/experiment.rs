@@ -1,4 +1,8 @@
 //! The experiment screen: edits the script, collects a worker's results, and opens single runs.
+//!
+//! An experiment's *text* is its script. If the script measures a user's program, the open run is
+//! *attached* to it, because the run holds that program. The *source* is the text together with the
+//! attached run.
 
 use crate::controllers::{documents, export, script};
 use crate::jobs::{ExperimentJob, Job, WorkerMessage};
@@ -19,7 +23,8 @@ use lightcone_script::{ScriptError, compile, is_program_file, lab_id};
 use lightcone_split::split_point;
 use std::rc::Rc;
 
-/// A history entry's tag and its experiment, which its address may lack or lag behind.
+/// Stores a history entry's tag and the experiment's source, separated by a space. A reload needs
+/// it because the address may have no text, or an older one.
 const RELOAD_KEY: &str = "lightcone.open-experiment";
 const LINK_FIELD: &str = "experiment";
 /// Typing must pause this long before a worker starts.
@@ -46,10 +51,11 @@ pub enum ExperimentCommand {
 pub struct ExperimentScreen {
     pub is_open: bool,
     pub text: String,
-    /// A menu edits the last text without an error, which must not replace what the user typed.
+    /// False if `text` comes from a menu. The menus edit the last text without an error, so they
+    /// are disabled while a typed text has one. Otherwise they would replace what the user typed.
     pub is_typed: bool,
     pub error: Option<ScriptError>,
-    /// From the last text without an error.
+    /// The experiment of the last text without an error, and its results so far.
     pub current: Option<(Experiment, Rc<Results>)>,
     pub examples: Vec<String>,
     /// The user's own experiments, newest first.
@@ -70,7 +76,7 @@ impl ExperimentScreen {
         self.start_timer = None;
     }
 
-    /// The results stay, for a user who comes back from one of the runs.
+    /// Closes the screen. The results stay, for a user who comes back from one of the runs.
     pub(crate) fn close(&mut self) {
         self.is_open = false;
         self.stop();
@@ -99,6 +105,7 @@ pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
         (ExperimentCommand::Type(text), _) => edit(page, text),
         (ExperimentCommand::Start, _) => start(page),
         (ExperimentCommand::Stop, _) => page.experiment.stop(),
+        // The remaining commands need an experiment.
         (_, None) => {}
         (ExperimentCommand::Edit(change), Some((experiment, _))) => {
             edit(page, experiment.edited(&change));
@@ -150,6 +157,7 @@ fn show(page: &mut Page, source: String) {
     page.experiment.is_open = true;
     page.on_start_screen = false;
     page.experiment.saved = page.work.items(Some(Kind::Experiment));
+    // Discard the results of any other text.
     page.experiment
         .current
         .take_if(|(_, results)| results.text != text);
@@ -168,7 +176,8 @@ pub(crate) fn open_file(page: &mut Page, source: &str) {
     }
 }
 
-/// `lab program` means whichever program is open, or else the first example.
+/// Warns if the text asks for a program that it does not contain. It then measures whichever
+/// program is open, or else the first example.
 #[split_point("tools")]
 fn warn_about_missing_program(page: &mut Page) {
     let open = page.store.read().lab();
@@ -236,7 +245,8 @@ fn set_text(page: &mut Page, text: String) {
     screen.stop();
     screen.error = parsed.as_ref().err().cloned();
     if let Ok(experiment) = parsed {
-        // With `lab program`, the same text may be about another program.
+        // Discard the results if the text or the lab has changed. With `lab program`, the same text
+        // may be about another program.
         screen.current.take_if(|(old, results)| {
             results.text != text || old.base().lab != experiment.base().lab
         });
@@ -353,6 +363,7 @@ pub(crate) fn open_linked(page: &mut Page) {
     open_linked_or(page, None);
 }
 
+/// Opens the experiment in the address, if it has one. `later_source` replaces the address's text.
 fn open_linked_or(page: &mut Page, later_source: Option<&str>) {
     let link = Link::parse(page.labs(), &page.platform.url_fragment());
     let Some(text) = linked_text(&link) else {

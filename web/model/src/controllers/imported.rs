@@ -20,17 +20,20 @@ impl Page {
     /// What the lab screen shows in the place of the run.
     pub fn imported_kind(&self) -> Option<ImportedKind> {
         let has_history = self.history_check.state.read().file_name.is_some();
-        self.log_viewer
-            .is_open()
-            .then_some(ImportedKind::Log)
-            .or(has_history.then_some(ImportedKind::History))
+        if self.log_viewer.is_open() {
+            Some(ImportedKind::Log)
+        } else if has_history {
+            Some(ImportedKind::History)
+        } else {
+            None
+        }
     }
 
     pub fn imported_file(&self) -> Option<ImportedFile> {
         self.imported_kind().map(|kind| self.file_of_kind(kind))
     }
 
-    /// While no file is open, the history is that of the run.
+    /// The log or the history. While no file is open, the history is that of the run.
     pub fn file_of_kind(&self, kind: ImportedKind) -> ImportedFile {
         ImportedFile {
             kind,
@@ -58,6 +61,7 @@ pub(crate) fn handle(page: &mut Page, command: ImportedCommand) {
     match command {
         ImportedCommand::Close => close(page),
         ImportedCommand::SetPane(pane, view) => {
+            // If the other pane already shows the view, the two panes swap their views.
             if views[1 - pane] == view {
                 views.swap(0, 1);
             }
@@ -68,10 +72,11 @@ pub(crate) fn handle(page: &mut Page, command: ImportedCommand) {
             page.reopen(PanelSlot::Below);
         }
         ImportedCommand::ShowView(view) => {
+            let default_pane = if view == FileView::Reading { 0 } else { 1 };
             let pane = views
                 .iter()
                 .position(|other| *other == view)
-                .unwrap_or(usize::from(view != FileView::Reading));
+                .unwrap_or(default_pane);
             handle(page, ImportedCommand::SetPane(pane, view));
         }
         ImportedCommand::GoToLine(line) => {
@@ -152,6 +157,7 @@ pub(crate) fn command_for_key(file: &ImportedFile, key: &str) -> Option<Command>
         "Home" => pan(f32::MIN, 0.0),
         "End" => pan(f32::MAX, 0.0),
         "Escape" if !file.is_log() => Command::History(HistoryCommand::Select(None)),
+        // The remaining keys apply only to a log.
         _ if !file.is_log() => return None,
         "Escape" => Command::Log(LogCommand::Select(None)),
         "+" | "=" => Command::Log(LogCommand::ZOOM_IN),

@@ -34,10 +34,11 @@ pub(crate) fn message_for_paste(labs: Labs, text: String) -> Option<Message> {
             .iter()
             .any(|detect| detect(&text))
         || is_script(labs, &text);
-    is_known.then(|| {
-        open_command_for_text(labs, "pasted.log".into(), text)
-            .map_or_else(refusal, Message::Command)
-    })
+    if !is_known {
+        return None;
+    }
+    let command = open_command_for_text(labs, "pasted.log".into(), text);
+    Some(command.map_or_else(refusal, Message::Command))
 }
 
 /// The command that opens a text as a program, a guide, an answer, a history, a log, a script or a

@@ -105,13 +105,16 @@ fn restore(page: &mut Page, text: &str) -> Result<(), String> {
         return Err("Browser storage is full or blocked, so some of this work stays only until you close the tab. Keep the file.".into());
     }
     let listed = added.iter().filter(|item| item.is_listed()).count();
-    page.notices.info(match listed {
-        _ if added.is_empty() => "This browser already has everything in the file.".into(),
-        0 => "Restored your progress.".into(),
-        _ => format!(
+    let notice = if added.is_empty() {
+        "This browser already has everything in the file.".into()
+    } else if listed == 0 {
+        "Restored your progress.".into()
+    } else {
+        format!(
             "Restored {} to Your work on the start screen.",
             pluralize(listed as u64, "item", "items")
-        ),
-    });
+        )
+    };
+    page.notices.info(notice);
     Ok(())
 }

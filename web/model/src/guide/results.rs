@@ -1,4 +1,13 @@
 //! How the user did in a guide. Unlike the answers on screen, this is kept between visits.
+//!
+//! The *stored form* has up to four lines:
+//!
+//! 1. One [`StepOutcome`] character per step.
+//! 2. The answer file of an assignment, as JSON.
+//! 3. The unfinished attempts, in the same format.
+//! 4. Each task's `passed_version`, separated by commas.
+//!
+//! Lines 3 and 4 are left out if neither has any content.
 
 use super::TaskProgram;
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
@@ -19,14 +28,14 @@ pub enum StepOutcome {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GuideResults {
-    /// One per step.
+    /// The outcome of each step.
     pub outcomes: Vec<StepOutcome>,
     /// The answer so far, if the guide is an assignment.
     pub submission: Option<Submission>,
     /// For each task of an assignment, the student's run if it has actions but is not a solution
     /// yet.
     pub attempts: Vec<Option<Solution>>,
-    /// One per task of an assignment. Only programming tasks use theirs.
+    /// The student's program for each task of an assignment. Only programming tasks use theirs.
     pub programs: Vec<TaskProgram>,
 }
 
@@ -61,6 +70,8 @@ impl GuideResults {
         for (program, version) in results.programs.iter_mut().zip(passed_versions.split(',')) {
             program.passed_version = version.parse().ok();
         }
+
+        // Restore an attempt only if it still differs from its task's start by added actions alone.
         for (task, (GuideTask { step, .. }, slot)) in
             guide.tasks().zip(&mut results.attempts).enumerate()
         {
@@ -184,8 +195,10 @@ impl GuideResults {
                 theirs.solutions,
                 exists,
             );
-            // A stored name is trimmed, while this one may be half typed.
-            if ours.name == base.name && !["", base.name.trim()].contains(&theirs.name.as_str()) {
+            // Take their name only if it is new. Storing trims a name, so theirs may just be ours
+            // without the space that the user has typed last.
+            let is_their_name_new = !["", base.name.trim()].contains(&theirs.name.as_str());
+            if ours.name == base.name && is_their_name_new {
                 ours.name = theirs.name;
             }
         }
@@ -212,6 +225,8 @@ impl GuideResults {
 /// value that it lacks is not one that the user has discarded.
 fn merge_each<T: PartialEq>(ours: &mut [T], base: &[T], theirs: Vec<T>, progress: fn(&T) -> u8) {
     for ((ours, base), theirs) in ours.iter_mut().zip(base).zip(theirs) {
+        // If only the other tab has changed the value, it wins a tie. If this tab has changed it,
+        // the other tab's value must be a change too, and a further one.
         let is_better = if ours == base {
             progress(&theirs) >= progress(ours)
         } else {

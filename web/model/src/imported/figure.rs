@@ -187,17 +187,19 @@ impl ImportedFile {
         } else {
             ExportRange::Highlights
         };
-        match self.has_diagram().then(|| {
-            self.lay_out_figure(&ExportOptions {
-                range,
-                ..ExportOptions::figure()
-            })
-        }) {
-            Some(Ok((scene, _))) => format!(
+        if !self.has_diagram() {
+            return String::new();
+        }
+        let options = ExportOptions {
+            range,
+            ..ExportOptions::figure()
+        };
+        match self.lay_out_figure(&options) {
+            Ok((scene, _)) => format!(
                 "<figure class=\"run\">{}</figure>",
                 self.write_svg(&scene, Theme::Light)
             ),
-            _ => String::new(),
+            Err(_) => String::new(),
         }
     }
 }

@@ -110,9 +110,10 @@ fn a_search_of_a_correct_lab_finds_nothing_and_reports_progress_and_coverage() {
         (1..=39).collect::<Vec<_>>()
     );
     let coverage = all[38].1;
-    assert!(
-        matches!(messages.last(), Some(WorkerMessage::NoViolationFound(40, at_last)) if *at_last >= coverage)
-    );
+    assert!(matches!(
+        messages.last(),
+        Some(WorkerMessage::NoViolationFound(40, at_last)) if *at_last >= coverage
+    ));
     assert!(all.windows(2).all(|w| w[0].1 <= w[1].1) && all[38].1 > 0);
 }
 

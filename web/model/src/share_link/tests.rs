@@ -258,7 +258,9 @@ proptest! {
         let at = at.index(letters.len());
         match what {
             0 => letters[at] = letter.chars().next().unwrap_or('x'),
-            1 => drop(letters.remove(at)),
+            1 => {
+                letters.remove(at);
+            }
             2 => letters.insert(at, letter.chars().next().unwrap_or('x')),
             _ => letters.truncate(upto.index(letters.len())),
         }
@@ -266,7 +268,8 @@ proptest! {
         let parsed = Link::parse(BUILT_IN, &text);
         // The replacement may equal the original character.
         if text != intact && text.starts_with("v=2&") {
-            let silent = matches!(parsed.target, LinkTarget::Run(_) | LinkTarget::Builtin(..)) && parsed.warning.is_none();
+            let opens_run = matches!(parsed.target, LinkTarget::Run(_) | LinkTarget::Builtin(..));
+            let silent = opens_run && parsed.warning.is_none();
             prop_assert!(!silent, "{text}");
         }
     }
@@ -280,7 +283,8 @@ proptest! {
     fn arbitrary_view_settings_in_a_link_never_panic(
         fields in prop::collection::vec(("[a-z]|moment", "\\PC{0,12}|-?[0-9]{1,20}(,-?[0-9]{1,20})?"), 0..6),
     ) {
-        let extra_fields: Vec<(&str, String)> = fields.iter().map(|(key, value)| (key.as_str(), value.clone())).collect();
+        let extra_fields: Vec<(&str, String)> =
+            fields.iter().map(|(key, value)| (key.as_str(), value.clone())).collect();
         let link = Link::parse(BUILT_IN, &write_fragment("vector-clocks", "{}", &extra_fields));
         let scenario = labs::parse(&labs::LABS[0].spec().scenarios[0].json()).expect("a scenario");
         let (s, _) = Session::from_link(BUILT_IN, scenario, &link);

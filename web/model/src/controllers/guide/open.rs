@@ -271,10 +271,12 @@ pub(super) fn copy_guide_link(page: &mut Page) {
             page.platform.base_url(),
             percent_encode(path)
         )),
-        _ if let Some(leak) = &player.guide.leak => {
-            Err(format!("line {}: {}", leak.line, leak.message))
-        }
-        _ => link_packing::link_with_content(&page.platform.base_url(), &player.guide.handout),
+        _ => match &player.guide.leak {
+            Some(leak) => Err(format!("line {}: {}", leak.line, leak.message)),
+            None => {
+                link_packing::link_with_content(&page.platform.base_url(), &player.guide.handout)
+            }
+        },
     });
     copy_link(page, link);
 }
