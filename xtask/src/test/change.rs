@@ -249,7 +249,7 @@ mod tests {
         let libraries = Vec::from_iter(packages.into_iter().map(|mut package| {
             package
                 .dependencies
-                .retain(|(_, is_for_tests)| !is_for_tests);
+                .retain(|dependency| !dependency.is_for_tests);
             package
         }));
         for name in [
