@@ -114,7 +114,9 @@ fn paint_items<'a>(
 }
 
 impl CanvasPainter<'_> {
-    fn start_clipping(&self, scene: &Scene) {
+    fn start_clipping(&mut self, scene: &Scene) {
+        // `stop_clipping` restores this state, and takes its lines to be solid.
+        self.set_dash(None);
         self.ctx.save();
         if let Some(clip) = scene.clip {
             self.ctx.begin_path();
