@@ -113,7 +113,10 @@ impl Component for App {
                     if page.shows_section(Section::Network) {
                         { workspace::skip_link("the faults", ".fault-buttons button") }
                     }
-                    <ScreenReaderStatus model={model.clone()} on_command={&on_command} />
+                    <ScreenReaderStatus
+                        model={model.clone()}
+                        on_command={&on_command}
+                    />
                     <Header
                         model={model.clone()}
                         theme={page.theme}

@@ -121,7 +121,7 @@ fn render_script(page: &Page, on_command: &Callback<Command>) -> Html {
                             { menu_item(saved.name(), "", WorkCommand::Open(saved.version), on_command) }
                         }
                     }
-                    <hr />
+                    <hr/>
                     <h3>{ "Other labs" }</h3>
                     { for first_example }
                 </Dropdown>
@@ -208,7 +208,9 @@ fn edit_menu(
 }
 
 fn link(text: &str, command: ExperimentCommand, on_command: &Callback<Command>) -> Html {
-    html! { <button class="link" onclick={send(on_command, command)}>{ text }</button> }
+    html! {
+        <button class="link" onclick={send(on_command, command)}>{ text }</button>
+    }
 }
 
 fn render_status(
@@ -262,7 +264,10 @@ fn run_point(hotspot: Hotspot, on_command: &Callback<Command>) -> Html {
                 onclick={send(on_command, ExperimentCommand::OpenRun(run))}
                 title=""
             >
-                <span><b>{ hotspot.label }</b>{ "Open this run" }</span>
+                <span>
+                    <b>{ hotspot.label }</b>
+                    { "Open this run" }
+                </span>
             </a>
         }
     }

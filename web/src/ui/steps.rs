@@ -54,7 +54,10 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
             } else if s.story.steps().is_empty() {
                 <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
             }
-            <ol ref={list} {onscroll}>
+            <ol
+                ref={list}
+                {onscroll}
+            >
                 { for listed.map(item) }
             </ol>
             if props.frame.is_expanded {

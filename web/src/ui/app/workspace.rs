@@ -258,7 +258,10 @@ impl App {
                 if self.page.guide.player.is_some() {
                     { guide::view(&self.page, model, on_command) }
                 }
-                <div class="sections" key={model.get().lab().spec().id}>
+                <div
+                    class="sections"
+                    key={model.get().lab().spec().id}
+                >
                     { for SECTIONS.map(section) }
                     if let Some(player) = self.page.guide_with_optional_controls() {
                         { guide::controls_button(&player, on_command) }

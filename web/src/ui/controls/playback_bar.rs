@@ -75,7 +75,11 @@ pub(crate) fn PlaybackBar(
                     { "Whole run" }
                 </button>
             }
-            <Scrubber model={model.clone()} shows_steps={*shows_steps} {on_command} />
+            <Scrubber
+                model={model.clone()}
+                shows_steps={*shows_steps}
+                {on_command}
+            />
             <b class="now">{ now }</b>
             { speed_menu(&s, on_command) }
             if s.tree().branches().len() > 1 {

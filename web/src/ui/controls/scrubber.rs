@@ -109,14 +109,7 @@ fn step_number(
     let class = classes!("number", is_current.then_some("current"));
     let onclick = send(on_command, SessionCommand::GoToStep(index));
     html! {
-        <i
-            {class}
-            style={left(fraction)}
-            title={s.step_text(index)}
-            {onclick}
-        >
-            { index + 1 }
-        </i>
+        <i {class} style={left(fraction)} title={s.step_text(index)} {onclick}>{ index + 1 }</i>
     }
 }
 

@@ -39,13 +39,7 @@ fn history_button(
         |step_label| format!("{name}: {step_label} ({key})"),
     );
     html! {
-        <button
-            class="icon"
-            aria-label={name}
-            {title}
-            disabled={step_label.is_none()}
-            {onclick}
-        >
+        <button class="icon" aria-label={name} {title} disabled={step_label.is_none()} {onclick}>
             { icon(icon_path) }
         </button>
     }

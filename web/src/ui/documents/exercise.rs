@@ -129,7 +129,9 @@ fn render_options(props: &Props) -> Html {
                 { choice_row("Edition", &EDITIONS, current.edition, on_edition) }
             }
             if !props.opened_from_link {
-                <p><button onclick={on_class_sheets}>{ "Make sheets for a class…" }</button></p>
+                <p>
+                    <button onclick={on_class_sheets}>{ "Make sheets for a class…" }</button>
+                </p>
             }
         </>
     }

@@ -229,7 +229,9 @@ fn render_sections(editor: &ReportEditor, on_edit: &Callback<ReportEdit>) -> Htm
                     { button(&replace, false, send(ReportEdit::ReplaceWithCurrent)) }
                 }
             }
-            <p>{ ADDING_HINT }</p>
+            <p>
+                { ADDING_HINT }
+            </p>
             { button("Start another report", false, send(ReportEdit::StartNew)) }
         </fieldset>
     }
@@ -246,7 +248,9 @@ fn render_section_item(
     let icon = |sign: &str, label: String, edit: Option<ReportEdit>| {
         let disabled = edit.is_none();
         let onclick = edit.map(send);
-        html! { <button class="plain" aria-label={label} {disabled} {onclick}>{ sign }</button> }
+        html! {
+            <button class="plain" aria-label={label} {disabled} {onclick}>{ sign }</button>
+        }
     };
 
     let number = i + 1;
@@ -285,7 +289,9 @@ fn render_event_choice(
     let first = preferred[0].or(events.first().copied());
     let second = preferred[1].or(events.iter().copied().find(|&id| Some(id) != first));
     let (Some(first), Some(second)) = (first, second) else {
-        return html! { <p>{ "A question needs two events in the figure." }</p> };
+        return html! {
+            <p>{ "A question needs two events in the figure." }</p>
+        };
     };
 
     let names = EventNames::as_drawn(run);
@@ -360,7 +366,11 @@ fn render_questions(
             if let Some(question) = cut_question {
                 { add("Check the diagram's cut", question.to_entry(s.run())) }
             }
-            <ul aria-live="polite">{ for draft.questions.iter().map(item) }</ul>
+            <ul
+                aria-live="polite"
+            >
+                { for draft.questions.iter().map(item) }
+            </ul>
         </fieldset>
     }
 }
@@ -375,11 +385,7 @@ fn render_question(run: &Run, pair: &[String; 2], on_remove: Callback<MouseEvent
                 { " " }
                 { answer }
             </p>
-            <button
-                class="plain"
-                aria-label={format!("Remove: {question}")}
-                onclick={on_remove}
-            >
+            <button class="plain" aria-label={format!("Remove: {question}")} onclick={on_remove}>
                 { "×" }
             </button>
         </li>

@@ -247,7 +247,9 @@ impl FigureForm {
                             checkbox("Title", !options.omitted.title, toggle_title),
                         ) }
                     }
-                    <div class="group wrap does">
+                    <div
+                        class="group wrap does"
+                    >
                         { button("Save file", Destination::File) }
                         { button("Copy as image", Destination::ClipboardImage) }
                         if options.is_text() {

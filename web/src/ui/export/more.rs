@@ -60,7 +60,9 @@ pub(super) fn MoreOptions(props: &Props) -> Html {
             has_copied.set(true);
             ExportCommand::CopySentences(handle.get(), format).into()
         });
-        html! { <button {onclick}>{ text }</button> }
+        html! {
+            <button {onclick}>{ text }</button>
+        }
     };
     let copy_buttons = html! {
         <div class="group wrap" role="group" aria-label="Copy the sentences">
@@ -239,7 +241,9 @@ fn time_field(
 fn data_row(s: &Session, on_command: &Callback<Command>) -> Html {
     let button = |text: &'static str, title: &'static str, export: QuickExport| {
         let onclick = send(on_command, Command::QuickExport(export));
-        html! { <button {title} {onclick}>{ text }</button> }
+        html! {
+            <button {title} {onclick}>{ text }</button>
+        }
     };
     let buttons = html! {
         <div class="group wrap">
@@ -275,7 +279,9 @@ fn phrase_list(model: &Model, phrases: &[Phrase], on_command: &Callback<Command>
     html! {
         <details class="fold">
             <summary>{ "All words" }</summary>
-            <p class="says">{ "Your words stay with this run, also in its steps and in a report." }</p>
+            <p class="says">
+                { "Your words stay with this run, also in its steps and in a report." }
+            </p>
             <button disabled={!has_changes} onclick={send(on_command, restore)}>
                 { "Restore all words" }
             </button>

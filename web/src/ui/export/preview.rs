@@ -108,7 +108,9 @@ pub(super) fn render_records(s: &Session, options: &ExportOptions) -> Html {
         let count = with_thousands(u64::from(count));
         let text =
             format!("The range has {count} events, so the file will be written in the background.");
-        return html! { <p class="preview says">{ text }</p> };
+        return html! {
+            <p class="preview says">{ text }</p>
+        };
     }
     let text = records_text(s, options);
     let lines: Vec<&str> = text.lines().take(PREVIEW_LINES).collect();

@@ -83,7 +83,9 @@ pub(super) fn EditablePreview(props: &EditablePreviewProps) -> Html {
                             on_done={set_state(&edited, |()| None)}
                             on_command={&props.on_command}
                         />
-                        <p>{ "Enter keeps your words with this run. An empty field brings back the original." }</p>
+                        <p>
+                            { "Enter keeps your words with this run. An empty field brings back the original." }
+                        </p>
                     </div>
                 }
             </figcaption>
@@ -109,7 +111,9 @@ fn outline(scene: &Scene, area: &Rect) -> Html {
     let [left, width] = [area.x, area.w].map(|x| 100.0 * x / scene.width);
     let [top, height] = [area.y, area.h].map(|y| 100.0 * y / scene.height);
     let style = format!("left:{left}%;top:{top}%;width:{width}%;height:{height}%");
-    html! { <i {style} /> }
+    html! {
+        <i {style} />
+    }
 }
 
 #[derive(Properties, PartialEq)]

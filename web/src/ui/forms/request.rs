@@ -49,7 +49,10 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
                         }
                     </Dropdown>
                 }
-                <button class="link" onclick={send(on_command, OPEN_NEW_RUN_DIALOG)}>
+                <button
+                    class="link"
+                    onclick={send(on_command, OPEN_NEW_RUN_DIALOG)}
+                >
                     { "Type a whole sequence…" }
                 </button>
             } else {

@@ -237,10 +237,7 @@ fn render_item(
     onclick: Option<Callback<MouseEvent>>,
 ) -> Html {
     html! {
-        <tr
-            class={classes!("selectable", is_current.then_some("current"))}
-            {onclick}
-        >
+        <tr class={classes!("selectable", is_current.then_some("current"))} {onclick}>
             for (column, cell) in cells.into_iter().enumerate() {
                 <td class={(column == 1).then_some("fill")} title={cell.clone()}>{ cell }</td>
             }

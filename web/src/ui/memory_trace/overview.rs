@@ -61,7 +61,9 @@ fn render_legend(buckets: &[[u32; 4]], total: u32) -> Html {
                     format_percent(misses)
                 ) }
             </b>
-            <ul class="causes">{ for MissCause::ALL.map(|cause| legend_entry(cause, sums[cause as usize])) }</ul>
+            <ul class="causes">
+                { for MissCause::ALL.map(|cause| legend_entry(cause, sums[cause as usize])) }
+            </ul>
         </>
     }
 }

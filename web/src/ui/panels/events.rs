@@ -42,7 +42,11 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
                     </button>
                 </div>
             }
-            <TableArea class="scroll" label="List of events" current={focus as usize}>
+            <TableArea
+                class="scroll"
+                label="List of events"
+                current={focus as usize}
+            >
                 <table class="plain-table dense tight">
                     { table_head(EVENT_COLUMNS) }
                     <tbody>

@@ -132,11 +132,7 @@ fn GalleryCard(props: &GalleryCardProps) -> Html {
         <li hidden={props.is_hidden}>
             <button onclick={&props.onclick}>
                 if props.lab.is_some() {
-                    <Thumbnail
-                        lab={ready_lab}
-                        theme={props.theme}
-                        {on_drawn}
-                    />
+                    <Thumbnail lab={ready_lab} theme={props.theme} {on_drawn} />
                 }
                 <b>
                     { title }

@@ -41,10 +41,7 @@ fn render_entry(entry: &HelpEntry, props: &Props) -> Html {
                 <b>{ name }{ ": " }</b>
                 { render_inline_code(description) }
             </p>
-            <button
-                title="Insert this example"
-                onclick={props.on_insert.reform(move |_| example)}
-            >
+            <button title="Insert this example" onclick={props.on_insert.reform(move |_| example)}>
                 <pre>{ reindent(example, 0) }</pre>
             </button>
         </>

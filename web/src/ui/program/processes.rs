@@ -84,7 +84,9 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
     html! {
         <details class="program-processes" open=true>
             <summary>{ "Processes: name, class and arguments" }</summary>
-            <ul>{ for rows.iter().enumerate().map(|(i, row)| render_row(props, &rows, i, row)) }</ul>
+            <ul>
+                { for rows.iter().enumerate().map(|(i, row)| render_row(props, &rows, i, row)) }
+            </ul>
             if let Some(error) = &error {
                 <p class="code-error" role="alert">{ error.as_str() }</p>
             }
@@ -92,11 +94,7 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
                 class="group wrap"
             >
                 <button onclick={add}>{ "Add process" }</button>
-                <button
-                    class="primary"
-                    disabled={error.is_some()}
-                    onclick={submit}
-                >
+                <button class="primary" disabled={error.is_some()} onclick={submit}>
                     { "Run these processes" }
                 </button>
             </div>

@@ -109,25 +109,29 @@ fn render_test(
         TestStatus::Failed { explain, run } => {
             let opened_run = if is_opened { run.as_ref() } else { None };
             html! {
-            <li title={test.description.clone()} aria-current={is_opened.then_some("true")}>
-                { sign("test-failed", "✕", "Failed") }
-                if run.is_some() {
-                    <button class="link" title="Open the smallest failing run" onclick={on_open}>
+                <li title={test.description.clone()} aria-current={is_opened.then_some("true")}>
+                    { sign("test-failed", "✕", "Failed") }
+                    if run.is_some() {
+                        <button
+                            class="link"
+                            title="Open the smallest failing run"
+                            onclick={on_open}
+                        >
+                            { name }
+                        </button>
+                    } else {
                         { name }
-                    </button>
-                } else {
-                    { name }
-                }
-                <p>{ explain }</p>
-                if let Some(run) = opened_run {
-                    <ol aria-label="How it happens">
-                        { for run.story
+                    }
+                    <p>{ explain }</p>
+                    if let Some(run) = opened_run {
+                        <ol aria-label="How it happens">
+                            { for run.story
                             .iter()
                             .take(2)
                             .map(|sentence| html! { <li>{ sentence }</li> }) }
-                    </ol>
-                }
-            </li>
+                        </ol>
+                    }
+                </li>
             }
         }
     }

@@ -234,19 +234,13 @@ impl Cell<'_> {
             self.value.map(|_| "selectable")
         );
         html! {
-            <td {class} title={self.title()} {onclick}>
-                { self.content() }
-            </td>
+            <td {class} title={self.title()} {onclick}>{ self.content() }</td>
         }
     }
 
     fn render_on_own_line(&self, process: &str, onclick: Callback<MouseEvent>) -> Html {
         html! {
-            <tr
-                class={self.has_run.then_some("ran")}
-                title={self.title()}
-                {onclick}
-            >
+            <tr class={self.has_run.then_some("ran")} title={self.title()} {onclick}>
                 <th scope="row">{ process }</th>
                 if self.items().is_some() {
                     { self.boxes(render_box) }
@@ -405,7 +399,9 @@ fn render_traceback(process: &str, failure: &HandlerFailure) -> Html {
         if !failure.traceback.is_empty() {
             <div class="traceback">
                 <b>{ format!("{process} failed in") }</b>
-                <ol aria-label="Traceback">{ for failure.traceback.iter().map(render_stack_frame) }</ol>
+                <ol aria-label="Traceback">
+                    { for failure.traceback.iter().map(render_stack_frame) }
+                </ol>
             </div>
         }
     }
@@ -544,10 +540,7 @@ fn render_change(
 ) -> Html {
     let VariableChange { event, value } = change;
     html! {
-        <tr
-            class={classes!("selectable", is_latest.then_some("current"))}
-            {onclick}
-        >
+        <tr class={classes!("selectable", is_latest.then_some("current"))} {onclick}>
             <td>{ format_amount(s.run().trace().record(*event).at_us, "") }</td>
             <td title={value.as_ref().map(|value| value.detail.clone())}>
                 { value.as_ref().map_or("erased", |value| &value.text) }

@@ -101,7 +101,7 @@ pub(crate) fn Header(
                 { menu_item("Present", "", PRESENT, on_command) }
             }
             { share_items(on_command) }
-            <hr />
+            <hr/>
             { run_menu_items(&s, on_command) }
         </>
     };

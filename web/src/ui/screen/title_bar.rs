@@ -158,7 +158,9 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
                     { "Compare with the correct run" }
                 </button>
             }
-            <span title={s.has_timeline().then(|| subtitle.clone())}>
+            <span
+                title={s.has_timeline().then(|| subtitle.clone())}
+            >
                 { &subtitle }
             </span>
         </p>

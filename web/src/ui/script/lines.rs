@@ -53,10 +53,14 @@ fn render_words(text: &str, line: Range<usize>, tokens: &[Token]) -> Html {
         let start = token.span.start.max(line.start);
         let end = token.span.end.min(line.end);
         parts.push(html! { { &text[position..start] } });
-        parts.push(html! { <span class={class_of(token.kind)}>{ &text[start..end] }</span> });
+        parts.push(html! {
+            <span class={class_of(token.kind)}>{ &text[start..end] }</span>
+        });
         position = end;
     }
-    html! { <span aria-hidden="true">{ for parts }{ &text[position..line.end] }</span> }
+    html! {
+        <span aria-hidden="true">{ for parts }{ &text[position..line.end] }</span>
+    }
 }
 
 #[component]

@@ -74,7 +74,13 @@ impl StartMenu {
             Some(Msg::Cancel)
         });
         html! {
-            <div ref={self.menu.clone()} role="group" aria-label="Start this line" tabindex="-1" {onkeydown}>
+            <div
+                ref={self.menu.clone()}
+                role="group"
+                aria-label="Start this line"
+                tabindex="-1"
+                {onkeydown}
+            >
                 <p>
                     if let Some(reason) = &start.waited_for {
                         { format!("This line waited for {reason}. ") }

@@ -66,7 +66,9 @@ fn render_item(
     });
     let button = |verb: &str, onclick: Callback<MouseEvent>| {
         let label = format!("{verb} {}", item.name());
-        html! { <button class="link" aria-label={label} {onclick}>{ verb }</button> }
+        html! {
+            <button class="link" aria-label={label} {onclick}>{ verb }</button>
+        }
     };
     let label = html! {
         <>

@@ -161,7 +161,9 @@ fn render_value_rows(
         <>
             <div class="row">
                 <span>{ "This run" }</span>
-                <b>{ compare_settings::format_value(scenario.lab.spec(), param, &current_value) }</b>
+                <b>
+                    { compare_settings::format_value(scenario.lab.spec(), param, &current_value) }
+                </b>
             </div>
             <SettingInput
                 key={*field}
