@@ -213,3 +213,58 @@ fn chip_rows(columns: &[String], rows: &[ChipRow]) -> Vec<Row> {
     }
     table
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::branches::CompareTarget;
+    use crate::session::Session;
+    use lightcone_labs as labs;
+    use lightcone_labs::BUILT_IN;
+    use lightcone_scenario::Scenario;
+
+    #[test]
+    fn an_owner_differs_from_a_sharer_and_later_actions_reach_both_runs() {
+        let empty = Scenario::empty(labs::find("mesi").expect("a lab"));
+        let mut s = Session::new(BUILT_IN, empty.with_sequence("C1 W A").expect("a sequence"));
+        s.compare_with_new_branch(CompareTarget::Setting("protocol", "\"moesi\"".into()))
+            .expect("a setting");
+        let tables = |s: &Session| {
+            TableComparison::new(
+                "Caches",
+                [
+                    s.panels(),
+                    &s.comparison().expect("a comparison").run.views(),
+                ],
+            )
+        };
+        assert_eq!(
+            s.compared_names(),
+            Some(["Protocol: MESI".into(), "Protocol: MOESI".into()])
+        );
+        assert!(!tables(&s).has_differences());
+        s.apply_action(empty.read_line("C2 read A").expect("a request"));
+        s.seek_time(100_000.0);
+        s.sync_compared_cursor();
+        assert_eq!(tables(&s).cell_texts(0, 0), ["S · 1", "O · 1"]);
+        assert_eq!(tables(&s).cell_texts(1, 0), ["S · 1", "S · 1"]);
+    }
+
+    #[test]
+    fn log_entries_that_differ_only_in_their_command_are_marked() {
+        let [ours, theirs] = ["a", "b"].map(|resource| {
+            let json = format!(
+                r#"{{"format":"lightcone/1","lab":"raft-lock","acts":[{{"at_ms":500,"act":
+                {{"request":{{"node":"client_A","op":"acquire","args":{{"resource_id":"{resource}"}}}}}}}}]}}"#
+            );
+            lightcone_engine::run(labs::parse(&json).expect("a scenario")).panels()
+        });
+        assert!(!TableComparison::new("Logs", [&ours, &ours]).has_differences());
+        let tables = TableComparison::new("Logs", [&ours, &theirs]);
+        let marked: Vec<usize> = (0..tables.columns.len())
+            .filter(|c| tables.differing_details(0, *c).is_some())
+            .collect();
+        assert!(tables.has_differences() && marked.len() == 1, "{marked:?}");
+        assert_eq!(tables.cell_texts(0, marked[0]), ["1 applied"; 2]);
+    }
+}
