@@ -62,11 +62,11 @@ fn transcript(run: &Run, scope: TranscriptScope) -> String {
             TranscriptScope::Servers(_) => format_server_line(line),
             TranscriptScope::Clients => format_client_line(line, &mut queue),
         };
-        text.filter(|_| {
-            line.json["at_us"]
-                .as_u64()
-                .is_some_and(|at_us| at_us >= begin_us)
-        })
+        let at_us = line.json["at_us"].as_u64()?;
+        if at_us < begin_us {
+            return None;
+        }
+        text
     })
 }
 

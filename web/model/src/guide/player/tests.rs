@@ -110,15 +110,12 @@ fn a_step_simulates_ahead_only_to_the_events_it_mentions() {
                 .go_to_step(&mut s, i, false)
                 .expect("the guide has this step");
             let now_us = s.run().now_us();
-            let ringed = s
-                .selection
-                .highlighted()
-                .iter()
-                .filter(|_| s.question.open().is_none());
-            let ringed_us = ringed
-                .map(|&id| s.run().trace().record(id).at_us)
-                .max()
-                .unwrap_or(0);
+            let mut ringed_us = 0;
+            if s.question.open().is_none() {
+                for &id in s.selection.highlighted().iter() {
+                    ringed_us = ringed_us.max(s.run().trace().record(id).at_us);
+                }
+            }
             let last = s.run().trace().len() - 1;
             let next = player.guide.steps[i]
                 .commands

@@ -35,9 +35,9 @@ fn write_svg(scene: &Scene, width: i32) -> String {
     let mut shapes = String::new();
     for items in scene.items.chunk_by(|a, b| a.clipped == b.clipped) {
         let group = write_inline(items);
-        shapes += &match scene.clip.filter(|_| items[0].clipped) {
-            Some(Rect { x, w, .. }) => clipped(x, w, &group),
-            None => group,
+        shapes += &match scene.clip {
+            Some(Rect { x, w, .. }) if items[0].clipped => clipped(x, w, &group),
+            _ => group,
         };
     }
     let shapes = clipped(0.0, width as f32, &shapes);
