@@ -1,4 +1,4 @@
-//! Measures how well exploration finds rule violations, for the tables in `docs/performance.md`.
+//! Measures how well exploration finds rule violations, for the numbers in `docs/performance.md`.
 //!
 //! `cargo bench -p lightcone-core --bench explore [-- WHAT ...]` prints
 //! - `speed`: Raft runs per second with faults and all checks, and states per second in exhaustive search;

@@ -1,6 +1,6 @@
 //! The glossary: one-sentence definitions, and how to find their terms in a text.
 //!
-//! It is written in Markdown (`guides/glossary.md`, format in `CONTRIBUTING.md`) and reaches the
+//! It is written in Markdown (`guides/glossary.md`, format in `source.rs`) and reaches the
 //! page as JSON. The page and the test that checks all labels share the matching code here, so they
 //! cannot disagree.
 

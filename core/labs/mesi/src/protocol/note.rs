@@ -10,7 +10,7 @@ use std::rc::Rc;
 /// The protocol's annotation of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
-    /// A line changed its state in a cache.
+    /// A line changed its state in a cache, or a BusUpd changed its content.
     Changed(Box<LineChange>),
     /// A cache crashed before it knew whether its flush had reached the bus.
     Doubt {
@@ -54,7 +54,7 @@ impl ChangeCause {
     }
 }
 
-/// A line changed its state.
+/// A line changed its state or its content.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct LineChange {
     pub(crate) line: Line,

@@ -6,8 +6,8 @@ use lightcone_protocol::{Answers, ScriptProfile};
 /// Other ways to write a request in a script, as (pattern, request). The first match wins.
 ///
 /// In a pattern, `a|b` is either word, `a?` is optional, `$a` captures one word and `$a+` several.
-/// In a request, `it` is the only queue that earlier lines name, or else the default queue. For
-/// example, `read from queue jobs` becomes `consume jobs`.
+/// In a request, `it` is the only queue that earlier lines name, or the default queue if they name
+/// none. For example, `read from queue jobs` becomes `consume jobs`.
 ///
 /// [`ScriptProfile::phrases`] defines the notation.
 const PHRASES: &[(&str, &str)] = &[

@@ -491,8 +491,8 @@ impl Lookahead<'_> {
         }
     }
 
-    /// Why the run takes until `end_us`. A delayed message is preferred to a timeout, because it
-    /// may be the cause of the timeouts.
+    /// Why the run takes until `end_us`. The earliest delayed message is preferred to a timeout,
+    /// because it may be the cause of the timeouts.
     fn wait_reason(&self, end_us: u64) -> Option<WaitReason> {
         let trace = self.run.trace();
         let usual_delay = self.run.cursor().network.default_settings().delay;

@@ -478,7 +478,7 @@ fn on_ack(
 enum ValidAck {
     /// It ends this delivery.
     Ends(Delivery),
-    /// The delivery has already ended.
+    /// The message is already acknowledged or retiring, and this is its last delivery's receipt.
     Duplicate,
 }
 
