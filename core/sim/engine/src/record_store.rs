@@ -29,6 +29,7 @@ pub(crate) struct RecordDescription {
 
 impl RecordDescription {
     /// Whether the label or a value is `key`. The names of the data's own fields do not count.
+    /// Those of nested objects do, because such an object may be a map from keys to values.
     pub(crate) fn mentions_key(&self, key: &str) -> bool {
         let data = JsonValue::parse(&self.data_json);
         self.label == key || data.is_ok_and(|data| has_key_in_fields(&data, key))
