@@ -342,16 +342,22 @@ fn request_label(
     }
 
     // Otherwise the label is the operation and its first arguments, with the receiver last.
-    let mut words: Vec<String> = operation
+    let mut arguments: Vec<(&Param, String)> = operation
         .args
         .iter()
         .filter(|param| target_param.is_none_or(|target| target.name != param.name))
-        .filter_map(word)
+        .filter_map(|param| Some((param, word(param)?)))
         .take(LABEL_ARGUMENTS_MAX)
         .collect();
-    sort_by_key(&mut words, |word| word.starts_with("to "));
-    words.insert(0, identifier_to_words(operation.name));
+    sort_by_key(&mut arguments, |(param, _)| is_receiver(param));
+
+    let mut words = vec![identifier_to_words(operation.name)];
+    words.extend(arguments.into_iter().map(|(_, word)| word));
     words.join(" ")
+}
+
+fn is_receiver(param: &Param) -> bool {
+    matches!(param.takes, ParamType::Node(_)) && param.name == "to"
 }
 
 /// How a label shows an argument. `None` if it is left out.
@@ -361,7 +367,7 @@ fn argument_word(scenario: &Scenario, param: &Param, value: String) -> Option<St
     }
     let display_name = |id: String| scenario.user_names().remove(&id).unwrap_or(id);
     match param.takes {
-        ParamType::Node(_) if param.name == "to" => Some(format!("to {}", display_name(value))),
+        ParamType::Node(_) if is_receiver(param) => Some(format!("to {}", display_name(value))),
         ParamType::Node(_) => Some(display_name(value)),
         ParamType::Json | ParamType::Text { .. } => Some(value),
         // Options are in the full form.
