@@ -15,7 +15,8 @@ use std::collections::btree_map::Entry;
 const RECORDS_MAX: u32 = 2_000_000;
 /// How far a program that never comes to rest is followed.
 const PROGRAM_RECORDS_MAX: u32 = 100_000;
-/// A parsed script holds a loaded program, so those of further groups are parsed for each run.
+/// How many groups keep their parsed script. This limits memory, because each may hold a loaded
+/// program. The script of any other group is parsed again for each run.
 const KEPT_SCRIPTS_MAX: usize = 64;
 
 /// Simulates the runs of an experiment on one thread. The runs of a group differ only in their
