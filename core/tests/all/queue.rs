@@ -722,7 +722,7 @@ fn each_message_of_a_short_run_may_be_lost() {
     let mut faults = Vec::new();
     for (id, record) in base.trace().iter() {
         if record.kind == RecordKind::Send && record.at_us < SHORT_RUN_FAULTS_UNTIL_US {
-            for message in record.message..record.message + u32::from(record.count) {
+            for message in record.sent_messages() {
                 let action = format!("{{\"message\":{{\"id\":{message},\"drop\":true}}}}");
                 faults.push(format!("{{\"after_event\":{id},\"act\":{action}}}"));
             }

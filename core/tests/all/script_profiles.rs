@@ -8,7 +8,7 @@ use lightcone_test_support::{run_lines, valid_scenario};
 
 fn sent_messages(run: &Run) -> impl Iterator<Item = MessageId> {
     let sends = run.trace().records().filter(|r| r.kind == RecordKind::Send);
-    sends.flat_map(|send| send.message..send.message + u32::from(send.count))
+    sends.flat_map(|send| send.sent_messages())
 }
 
 fn run_lab(lab: &str, lines: &[(u32, &str)]) -> Run {

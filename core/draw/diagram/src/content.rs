@@ -15,9 +15,7 @@ pub(crate) use clocks::mark_changes;
 pub(crate) use notes::DrawnSymbols;
 pub(crate) use partitions::side_letter;
 
-use crate::index::{
-    Arrow, RecordHints, SubjectId, arrow_ending_at, changes_status, has_mark, sent_messages,
-};
+use crate::index::{Arrow, RecordHints, SubjectId, arrow_ending_at, changes_status, has_mark};
 use crate::lanes::Lanes;
 use crate::layout::clock::Clock;
 use crate::overview::OverviewPlan;
@@ -211,7 +209,7 @@ impl<'a> Content<'a> {
             .flat_map(|mark| mark.shared.iter().chain([&mark.id]));
         let mut unreceived = Vec::new();
         for &send in marked {
-            for id in sent_messages(self.trace.record(send)) {
+            for id in self.trace.record(send).sent_messages() {
                 let message = self.trace.message(id);
                 if !drawn.contains(&id)
                     && self.shows_message(id)
@@ -486,7 +484,7 @@ impl Content<'_> {
 
         // Visit every message, so that the note lists all the hidden ones.
         let mut is_drawn = false;
-        for message in sent_messages(record) {
+        for message in record.sent_messages() {
             is_drawn |= self.admit(self.message_visibility(message));
         }
         is_drawn
@@ -788,7 +786,9 @@ impl Content<'_> {
 
         let message = match record.kind {
             RecordKind::Receive => Some(record.message),
-            _ => sent_messages(record).find(|&message| self.shows_message(message)),
+            _ => record
+                .sent_messages()
+                .find(|&message| self.shows_message(message)),
         };
         let message_hint = message.and_then(|message| self.index.hints.message(message));
         let is_chip =

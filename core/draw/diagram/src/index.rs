@@ -14,7 +14,7 @@ use super::{LINK_LAYER, RecordFilter};
 use compressed_axis::CompressedAxis;
 pub use compressed_axis::IdleGap;
 use hints::HintTable;
-pub(crate) use hints::{BandStart, RecordHints, sent_messages};
+pub(crate) use hints::{BandStart, RecordHints};
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hue};

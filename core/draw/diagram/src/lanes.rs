@@ -274,7 +274,7 @@ impl DiagramView {
             .filter(needs_arrow)
             .map(|&id| trace.record(id))
         {
-            let sent = crate::index::sent_messages(record);
+            let sent = record.sent_messages();
             let is_link = record.kind == RecordKind::Link;
             if sent.is_empty()
                 && let Some(message) = record.message_id()

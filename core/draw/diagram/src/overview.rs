@@ -5,7 +5,6 @@ pub(crate) mod bands;
 pub(crate) mod losses;
 mod paper;
 
-use crate::index::sent_messages;
 use crate::{DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
@@ -347,7 +346,7 @@ impl OverviewPlan {
         if ends_arrow && record.message_id().is_some_and(is_stray) {
             return;
         }
-        let mut sent = Vec::from_iter(sent_messages(record));
+        let mut sent = Vec::from_iter(record.sent_messages());
         sent.retain(|&message| {
             let hint = index.hints.message(message);
             let is_wanted = prominence > Prominence::Ordinary

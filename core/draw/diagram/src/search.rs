@@ -2,7 +2,7 @@
 //!
 //! Labels are formatted on demand, which is slow, so a long run is searched in slices.
 
-use super::index::{DiagramIndex, sent_messages};
+use super::index::DiagramIndex;
 use lightcone_engine::Run;
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
 
@@ -175,7 +175,7 @@ fn matches_without_label(run: &Run, record: &Record, term: &Term) -> bool {
                 || lost.is_some_and(|m| nodes.contains(&m.from) || nodes.contains(&m.to))
         }
         Term::Message(id) => match record.kind {
-            RecordKind::Send => has_message && sent_messages(record).contains(id),
+            RecordKind::Send => has_message && record.sent_messages().contains(id),
             _ => record.message == *id,
         },
     }

@@ -32,7 +32,7 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
     let record = run.trace().record(id);
     let name = |node: u16| run.display_names()[usize::from(node)].clone();
     let messages = match record.kind {
-        RecordKind::Send => record.message..record.message + u32::from(record.count),
+        RecordKind::Send => record.sent_messages(),
         RecordKind::Receive | RecordKind::Drop if let Some(message) = record.message_id() => {
             message..record.message + 1
         }

@@ -89,7 +89,7 @@ impl SequenceDiagram {
                 RecordKind::Boot | RecordKind::Link => {}
                 RecordKind::Send => {
                     sequence.add_event_name(run, id);
-                    for message in record.message..record.message + u32::from(record.count) {
+                    for message in record.sent_messages() {
                         let flight = sequence.begin_flight(run, message, FIRST_COPY);
                         in_transit.insert((message, FIRST_COPY), flight);
                         sequence.send_flight(flight);

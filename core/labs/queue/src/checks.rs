@@ -37,12 +37,9 @@ fn sent_messages<'a>(
     record: &Record,
 ) -> impl Iterator<Item = (u32, &'a Message)> + use<'a> {
     let all = cx.history.messages;
-    let sent = if record.kind == RecordKind::Send {
-        u32::from(record.count)
-    } else {
-        0
-    };
-    (record.message..record.message.saturating_add(sent)).map(move |id| (id, all.at(id as usize)))
+    record
+        .sent_messages()
+        .map(move |id| (id, all.at(id as usize)))
 }
 
 /// A message's quoted body, as in the steps. This searches the trace, so it is only for violations.

@@ -9,7 +9,7 @@
 use super::record_store::RecordStore;
 use crate::sim::initial_lamport;
 use borsh::BorshSerialize;
-use lightcone_trace::{Detail, NodeId, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{Detail, NodeId, Record, RecordId, Trace};
 use xxhash_rust::xxh64::Xxh64;
 
 /// An incremental hash of a trace.
@@ -78,11 +78,9 @@ impl TraceHasher {
         if let Some(note) = note {
             store.machine.encode_note(note, &mut self.bytes);
         }
-        if record.kind == RecordKind::Send {
-            for message in record.message..record.message + u32::from(record.count) {
-                self.encode(store.trace.message(message));
-                store.machine.encode_message(message, &mut self.bytes);
-            }
+        for message in record.sent_messages() {
+            self.encode(store.trace.message(message));
+            store.machine.encode_message(message, &mut self.bytes);
         }
         self.hasher.update(&self.bytes);
     }

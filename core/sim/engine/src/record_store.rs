@@ -342,7 +342,7 @@ impl RecordStore {
         label: String,
         label_message: &dyn Fn(MessageId) -> String,
     ) -> String {
-        let ids = record.message..record.message + u32::from(record.count);
+        let ids = record.sent_messages();
         let to: Vec<&str> = ids
             .clone()
             .map(|id| &*names[usize::from(self.trace.message(id).to)])
@@ -467,7 +467,7 @@ impl RecordStore {
         }
         o.text("label", &label).raw("data", &data);
         if record.kind == RecordKind::Send {
-            let ids = record.message..record.message + u32::from(record.count);
+            let ids = record.sent_messages();
             o.raw("messages", &list(ids.map(|id| self.message_json(id))));
         }
         o.end()

@@ -140,6 +140,16 @@ impl Record {
         (self.message != NONE).then_some(self.message)
     }
 
+    /// The messages of a send, whose ids are consecutive. Other records send none.
+    #[inline]
+    pub fn sent_messages(&self) -> Range<MessageId> {
+        if self.kind == RecordKind::Send {
+            self.message..self.message + u32::from(self.count)
+        } else {
+            0..0
+        }
+    }
+
     /// The process; `None` for a record of the network.
     #[inline]
     pub fn node_id(&self) -> Option<NodeId> {

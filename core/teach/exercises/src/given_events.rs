@@ -227,15 +227,9 @@ pub(super) fn message_name(message: MessageId) -> String {
 
 /// The messages that an event sent, or the one that it received.
 fn message_ids(record: &Record) -> std::ops::Range<MessageId> {
-    let count = match record.kind {
-        RecordKind::Send => u32::from(record.count),
-        RecordKind::Receive => 1,
-        _ => 0,
-    };
-    if record.message_id().is_none() {
-        0..0
-    } else {
-        record.message..record.message.saturating_add(count)
+    match record.kind {
+        RecordKind::Receive if let Some(message) = record.message_id() => message..message + 1,
+        _ => record.sent_messages(),
     }
 }
 

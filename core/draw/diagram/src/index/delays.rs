@@ -1,6 +1,6 @@
 //! The messages that an action has delayed.
 
-use super::{DiagramIndex, sent_messages};
+use super::DiagramIndex;
 use lightcone_engine::Run;
 use lightcone_trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind};
 
@@ -19,7 +19,7 @@ impl Delays {
     pub(super) fn add_record(&mut self, run: &Run, id: RecordId) {
         let trace = run.trace();
         let record = run.trace().record(id);
-        self.sent_count = self.sent_count.max(sent_messages(record).end);
+        self.sent_count = self.sent_count.max(record.sent_messages().end);
         if record.kind != RecordKind::Act || self.messages.len() > DELAYS_MAX {
             return;
         }

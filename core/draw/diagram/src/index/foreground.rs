@@ -1,7 +1,7 @@
 //! Lists the *foreground*: the records that are more than background traffic such as heartbeats.
 //! With this list, idle time costs nothing to draw.
 
-use super::{DiagramIndex, sent_messages};
+use super::DiagramIndex;
 use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
 
 impl DiagramIndex {
@@ -18,7 +18,9 @@ impl DiagramIndex {
     pub(super) fn update_foreground(&mut self, trace: &Trace, id: RecordId, changes_band: bool) {
         let record = trace.record(id);
         let is_drawn = match record.kind {
-            RecordKind::Send => sent_messages(record).any(|message| self.is_drawn_message(message)),
+            RecordKind::Send => record
+                .sent_messages()
+                .any(|message| self.is_drawn_message(message)),
             RecordKind::Receive | RecordKind::Drop => {
                 trace.record(record.cause.min(id)).kind != RecordKind::Link
                     && self.is_drawn_message(record.message)

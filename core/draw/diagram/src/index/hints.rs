@@ -283,7 +283,7 @@ impl HintTable {
                 hue,
             ));
         }
-        for message in sent_messages(record) {
+        for message in record.sent_messages() {
             let kind = run.message_kind(message);
             let hint = if is_routine(message) {
                 MessageHint::new(Hue::Grey)
@@ -398,7 +398,7 @@ impl HintTable {
                 let is_heartbeat = is_routine(record.message)
                     || self.messages[record.message as usize].bookkeeping.is_some();
                 process.last_heartbeat = if is_heartbeat {
-                    sent_messages(record)
+                    record.sent_messages()
                 } else {
                     0..0
                 };
@@ -573,15 +573,6 @@ pub(super) fn band_with_status(running: Option<&BandHint>, status: Status) -> Op
             ..BandHint::new(Hue::Red, &["Crashed"])
         }),
         Status::Paused => Some(paused_band(running)),
-    }
-}
-
-/// The messages of a send. Those of a multicast have consecutive ids.
-pub(crate) fn sent_messages(record: &Record) -> Range<MessageId> {
-    if record.kind == RecordKind::Send {
-        record.message..record.message + u32::from(record.count)
-    } else {
-        0..0
     }
 }
 

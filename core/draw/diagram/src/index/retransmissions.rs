@@ -1,7 +1,6 @@
 //! Finds the retransmission that brought a lost message. The trace names only the original send as
 //! its cause.
 
-use super::sent_messages;
 use lightcone_engine::Run;
 use lightcone_trace::{MessageId, RecordId, RecordKind};
 use std::collections::BTreeMap;
@@ -32,8 +31,9 @@ impl Retransmissions {
         match record.kind {
             RecordKind::Link if cause.kind == RecordKind::Send && cause.node == record.node => {
                 let peer = run.link_peer(id);
-                if let Some(message) =
-                    sent_messages(cause).find(|&message| Some(trace.message(message).to) == peer)
+                if let Some(message) = cause
+                    .sent_messages()
+                    .find(|&message| Some(trace.message(message).to) == peer)
                 {
                     self.attempts.entry(message).or_default().surviving.push(id);
                 }

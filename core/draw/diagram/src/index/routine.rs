@@ -4,7 +4,6 @@
 //! Each lab lists its routine messages; a reply is routine if the message it answers is. A lost
 //! routine message is still shown if its receiver's next input is a non-routine timeout.
 
-use super::sent_messages;
 use crate::message_kinds::{LINK_LAYER, message_kind_of_record};
 use lightcone_engine::Run;
 use lightcone_trace::{MessageId, Record, RecordId, RecordKind};
@@ -61,13 +60,14 @@ impl RoutineClassifier {
             .get(usize::from(send.node))
             .copied()
             .unwrap_or_default();
-        self.messages.extend(sent_messages(send).map(|message| {
+        self.messages.extend(send.sent_messages().map(|message| {
             let kind = run.message_kind(message);
             !is_held
                 && (spec.diagram.routine.contains(&kind)
                     || (answers_routine && spec.diagram.routine_replies.contains(&kind)))
         }));
-        sent_messages(send).all(|message| self.is_routine_message(message))
+        send.sent_messages()
+            .all(|message| self.is_routine_message(message))
     }
 
     fn track_inputs_and_losses(&mut self, run: &Run, record: &Record, is_routine: bool) {

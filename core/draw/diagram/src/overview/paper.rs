@@ -3,7 +3,6 @@
 use super::losses::explaining_losses;
 use super::{OverviewPlan, StepDetail};
 use crate::DiagramIndex;
-use crate::index::sent_messages;
 use lightcone_engine::Run;
 use lightcone_engine::story::StoryStep;
 use lightcone_protocol::episodes::Prominence;
@@ -108,7 +107,9 @@ impl OverviewPlan {
                     && send.node == record.node
                     && log.owner(id) == log.owner(clause.record)
             });
-            let mut sent = sends.clone().flat_map(|id| sent_messages(trace.record(id)));
+            let mut sent = sends
+                .clone()
+                .flat_map(|id| trace.record(id).sent_messages());
             if sent.any(|message| self.shows_message(message)) {
                 continue;
             }
@@ -117,7 +118,7 @@ impl OverviewPlan {
             if let Some(send) = own.next().map(|id| trace.record(id))
                 && send.at_us == record.at_us
             {
-                requests.extend(sent_messages(send));
+                requests.extend(send.sent_messages());
             }
         }
         requests
@@ -225,8 +226,8 @@ impl OverviewPlan {
         }
 
         let send = run.trace().message(message).send;
-        let is_passenger =
-            is_bookkeeping(message) && !sent_messages(run.trace().record(send)).all(is_bookkeeping);
+        let is_passenger = is_bookkeeping(message)
+            && !run.trace().record(send).sent_messages().all(is_bookkeeping);
         let is_late = self.story.step_at(send) != self.story.step_at(end)
             && self.prominence(run, send) == Prominence::Ordinary;
         is_passenger || is_late

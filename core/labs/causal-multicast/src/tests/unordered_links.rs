@@ -101,9 +101,7 @@ fn each_message_is_received_once_despite_loss_duplicates_and_crashes() {
         let mut received = BTreeMap::<_, Vec<_>>::new();
         for record in run.trace().records() {
             match record.kind {
-                RecordKind::Send => {
-                    sent.extend(record.message..record.message + u32::from(record.count))
-                }
+                RecordKind::Send => sent.extend(record.sent_messages()),
                 RecordKind::Receive => {
                     let link = (run.trace().message(record.message).from, record.node);
                     received.entry(link).or_default().push(record.message);

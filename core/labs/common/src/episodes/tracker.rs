@@ -313,7 +313,7 @@ impl ItemTracker {
         if send.kind != RecordKind::Send {
             return;
         }
-        for message in sent_messages(send) {
+        for message in send.sent_messages() {
             let Some(state) = self.messages.get_mut(message as usize) else {
                 return;
             };
@@ -463,7 +463,7 @@ impl ItemTracker {
 
     /// The receivers of a `send` record.
     pub fn receivers(trace: &Trace, send: &Record) -> NodeSet {
-        sent_messages(send)
+        send.sent_messages()
             .map(|message| trace.message(message).to)
             .collect()
     }
@@ -508,7 +508,7 @@ impl ItemTracker {
     fn add_messages(&mut self, send: &Record, state: MessageState) {
         self.messages
             .resize(send.message as usize, MessageState::default());
-        self.messages.extend(sent_messages(send).map(|_| state));
+        self.messages.extend(send.sent_messages().map(|_| state));
     }
 
     fn mark_received(&mut self, item: ItemIndex, node: NodeId) -> bool {
@@ -587,8 +587,4 @@ impl ItemTracker {
         self.feature(item, id, log);
         log.decide(episode, id);
     }
-}
-
-fn sent_messages(send: &Record) -> std::ops::Range<MessageId> {
-    send.message..send.message + u32::from(send.count)
 }

@@ -268,8 +268,7 @@ impl Episodes {
             _ => false,
         };
 
-        let mut receivers =
-            (0..record.count.into()).map(|i: u32| trace.message(record.message + i).to);
+        let mut receivers = record.sent_messages().map(|id| trace.message(id).to);
         if let Some(paused) = receivers.find(|&to| log.faults().status(to) == Status::Paused) {
             self.tell(episode, id, Fact::SentToPaused(paused), log);
         } else if is_retry {

@@ -82,7 +82,7 @@ impl CacheMeter {
                 self.word_writes.remove(&record.node);
             }
             RecordKind::Send => {
-                for id in record.message..record.message + u32::from(record.count) {
+                for id in record.sent_messages() {
                     if let Message::Request { transaction, .. } =
                         cx.history.messages.at(id as usize)
                         && transaction.writes_word()

@@ -27,7 +27,7 @@ impl Observer {
     pub(crate) fn observe(&mut self, cx: &CheckContext<'_, Python>, record: &Record) {
         let description = cx.ctx.setup.lab.description;
         if record.kind == RecordKind::Send && description.observes("message_count") {
-            for message in record.message..record.message + u32::from(record.count) {
+            for message in record.sent_messages() {
                 *self
                     .message_counts
                     .entry(cx.history.messages.at(message as usize).kind)
@@ -85,11 +85,9 @@ impl Observer {
             self.longest_delay_us = self.longest_delay_us.max(record.at_us - sent_us);
         }
         match record.kind {
-            RecordKind::Send => self.in_transit.extend(
-                (record.message..)
-                    .take(record.count.into())
-                    .map(|id| (id, record.at_us)),
-            ),
+            RecordKind::Send => self
+                .in_transit
+                .extend(record.sent_messages().map(|id| (id, record.at_us))),
             RecordKind::Receive | RecordKind::Drop => {
                 self.in_transit.remove(&record.message);
             }

@@ -108,7 +108,7 @@ fn messages_json(prefix: &TracePrefix<'_, Python>) -> String {
                 arrivals.insert(record.message, record.at_us);
             }
             RecordKind::Send => {
-                let ids = record.message..record.message + u32::from(record.count);
+                let ids = record.sent_messages();
                 sent.extend(ids.rev().map(|id| (id, record.at_us)));
             }
             _ => {}

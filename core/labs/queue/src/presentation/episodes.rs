@@ -99,10 +99,6 @@ impl Event<'_> {
     fn clause(&self, verb: &'static str, rest: impl Into<String>) -> Clause {
         Clause::new(self.id, self.cx.ctx.name(self.record.node), verb, rest)
     }
-
-    fn sent(&self) -> std::ops::Range<MessageId> {
-        self.record.message..self.record.message + u32::from(self.record.count)
-    }
 }
 
 impl QueueNarrator {

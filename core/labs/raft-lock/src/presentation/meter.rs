@@ -100,7 +100,7 @@ impl ClusterMeter {
         samples: &mut Vec<Sample>,
     ) {
         let mut from_leader = 0;
-        for id in send.message..send.message + u32::from(send.count) {
+        for id in send.sent_messages() {
             match cx.history.messages.at(id as usize) {
                 Message::RequestVote { .. } => self.requests += 1,
                 Message::AppendEntries { .. }

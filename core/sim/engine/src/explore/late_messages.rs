@@ -198,8 +198,7 @@ impl Outline {
                 Send | Deliver | Reply => {
                     let step = steps.last_mut().expect("a process boots first");
                     step.has_output = true;
-                    let messages = (0..u32::from(record.count))
-                        .map(|index| run.trace().message(record.message + index));
+                    let messages = record.sent_messages().map(|id| run.trace().message(id));
                     step.sent_to.extend(messages.map(|message| message.to));
                 }
                 Crash => outline.crash_count += 1,

@@ -145,10 +145,7 @@ Some((text.into(), timer.source))
         if self.store.describe(record).mentions_key(key) {
             return true;
         }
-        if record.kind != RecordKind::Send {
-            return false;
-        }
-        let mut messages = record.message..record.message + u32::from(record.count);
+        let mut messages = record.sent_messages();
         messages.any(|message| self.store.describe_message(message).mentions_key(key))
     }
 

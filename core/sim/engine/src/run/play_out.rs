@@ -415,9 +415,7 @@ impl Lookahead<'_> {
             RecordKind::Link | RecordKind::Violation => true,
             RecordKind::Drop if self.run.link_peer(record.cause).is_some() => true,
             RecordKind::Receive | RecordKind::Drop => self.is_routine_message(record.message),
-            RecordKind::Send => {
-                (0..u32::from(record.count)).all(|i| self.is_routine_message(record.message + i))
-            }
+            RecordKind::Send => record.sent_messages().all(|id| self.is_routine_message(id)),
             RecordKind::Timeout
                 if self
                     .run

@@ -215,7 +215,7 @@ impl StepWriter<'_> {
             let is_requested = episode.is_some_and(|episode| episode.request.is_some());
             match record.kind {
                 RecordKind::Send if is_requested => {
-                    survivors.extend(record.message..record.message + u32::from(record.count));
+                    survivors.extend(record.sent_messages());
                 }
                 RecordKind::Receive | RecordKind::Drop => {
                     survivors.retain(|message| *message != record.message);

@@ -93,7 +93,7 @@ impl CausalNarrator {
         let answers_routine = self.routine.contains(&trace.record(handler.input).message);
         let records = handler.records().map(|id| trace.record(id));
         for send in records.filter(|record| record.kind == RecordKind::Send) {
-            for message in send.message..send.message + u32::from(send.count) {
+            for message in send.sent_messages() {
                 let kind = run.message_kind(message);
                 let is_routine_reply = answers_routine && spec.routine_replies.contains(&kind);
                 if spec.routine.contains(&kind) || is_routine_reply {

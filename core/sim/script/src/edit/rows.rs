@@ -41,7 +41,7 @@ fn row_events(run: &Run) -> Option<Vec<Vec<String>>> {
             }
             RecordKind::Send => {
                 words.push(format!("send {}", payload()?));
-                let waiting = held.range(record.message..record.message + u32::from(record.count));
+                let waiting = held.range(record.sent_messages());
                 for (i, message) in waiting.enumerate() {
                     if i == 0 {
                         words.push("to".into());

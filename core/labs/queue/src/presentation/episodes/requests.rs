@@ -183,7 +183,7 @@ impl QueueNarrator {
 
     pub(super) fn observe_send(&mut self, event: &mut Event<'_>) {
         let history = &event.cx.history;
-        for id in event.sent() {
+        for id in event.record.sent_messages() {
             let message = history.messages.at(id as usize);
             match message {
                 Message::Heartbeat { .. } if id == event.record.message => {

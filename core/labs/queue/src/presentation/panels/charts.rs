@@ -180,8 +180,9 @@ impl Meter<Queue> for QueueMeter {
                 self.peak_lag = self.peak_lag.max(lag);
             }
             _ if record.kind == RecordKind::Send => {
-                let sent = (0..u32::from(record.count))
-                    .map(|i| cx.history.messages.at((record.message + i) as usize));
+                let sent = record
+                    .sent_messages()
+                    .map(|id| cx.history.messages.at(id as usize));
                 let refusals = sent.filter(|message| {
                     matches!(
                         message,

@@ -278,7 +278,7 @@ impl Episodes {
     fn on_client_send(&mut self, event: &mut Event<'_, '_>) {
         let record = event.record;
         let client = self.client(event.record.node);
-        for id in record.message..record.message + u32::from(record.count) {
+        for id in record.sent_messages() {
             if let Message::ToServer {
                 says: ToServer::Request { cxid, .. },
                 ..

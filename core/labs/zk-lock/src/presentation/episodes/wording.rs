@@ -586,7 +586,7 @@ pub(super) fn describe_arrival(cx: &Cx<'_>, receive: RecordId) -> Option<Clause>
                 .filter(|effect| effect.kind == RecordKind::Send)
                 .last()?;
             let noun = message_noun(cx.history.message(send)?);
-            let messages = send.message..send.message + u32::from(send.count);
+            let messages = send.sent_messages();
             let receivers =
                 short_list(&mut messages.map(|id| cx.ctx.name(trace.message(id).to).into()));
             format!("It sends the {noun} to {receivers}.")
