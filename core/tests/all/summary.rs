@@ -98,6 +98,13 @@ fn arrows_are_real_and_marks_follow_happened_before() {
 }
 
 #[test]
+fn the_marks_of_a_process_keep_their_order_across_its_tracks() {
+    // A cache answers two requests for one address and then one for another, all in one instant.
+    let (run, index) = run_builtin_with_index("mesi", "mix");
+    assert_truthful("mesi/mix", &run, &page_scene(&run, &index, |_| {}));
+}
+
+#[test]
 fn no_text_is_smaller_than_12_px() {
     for_sampled_scenarios(|name, run, index| {
         for item in page_scene(run, index, |_| {}).items {

@@ -104,6 +104,13 @@ pub(super) struct Item {
     pub(super) fixed_px: Option<f32>,
 }
 
+impl Item {
+    /// Whether it is a mark with a position of its own.
+    pub(super) fn has_own_mark(&self) -> bool {
+        self.half_width > 0.0 && !self.is_attached
+    }
+}
+
 /// How the time before an instant is drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) enum Interval {

@@ -79,6 +79,8 @@ struct LaneCursor {
     band_start: f32,
     /// The widest stretch without a mark in the current band.
     widest_gap: f32,
+    /// The position of the last mark on any track of the process. Only its first track keeps this.
+    process_px: f32,
 }
 
 impl LaneCursor {
@@ -141,6 +143,8 @@ pub(crate) struct Spacing {
     heading_saving: f32,
     /// Whether a label fits below each lane. Between two tracks, none does.
     label_gaps: Vec<bool>,
+    /// For each lane, the first track of its process.
+    first_tracks: Vec<usize>,
     overview: Option<Arc<OverviewPlan>>,
     tracks: Arc<[TrackRow]>,
 }
@@ -226,6 +230,9 @@ impl Spacing {
             .map(|below| !below.is_continuation)
             .chain([true])
             .collect();
+        let first_tracks = (0..content.lanes.all.len())
+            .map(|lane| content.lanes.tracks_around(lane).start)
+            .collect();
 
         Spacing {
             items: collector.items,
@@ -239,6 +246,7 @@ impl Spacing {
             has_only_order: run.scenario().setup.is_always_holding(),
             heading_saving,
             label_gaps,
+            first_tracks,
             overview: view.overview.clone(),
             tracks: index.hints.tracks.rows(),
         }
@@ -348,6 +356,7 @@ impl Spacing {
             lanes,
             gap_edges,
             label_gaps: &self.label_gaps,
+            first_tracks: &self.first_tracks,
             heading_saving: if pass.label_room <= LabelRoom::Tight {
                 self.heading_saving
             } else {
@@ -401,8 +410,7 @@ impl Spacing {
 
             let mut last = start;
             for (i, item) in instant.iter().enumerate() {
-                let has_own_mark = item.half_width > 0.0 && !item.is_attached;
-                let px = if has_own_mark {
+                let px = if item.has_own_mark() {
                     within_row(item, start.max(state.least_position(item)))
                 } else if item.arrow.is_some() {
                     start.max(state.least_position(item))
@@ -605,6 +613,7 @@ impl Spacing {
 /// The state of one pass from left to right.
 struct PassState<'a> {
     label_gaps: &'a [bool],
+    first_tracks: &'a [usize],
     heading_saving: f32,
     label_room: LabelRoom,
     lanes: Vec<LaneCursor>,
@@ -677,9 +686,10 @@ impl PassState<'_> {
                 .map(|lane| lane.edge.max(lane.clock_edges[1]) + item.half_width)
                 .fold(least, f32::max);
         }
-        let Some(lane) = item.lane.map(|lane| &self.lanes[lane]) else {
+        let Some(track) = item.lane else {
             return least;
         };
+        let lane = &self.lanes[track];
         if item.band.is_some() {
             let clearance = if lane.band.is_solid {
                 0.0
@@ -691,8 +701,10 @@ impl PassState<'_> {
         if item.band.is_some_and(|band| band.is_solid) {
             least = least.max(lane.edge + WORD_PADDING);
         }
-        if item.half_width > 0.0 && !item.is_attached {
+        if item.has_own_mark() {
+            // The marks of one process stay in order, even on different tracks.
             least = least
+                .max(self.lanes[self.first_tracks[track]].process_px)
                 .max(lane.edge + item.half_width)
                 .max(lane.clock_edges[0] + item.clock_px / 2.0);
         }
@@ -737,9 +749,13 @@ impl PassState<'_> {
                 lane.clock_edges = [lane.edge; 2];
             }
         }
-        let Some(lane) = item.lane.map(|lane| &mut self.lanes[lane]) else {
+        let Some(track) = item.lane else {
             return;
         };
+        if item.has_own_mark() {
+            self.lanes[self.first_tracks[track]].process_px = px;
+        }
+        let lane = &mut self.lanes[track];
         if let Some(band) = item.band {
             lane.band = band;
             lane.band_start = px;
