@@ -48,6 +48,15 @@ fn a_loss_is_told_after_the_crash_that_causes_it() {
 }
 
 #[test]
+fn a_heal_does_not_foresee_the_repair_that_anti_entropy_brings() {
+    assert_told_in_order(
+        "lab causal-kv\nnetwork delay=30\npartition node1 client1\nclient1 put node1 x 1\n\
+         wait 115\nheal\nwait 300",
+        &["The partition heals. node2 and node3 have yet to catch up. Anti-entropy at node3"],
+    );
+}
+
+#[test]
 fn a_receiver_that_does_not_merge_names_the_switch() {
     assert_told_in_order(
         "lab vector-clocks\nbreak no-merge\nP1 send P2 a",

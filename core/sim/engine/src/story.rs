@@ -10,6 +10,7 @@ mod division;
 mod grouping;
 mod passages;
 mod summary;
+mod survivors;
 
 pub(crate) use actions::explain_action;
 pub(crate) use division::handler_of;
@@ -20,7 +21,8 @@ use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, NarratorQuery, Sentence, Wording, sentences,
 };
 use lightcone_protocol::erased::DynNarrator;
-use lightcone_trace::RecordId;
+use lightcone_trace::{MessageId, RecordId, RecordKind};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
@@ -133,6 +135,8 @@ enum AnyNarrator {
 pub struct StoryBuilder {
     narrator: AnyNarrator,
     log: Arc<EpisodeLog>,
+    /// For each heal, the messages that have outlasted the partition.
+    survivors: BTreeMap<RecordId, Vec<MessageId>>,
     trace_revision: u32,
 }
 
@@ -151,6 +155,7 @@ impl StoryBuilder {
         StoryBuilder {
             narrator: narrator.unwrap_or_else(|| AnyNarrator::Causal(Box::default())),
             log: Arc::new(EpisodeLog::new(run.names().len())),
+            survivors: BTreeMap::new(),
             trace_revision: run.trace().revision(),
         }
     }
@@ -186,6 +191,7 @@ impl StoryBuilder {
             part,
             told_from,
             log: &self.log,
+            survivors: &self.survivors,
             narrator: &self.narrator,
         };
         let passages = writer.passages(grouping::group_episodes(run, &self.log));
@@ -225,6 +231,17 @@ impl StoryBuilder {
         }
         self.trace_revision = run.trace().revision();
 
+        for id in self.log.record_count()..end {
+            if run.trace().record(id).kind == RecordKind::Heal {
+                self.read_until(run, id);
+                let survivors = survivors::find_survivors(run, &self.log, id);
+                self.survivors.insert(id, survivors);
+            }
+        }
+        self.read_until(run, end);
+    }
+
+    fn read_until(&mut self, run: &Run, end: RecordId) {
         let log = Arc::make_mut(&mut self.log);
         let records = run.store.records();
         match &mut self.narrator {
@@ -246,6 +263,7 @@ struct StepWriter<'a> {
     /// Earlier records have their steps already.
     told_from: RecordId,
     log: &'a EpisodeLog,
+    survivors: &'a BTreeMap<RecordId, Vec<MessageId>>,
     narrator: &'a AnyNarrator,
 }
 

@@ -16,8 +16,6 @@ use lightcone_trace::{
     RecordKind, drop_reason,
 };
 
-/// How many records before a partition are searched for messages that outlast it.
-const SENDS_SEARCHED_MAX: RecordId = 500;
 /// Quoted labels are cut to this length.
 const LABEL_CHARS_MAX: usize = 60;
 /// More simultaneous changes of links or timers than this are only counted.
@@ -195,39 +193,9 @@ impl StepWriter<'_> {
         }
     }
 
-    /// Names the messages that outlast a partition. A partition loses a message only on arrival, so
-    /// one that a request has sent across it, or just before it, may still get through.
+    /// Names the messages that outlast a partition.
     fn describe_survivors(&self, heal: RecordId) -> Option<Clause> {
-        let trace = self.run.trace();
-        let (start, groups) = (0..heal)
-            .rev()
-            .find_map(|id| match self.accepted_action(id)? {
-                Action::Partition(groups) => Some((id, groups)),
-                _ => None,
-            })?;
-        let sides = FaultState::sides_of(groups, self.run.names().len());
-        let side_of = |node: NodeId| sides.iter().position(|side| side.contains(&node));
-
-        let mut survivors = Vec::new();
-        for id in start.saturating_sub(SENDS_SEARCHED_MAX)..heal {
-            let record = trace.record(id);
-            let episode = self.log.owner(id).map(|owner| self.log.episode(owner));
-            let is_requested = episode.is_some_and(|episode| episode.request.is_some());
-            match record.kind {
-                RecordKind::Send if is_requested => {
-                    survivors.extend(record.sent_messages());
-                }
-                RecordKind::Receive | RecordKind::Drop => {
-                    survivors.retain(|message| *message != record.message);
-                }
-                _ => {}
-            }
-        }
-        survivors.retain(|&id| {
-            let message = trace.message(id);
-            side_of(message.from) != side_of(message.to)
-                && message.due_us >= trace.record(heal).at_us
-        });
+        let survivors = self.survivors.get(&heal)?;
         let text = match survivors[..] {
             [] => return None,
             [only] => format!(
