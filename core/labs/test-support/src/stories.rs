@@ -9,6 +9,9 @@ use lightcone_trace::{Action, ActionTime, PlannedAction};
 
 /// Checking a step for hindsight tells the whole story again, so only this many are checked.
 const REPLAYED_STEPS_MAX: usize = 8;
+/// A random run ends early after this many records. If a network duplicates messages that are
+/// passed on for ever, such as a token, their number grows exponentially.
+const RECORDS_MAX: u32 = 10_000;
 
 /// Runs of a user who does not wait: 20 by default, and 400 in the full suite. `random_scenario`
 /// makes a scenario from a seed, and most pauses between its actions are then cut short.
@@ -24,8 +27,17 @@ pub fn overlapping_runs(random_scenario: impl Fn(u64) -> Scenario) -> impl Itera
                 planned_us = std::mem::replace(at_us, now_us);
             }
         }
-        lightcone_engine::run(scenario)
+        run_within_limit(scenario)
     })
+}
+
+fn run_within_limit(mut scenario: Scenario) -> Run {
+    let mut run = Run::new(scenario.clone());
+    if run.seek_time(scenario.until_us, RECORDS_MAX) {
+        return run;
+    }
+    scenario.until_us = run.trace().last_us();
+    lightcone_engine::run(scenario)
 }
 
 /// Replaces a scenario's loads, which a story only counts, by requests drawn from console lines.
