@@ -59,8 +59,11 @@ for (const lab of ['raft-lock', 'vector-clocks']) {
         return canvas.getContext('2d')!.getImageData(0, 0, canvas.width, canvas.height).data;
       };
       const [partial, whole] = [await pixelsAfter('advance', 200), await pixelsAfter('resize', 1)];
-      // Clipping changes the anti-aliasing of a line slightly.
-      return partial.filter((value, i) => Math.abs(value - whole[i]!) > 64).length;
+      // A shape that is clipped is anti-aliased differently, by up to a third of the contrast at its edge.
+      const row = 4 * canvas.width;
+      const neighbours = (i: number) => [-row, -4, 4, row].map((step) => whole[i + step] ?? whole[i]!);
+      const contrast = (i: number) => Math.max(whole[i]!, ...neighbours(i)) - Math.min(whole[i]!, ...neighbours(i));
+      return partial.filter((value, i) => value !== whole[i] && Math.abs(value - whole[i]!) > 16 + contrast(i) / 3).length;
     });
     await expect(button(page, 'Pause')).toBeVisible();
     expect(await shownMs(page)).toBeGreaterThan(20);
