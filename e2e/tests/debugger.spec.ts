@@ -1,6 +1,7 @@
 // Debugging and testing a Python program: marks in the editor, variables, output, completion and the Test button.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
+import { code, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
 import { clock, frames, hash, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
 import { button, choose, openTool, region } from '../screen.ts';
@@ -29,7 +30,6 @@ def scenario_votes():
 `;
 const FAILING = `${VOTERS}def scenario_ninth_term():\n    at(5, "P4", "ask", 3)\n    at(30, "P1", "ask", 9)\n`;
 
-const code = (page: Page): Locator => page.getByRole('textbox', { name: 'Python code' });
 const variables = (page: Page): Locator => region(page, 'Variables');
 const ranLines = (page: Page): Locator => page.locator('.ran-line');
 
@@ -111,8 +111,7 @@ test('a failed test opens its smallest run at the exception, and an edit makes t
   await button(explore, 'Start').click();
   await expect(button(explore, 'Open the minimal example')).toBeVisible({ timeout: 150_000 });
   await expect(explore).not.toContainText('Out of date');
-  await code(page).press('ControlOrMeta+a');
-  await page.keyboard.insertText(FAILING.replace('10 // (term - 9)', '1'));
+  await write(page, FAILING.replace('10 // (term - 9)', '1'));
   await expect(tests).toContainText('Out of date');
   await expect(explore).toContainText('Out of date');
   await expect.poll(() => records(page, 'crash')).toEqual([]);

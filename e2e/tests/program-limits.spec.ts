@@ -1,12 +1,12 @@
 // Programs that hang or are slow leave the page usable, and lose nothing.
 import type { Page } from '@playwright/test';
 import { buildCli, run } from '../cli.ts';
+import { code, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
 import { hash, load, ready, records, start } from '../helpers.ts';
 
 const panel = (page: Page) => page.getByRole('region', { name: 'Program', exact: true });
 const status = (page: Page) => panel(page).getByRole('status');
-const code = (page: Page) => page.getByRole('textbox', { name: 'Python code' });
 const prints = async (page: Page) => (await records(page, 'local')).map((record) => record.label);
 const scenario = (program: string) => ({ format: 'lightcone/1', lab: 'program', setup: { program } });
 const starting = (statement: string) => `import re\nclass Process:\n    def start(self):\n        ${statement}\n`;
@@ -19,11 +19,6 @@ test.describe.configure({ timeout: 180_000 });
 async function open(page: Page): Promise<void> {
   await start(page, '#lab=program');
   await expect(code(page)).toContainText('Pass the ball');
-}
-
-async function write(page: Page, program: string): Promise<void> {
-  await code(page).press('ControlOrMeta+a');
-  await page.keyboard.insertText(program);
 }
 
 for (const [place, program, line] of [

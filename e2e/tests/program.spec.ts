@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildCli, run } from '../cli.ts';
 import { IS_FULL } from '../depth.ts';
+import { code, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
 import { hash, load, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
 import { chooseLab, expandSection } from '../screen.ts';
@@ -11,7 +12,6 @@ import { chooseLab, expandSection } from '../screen.ts';
 const PROGRAMS = join(import.meta.dirname, '..', '..', 'programs');
 const FIRST = readFileSync(join(PROGRAMS, 'first.py'), 'utf8');
 const panel = (page: Page) => page.getByRole('region', { name: 'Program', exact: true });
-const code = (page: Page) => page.getByRole('textbox', { name: 'Python code' });
 const button = (page: Page, name: string) => panel(page).getByRole('button', { name, exact: true });
 const labels = async (page: Page, kind: string) => (await records(page, kind)).map((record) => record.label);
 const scenario = (program: string) => ({ format: 'lightcone/1', lab: 'program', setup: { program } });
@@ -27,11 +27,6 @@ async function open(page: Page): Promise<void> {
 async function fileCommand(page: Page, name: string): Promise<void> {
   await panel(page).getByRole('button', { name: /^File: / }).click();
   await button(page, name).click();
-}
-
-async function write(page: Page, program: string): Promise<void> {
-  await code(page).press('ControlOrMeta+a');
-  await page.keyboard.insertText(program);
 }
 
 test('an edit reruns the same actions and keeps the old run', { tag: '@only-phone' }, async ({ page }) => {
@@ -149,6 +144,7 @@ test('the status names a broken assumption, an unchecked rule and the result of 
   await expect(panel(page).getByRole('status')).toHaveText('The assumption “No process crashes” is broken. P1 crashes.');
 
   await fileCommand(page, 'New program');
+  await expect(code(page)).toContainText('New program');
   await write(page, `HISTORY = 'register'\n${starting('pass')}    def read(self): reply(me)\nPROCESSES = 2\n`);
   await expect(panel(page).getByRole('status')).toContainText('“linearizable” is not checked');
   await expandSection(page, 'Rules');

@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../cli.ts';
+import { code, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
 import { openFile, start } from '../helpers.ts';
 
@@ -13,12 +14,6 @@ const SLOW = { timeout: 60_000 };
 
 const guide = (page: Page) => page.getByRole('region', { name: 'Guide', exact: true });
 const button = (page: Page, name: string) => guide(page).getByRole('button', { name, exact: true });
-const code = (page: Page) => page.getByRole('textbox', { name: 'Python code' });
-
-async function write(page: Page, program: string): Promise<void> {
-  await code(page).press('ControlOrMeta+a');
-  await page.keyboard.insertText(program);
-}
 
 test('a program is written, tested, kept, handed in and graded', async ({ page, cli }, info) => {
   test.setTimeout(240_000);
