@@ -126,8 +126,12 @@ sweep('mesi, on a phone', async (page) => {
   await start(page, '#lab=mesi&scenario=intro');
   await toEnd(page);
   const words = async (pattern: RegExp) => (await canvasTexts(page, 'diagram')).flatMap((text) => pattern.exec(text)?.[0] ?? []);
+  // A phone has room for the last two steps. Each of their bands has its state.
+  await expect.poll(() => words(/^Bus\w+/)).toEqual(['BusRdX', 'BusRd']);
+  expect(await words(/^[MESI]$/)).toEqual(['I', 'S', 'M', 'I', 'I', 'M', 'S']);
+
+  await page.keyboard.press('0');
   await expect.poll(() => words(/RdX|Rd|Upgr/)).toEqual(['Rd', 'Rd', 'Upgr', 'RdX', 'Rd']);
-  expect((await words(/^[MESI]$/)).slice(0, 3)).toEqual(['I', 'E', 'M']);
 });
 
 for (const [lab, label, end] of [['raft-lock', 'RequestVote', '900 ms'], ['mesi', 'BusUpgr', '210 ms']] as const) {
