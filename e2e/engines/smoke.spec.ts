@@ -66,6 +66,14 @@ async function click(engine: Engine, selector: string, name: string | null = nul
   await engine.click(at!.x, at!.y, finger);
 }
 
+/** On a busy machine, a form can still move between finding an element and clicking it. */
+async function clickUntil(engine: Engine, selector: string, name: string, isDone: () => Promise<boolean>): Promise<void> {
+  await expect(async () => {
+    if (!(await isDone())) await click(engine, selector, name);
+    await expect.poll(isDone, { timeout: 5_000 }).toBe(true);
+  }).toPass();
+}
+
 function text(engine: Engine, selector: string): Promise<string> {
   return engine.run((s) => document.querySelector(s)?.textContent ?? '', selector);
 }
@@ -164,14 +172,11 @@ test('a guide opens, and a background search finds a failing run', async ({ engi
   await expect.poll(() => engine.run(() => !!document.querySelector('.page.whole'))).toBe(true);
   await click(engine, '.menus button', 'Tools');
   await click(engine, '.menus .drop button', 'Explore');
-  await click(engine, '.explore summary', 'Choose rules, switches and faults');
-  // On a busy machine, the form can still move between finding the box and clicking it.
+  const isUnfolded = () => engine.run(() => !!document.querySelector('.explore details.fold[open]'));
+  await clickUntil(engine, '.explore summary', 'Choose rules, switches and faults', isUnfolded);
   const isTicked = () =>
     engine.run(() => [...document.querySelectorAll('.explore label')].some((e) => e.textContent === 'no acks' && e.querySelector('input')!.checked));
-  await expect(async () => {
-    if (!(await isTicked())) await click(engine, '.explore label', 'no acks');
-    await expect.poll(isTicked, { timeout: 5_000 }).toBe(true);
-  }).toPass();
+  await clickUntil(engine, '.explore label', 'no acks', isTicked);
   await click(engine, '.explore button', 'Start');
   await expect.poll(() => text(engine, '.explore .came'), { timeout: 60_000 }).toMatch(/^Run [\d,]+ violates a rule\.$/);
   // The layout is stored, and the tests share one page.
