@@ -8,6 +8,8 @@ use yew::prelude::*;
 const ROWS: &str = "tbody > tr:not(:has(tr)),  :scope > .note";
 /// A row of variables may hold a table with a row for each process.
 const CURRENT_ROWS: [&str; 2] = ["tr.current tr.ran", "tr.current"];
+/// The name beside such a table is part of none of its rows.
+const INNER_TABLE_NAMES: &str = "tr:has(tr) > th > button";
 /// A table of up to this many rows, such as one for each server, shrinks to show them all.
 const SHORT_TABLE_ROWS: usize = 5;
 /// Scroll positions are rounded, and rows share their borders.
@@ -68,11 +70,15 @@ pub(crate) fn bounds_of(area: &Element, selector: &str) -> Option<DomRect> {
 }
 
 fn rows(area: &Element) -> Vec<(DomRect, Element)> {
-    let list = area.query_selector_all(ROWS);
+    elements_with_bounds(area, ROWS)
+}
+
+fn elements_with_bounds(area: &Element, selector: &str) -> Vec<(DomRect, Element)> {
+    let list = area.query_selector_all(selector);
     list.iter()
         .flat_map(|list| (0..list.length()).filter_map(|index| list.get(index)))
         .map(JsCast::unchecked_into::<Element>)
-        .map(|row| (row.get_bounding_client_rect(), row))
+        .map(|element| (element.get_bounding_client_rect(), element))
         .collect()
 }
 
@@ -126,13 +132,14 @@ fn scroll_to_current_row(area: &HtmlElement) {
 
 fn hide_cut_rows(area: &Element) {
     let rows = rows(area);
+    let names = elements_with_bounds(area, INNER_TABLE_NAMES);
     let (top, bottom) = visible_range(area);
     let is_below = |row: &DomRect| row.bottom() > bottom + TOLERANCE_PX;
     let is_whole = |row: &DomRect| row.top() >= top - TOLERANCE_PX && !is_below(row);
 
     // Hide cut rows only if a whole row remains, because part of a row is better than nothing.
     let has_whole_row = rows.iter().any(|(row, _)| is_whole(row));
-    for (row, element) in &rows {
+    for (row, element) in rows.iter().chain(&names) {
         let is_cut = !is_whole(row) && row.bottom() > top && row.top() < bottom;
         let _ = element.toggle_attribute_with_force("data-cut", is_cut && has_whole_row);
     }
