@@ -1,7 +1,7 @@
 // Programs that hang or are slow leave the page usable, and lose nothing.
 import type { Page } from '@playwright/test';
 import { buildCli, run } from '../cli.ts';
-import { code, write } from '../editor.ts';
+import { code, open, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
 import { hash, load, ready, records, start } from '../helpers.ts';
 
@@ -15,11 +15,6 @@ const STOPPED = 'exceeded the limit of 3 s for one operation';
 const SLOW = { timeout: 90_000 };
 
 test.describe.configure({ timeout: 180_000 });
-
-async function open(page: Page): Promise<void> {
-  await start(page, '#lab=program');
-  await expect(code(page)).toContainText('Pass the ball');
-}
 
 for (const [place, program, line] of [
   ['a handler', starting(ENDLESS), 4],

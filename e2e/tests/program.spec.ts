@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildCli, run } from '../cli.ts';
 import { IS_FULL } from '../depth.ts';
-import { code, write } from '../editor.ts';
+import { code, open, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
 import { hash, load, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
 import { chooseLab, expandSection } from '../screen.ts';
@@ -18,11 +18,6 @@ const scenario = (program: string) => ({ format: 'lightcone/1', lab: 'program', 
 const starting = (statement: string) => `PROCESSES = 1\nclass Process:\n    def start(self):\n        ${statement}\n`;
 
 test.describe.configure({ timeout: 120_000 });
-
-async function open(page: Page): Promise<void> {
-  await start(page, '#lab=program');
-  await expect(code(page)).toContainText('Pass the ball');
-}
 
 async function fileCommand(page: Page, name: string): Promise<void> {
   await panel(page).getByRole('button', { name: /^File: / }).click();
