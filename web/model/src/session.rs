@@ -62,7 +62,6 @@ pub use question::QuestionState;
 pub use search::SearchState;
 pub use selection::Selection;
 pub use story::{StepEdit, StoryState, StoryStep};
-pub(crate) use talk::Bookmark;
 pub use traffic::TrafficHalt;
 pub use undo::UndoHistory;
 pub use viewport::Viewport;
@@ -136,9 +135,8 @@ pub struct Session {
     is_guide_acting: bool,
     /// Whether a call to `window.lightcone` is making the current changes.
     is_script_acting: bool,
-    /// Whether an audience sees the run.
-    is_presented: bool,
-    detour: Option<talk::Detour>,
+    /// `None` unless an audience sees the run.
+    talk: Option<talk::Talk>,
     /// Whether the user has chosen to draw in the diagram.
     drawing: bool,
     /// How often `run` was replaced.
@@ -222,8 +220,7 @@ impl Session {
             run_cache: RunCache::default(),
             is_guide_acting: false,
             is_script_acting: false,
-            is_presented: false,
-            detour: None,
+            talk: None,
             drawing: false,
             run_generation: 0,
             rebuild: None,

@@ -10,7 +10,7 @@ use crate::ui::forms::FaultButtons;
 use crate::ui::panels::rules_summary;
 use crate::ui::screen::{broken_warning, system_button};
 use lightcone_model::command::{Command, LayoutCommand};
-use lightcone_model::controllers::presentation::{self, Caption, SpeakerCue, is_on_detour};
+use lightcone_model::controllers::presentation::{self, Caption, SpeakerCue};
 use lightcone_model::guide::{GuideCommand, SlideTarget};
 use lightcone_model::page::Page;
 use lightcone_model::panel_layout::MainArea;
@@ -35,7 +35,7 @@ pub(crate) fn header(page: &Page, on_command: &Callback<Command>) -> Html {
     let (sign, verdict) = rules_summary(s.run());
     html! {
         <header class="stage-title">
-            <h1>{ presentation::stage_title(page) }</h1>
+            <h1>{ s.stage_title() }</h1>
             { broken_warning(&s) }
             if !s.question.hides_explanations() {
                 <p class="verdict">
@@ -49,7 +49,7 @@ pub(crate) fn header(page: &Page, on_command: &Callback<Command>) -> Html {
                 data-notes={notes}
                 data-next={next}
             >
-                if is_on_detour(page) {
+                if s.is_on_detour() {
                     <button
                         class="primary"
                         title="Take back what you did at this step (R)"

@@ -12,7 +12,6 @@ pub use speaker::SpeakerCue;
 pub(crate) use speaker::open_speaker_view;
 pub(crate) use stage::views_below_diagram;
 pub use stage::{Caption, card_font_min_px, magnification};
-pub use talk::{is_on_detour, stage_title};
 pub(crate) use talk::{return_to_talk, set_bookmark};
 
 use crate::command::{Command, SessionCommand};
@@ -20,7 +19,6 @@ use crate::controllers::guide::{self, user_allows_animation};
 use crate::guide::{GuideCommand, SlideTarget, StepProgress};
 use crate::page::{KeyPress, Page, PageMode};
 use crate::platform::Region;
-use crate::session::Bookmark;
 use lightcone_split::split_point;
 use std::cell::RefCell;
 use talk::Stops;
@@ -36,15 +34,6 @@ pub struct PresentationState {
     /// Whether the column with the sliders, requests and rules is open.
     pub shows_controls: bool,
     stops: RefCell<Option<Stops>>,
-    /// Where the talk was when the speaker last did anything but look at it.
-    bookmark: Option<Bookmark>,
-}
-
-impl PresentationState {
-    /// Call this when another run opens, which is another talk.
-    pub(crate) fn forget_talk(&mut self) {
-        self.bookmark = None;
-    }
 }
 
 /// Presents the run, or the guide's step, where it is. Only a live run plays on.
@@ -81,7 +70,8 @@ pub(crate) fn may_animate(page: &Page) -> bool {
 /// The keys that mean something else on the stage than on the page.
 pub(crate) fn command_for_key(page: &Page, press: &KeyPress) -> Option<Command> {
     let has_popup = page.dialogs.help_open || page.dialogs.context_menu.is_some();
-    if press.control || press.alt || has_popup {
+    // A key that is held down would rush past questions.
+    if press.control || press.alt || has_popup || press.is_repeat {
         return None;
     }
     let slide = |target| Some(GuideCommand::Slide(target).into());
@@ -98,11 +88,9 @@ pub(crate) fn command_for_key(page: &Page, press: &KeyPress) -> Option<Command> 
         "Home" => slide(SlideTarget::First),
         "End" => slide(SlideTarget::Last),
         "s" | "S" => Some(GuideCommand::SpeakerView.into()),
-        "r" if is_on_detour(page) => Some(GuideCommand::ReturnToTalk.into()),
+        "r" if page.store.read().is_on_detour() => Some(GuideCommand::ReturnToTalk.into()),
         _ => None,
     }
-    // A key that is held down would rush past questions.
-    .filter(|_| !press.is_repeat)
 }
 
 fn is_paused_live_run(page: &Page) -> bool {

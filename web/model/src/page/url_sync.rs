@@ -93,9 +93,9 @@ impl Page {
     /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be
     /// the very next thing.
     pub(crate) fn open_in_new_history_entry(&mut self, session: Session, undo_label: String) {
-        self.presentation.forget_talk();
         self.add_history_entry();
         self.replace_session(session, undo_label);
+        self.store.change(Session::restart_talk);
         self.write_url_and_save();
     }
 

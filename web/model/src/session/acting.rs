@@ -65,11 +65,6 @@ impl Session {
     /// Performs several actions at the same instant, as one undo step.
     pub(crate) fn apply_actions(&mut self, actions: Vec<Action>, label: &str) {
         self.cancel_long_seek();
-        let is_by_speaker =
-            self.is_presented && !self.overview.has_guide() && !self.is_script_acting;
-        if is_by_speaker {
-            self.extend_detour(&actions);
-        }
         if self.try_acting_in_script(&actions, label) {
             return;
         }
@@ -79,9 +74,7 @@ impl Session {
         let should_compare = self.is_in_the_past() && !self.is_guide_acting;
         let first_record = self.run.position();
         self.before_action(label);
-        if is_by_speaker {
-            self.drop_unwanted_actions(&actions);
-        }
+        self.drop_unwanted_actions(&actions);
         self.prepare_later_actions(&actions);
 
         // Keep a copy of the run, to find out what the actions change. Fork only after the later
@@ -364,7 +357,10 @@ impl Session {
     /// Whether the run is an example that has played to its end, and that the user has neither
     /// changed nor is presenting.
     pub(crate) fn is_finished_example(&self) -> bool {
-        self.story.is_builtin() && !self.live.has_started && !self.is_presented && self.is_at_end()
+        self.story.is_builtin()
+            && !self.live.has_started
+            && !self.is_presented()
+            && self.is_at_end()
     }
 
     /// Plays the run again as a branch in which a setting of the network holds from the start.

@@ -115,7 +115,7 @@ impl Session {
         self.push_undo_step(label);
         next.undo_history = std::mem::take(&mut self.undo_history);
         next.is_guide_acting = self.is_guide_acting;
-        next.is_presented = self.is_presented;
+        next.talk = self.talk.take();
         next.run_generation = self.run_generation + 1;
 
         // Keep the comparison only if both sessions began as the same scenario.

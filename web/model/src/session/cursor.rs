@@ -271,7 +271,7 @@ impl Session {
     pub(super) fn play_story(&mut self) {
         self.playback.play_story();
         // A step of a presentation has played through any violation.
-        if self.is_presented {
+        if self.is_presented() {
             self.playback.forget_stops_from(self.run.position());
         }
         // "Why?" follows the steps again.

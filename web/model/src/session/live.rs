@@ -45,6 +45,9 @@ impl Session {
             return;
         }
         self.push_undo_step("keep running".into());
+        // A violation that the user has jumped over must not pull the run back.
+        let last_passed = self.run.position().checked_sub(1);
+        self.playback.set_last_violation_stop(last_passed);
         if self.detail.level() == DetailLevel::Overview {
             self.detail.choose_level(Some(DetailLevel::Automatic));
         }
@@ -83,7 +86,7 @@ impl Session {
     pub fn stands_still(&self) -> bool {
         let is_pause = !self.playback.is_playing() && !self.is_holding();
         let is_by_user = !self.is_guide_acting && !self.is_script_acting;
-        (self.live.has_started || self.is_presented) && is_pause && is_by_user
+        (self.live.has_started || self.is_presented()) && is_pause && is_by_user
     }
 
     /// Whether playback is live, and has passed all that was planned.
@@ -92,7 +95,7 @@ impl Session {
     }
 
     /// The latest record before the cursor that is more than a heartbeat.
-    pub(crate) fn latest_news(&self) -> Option<RecordId> {
+    pub fn latest_news(&self) -> Option<RecordId> {
         self.index.last_in_foreground(self.run.position())
     }
 

@@ -2,11 +2,10 @@
 
 use crate::command::Command;
 use crate::controllers::guide::user_allows_animation;
-use crate::guide::{PlaybackTarget, SlideTarget};
+use crate::guide::{GuideCommand, PlaybackTarget, SlideTarget};
 use crate::page::Page;
 use crate::parts::is_viewing;
 use crate::session::{ScenarioCacheKey, Session, completed_run};
-use lightcone_diagram::DiagramIndex;
 use lightcone_engine::story::Story;
 use lightcone_figures::ViewSource;
 use lightcone_figures::slides::{Stop, step_stops, stops_of};
@@ -40,7 +39,8 @@ pub(super) fn stops(page: &Page) -> RefMut<'_, Stops> {
 
 fn find_stops(s: &Session, key: (ScenarioCacheKey, u64)) -> Stops {
     let run = completed_run(s.run());
-    let index = DiagramIndex::of(&run);
+    let mut index = s.index().clone();
+    index.update(&run);
     let whole = ViewSource::new(&run, &index, s.detail.clock_labels(), [None; 2]);
     let story = Story::of(&run);
     let mut slides = if s.has_been_live() {
@@ -49,7 +49,9 @@ fn find_stops(s: &Session, key: (ScenarioCacheKey, u64)) -> Stops {
         stops_of(whole, &story)
     };
     // The run may end in a silence, after which it can keep running.
-    if let Some(last) = slides.last_mut().filter(|_| !s.has_been_live()) {
+    if !s.has_been_live()
+        && let Some(last) = slides.last_mut()
+    {
         last.end_us = last.end_us.max(s.end_us() as u64);
     }
     for stop in &mut slides {
@@ -148,32 +150,16 @@ fn find_goal(page: &Page, target: SlideTarget) -> PlaybackTarget {
     }
 }
 
-/// A detour keeps the title of the talk, because its own would give away how it ends.
-pub fn stage_title(page: &Page) -> String {
-    match &page.presentation.bookmark {
-        Some(bookmark) if is_on_detour(page) => bookmark.title.clone(),
-        _ => page.store.read().shown_title(),
-    }
-}
-
-/// Whether the speaker has changed the run of a talk. A guide has its own way back.
-pub fn is_on_detour(page: &Page) -> bool {
-    let bookmark = page.presentation.bookmark.as_ref();
-    page.guide.player.is_none() && bookmark.is_some_and(|place| page.store.read().has_left(place))
-}
-
 /// Call this before each command on the stage, because it may begin a detour.
 pub(crate) fn set_bookmark(page: &mut Page, command: &Command) {
-    let is_talk = page.guide.player.is_none() && !page.store.read().has_been_live();
-    if is_talk && !is_viewing(command) && !is_on_detour(page) {
-        page.presentation.bookmark = Some(page.store.change(Session::bookmark));
+    let is_move = matches!(command, Command::Guide(GuideCommand::Slide(_)));
+    if !is_move && !is_viewing(command) {
+        page.store.change(Session::move_bookmark);
     }
 }
 
 pub(crate) fn return_to_talk(page: &mut Page) {
-    if let Some(bookmark) = page.presentation.bookmark.take() {
-        page.notices.dismiss();
-        page.guide.clear_animation_goal();
-        page.store.change(|s| s.return_to(bookmark));
-    }
+    page.notices.dismiss();
+    page.guide.clear_animation_goal();
+    page.store.change(Session::return_to_talk);
 }
