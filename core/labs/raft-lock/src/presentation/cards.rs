@@ -84,7 +84,9 @@ fn server_card(
 }
 
 fn term_card(term: Term, mut details: Vec<CardItem>) -> Card {
-    details.insert(0, CardItem::bold(&term.to_string()));
+    // It has the colour of the term's entries, so that a server that is behind stands out.
+    let hue = if term == 0 { Hue::Grey } else { term_hue(term) };
+    details.insert(0, CardItem::new(&term.to_string(), ItemStyle::Soft, hue));
     Card::new(SERVER_WIDTH_EM, 2)
         .with_summary(&[&format!("term {term}")])
         .with_row(CardRow::values("term", details))

@@ -13,7 +13,7 @@ use crate::protocol::locks::committed::CommittedLocks;
 use crate::protocol::log::config::servers_in;
 use crate::protocol::{Config, Ctx, Index, Message, Note, RaftLock, Request, Role, Term};
 use cluster::ActionEffect;
-use elections::{Campaign, Election, StepDown, Tally};
+use elections::{Campaign, Election, Rival, StepDown, Tally};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
@@ -47,7 +47,7 @@ enum Fact {
         candidates: u16,
     },
     /// A candidate becomes a follower.
-    Withdrawal(Term),
+    Withdrawal(Term, Option<Rival>),
     StepDown(StepDown),
     /// A follower stores `new` entries that it lacked, and deletes `dropped` of its own.
     CatchUp {

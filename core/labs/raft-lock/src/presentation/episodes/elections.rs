@@ -5,7 +5,7 @@
 //! and each campaign has ended or can no longer get a majority.
 
 use super::{Fact, Observer};
-use crate::protocol::{Config, Note, Role, SERVERS_MAX, StatusNote, Term, VoteReason};
+use crate::protocol::{Config, Message, Note, Role, SERVERS_MAX, StatusNote, Term, VoteReason};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{DropReason, NodeId, RecordId, RecordKind, drop_reason};
@@ -166,6 +166,13 @@ pub(super) enum StepDown {
     /// A message from this server revealed this higher term.
     HigherTerm(NodeId, u32),
     Removed,
+}
+
+/// The server whose message makes a candidate give up.
+#[derive(Clone, Copy)]
+pub(super) enum Rival {
+    Leader(NodeId),
+    HigherTerm(NodeId),
 }
 
 impl Observer<'_, '_> {
@@ -501,13 +508,13 @@ impl Observer<'_, '_> {
         match status.role {
             Role::Leader if !was_leader => self.on_win(status.term),
             Role::Follower if was_leader => self.on_step_down(status.term, is_new_term),
-            Role::Follower => self.withdraw(status.term),
+            Role::Follower => self.withdraw(status.term, is_new_term),
             _ => {}
         }
     }
 
     /// Ends a campaign. If another election caused the withdrawal, its episode reports it.
-    fn withdraw(&mut self, term: Term) {
+    fn withdraw(&mut self, term: Term, is_new_term: bool) {
         let Some((own, ..)) = self.campaign(self.record.node) else {
             return;
         };
@@ -521,9 +528,24 @@ impl Observer<'_, '_> {
             episode = self.log.begin(&WITHDRAWAL, self.id);
             self.join_latest_cause(episode);
         }
-        self.tell(episode, Fact::Withdrawal(term));
+        self.tell(episode, Fact::Withdrawal(term, self.rival(is_new_term)));
         self.assign(self.state.input, cause.or(Some(episode)));
         self.log.cite(self.state.input);
+    }
+
+    /// `None` if the current input is no message, or only refuses a vote.
+    fn rival(&self, is_new_term: bool) -> Option<Rival> {
+        let input = self.at(self.state.input);
+        if input.kind != RecordKind::Receive {
+            return None;
+        }
+        let sender = self.cx.history.trace.message(input.message).from;
+        match self.cx.history.message(input)? {
+            Message::AppendEntries { .. } | Message::InstallSnapshot { .. } => {
+                Some(Rival::Leader(sender))
+            }
+            _ => is_new_term.then_some(Rival::HigherTerm(sender)),
+        }
     }
 
     fn on_win(&mut self, term: Term) {

@@ -83,7 +83,7 @@ impl<'b> Writer<'_, 'b> {
     }
 
     fn server_names(&self, mask: u16) -> String {
-        join_with_and(servers_in(mask).map(|server| self.name(server)))
+        server_names(self.cx, mask)
     }
 
     fn applied(&self, commit: RecordId) -> Option<&'b AppliedEntry> {
@@ -367,4 +367,8 @@ impl<'b> Writer<'_, 'b> {
             self.server_names(voters)
         )
     }
+}
+
+fn server_names(cx: &Cx<'_>, mask: u16) -> String {
+    join_with_and(servers_in(mask).map(|server| cx.ctx.name(server)))
 }

@@ -1,13 +1,12 @@
 //! Catch-ups, changes of members, transfers, and the effects of faults.
 
-use super::{Writer, agree};
+use super::{Writer, agree, server_names};
 use crate::presentation::episodes::cluster::ActionEffect;
 use crate::presentation::episodes::{Cx, Fact, note_at};
-use crate::protocol::log::config::servers_in;
 use crate::protocol::note::ReconfigureResult;
 use crate::protocol::server::membership::MembershipEdit;
 use crate::protocol::{Config, Message, Note, Request, ServerReplyNote};
-use lightcone_protocol::episodes::{Clause, EpisodeId, count_in_words, join_with_and};
+use lightcone_protocol::episodes::{Clause, EpisodeId, count_in_words};
 use lightcone_trace::{Action, Record, RecordId, RecordKind};
 
 fn entries(count: u32) -> String {
@@ -243,7 +242,7 @@ pub(in crate::presentation::episodes) fn server_task(
         Request::Members(edit) => edit,
         Request::Metrics | Request::Client(..) => return None,
     };
-    let names = |servers| join_with_and(servers_in(servers).map(|server| cx.ctx.name(server)));
+    let names = |servers| server_names(cx, servers);
     let task = match *edit {
         MembershipEdit::AddVoter(server) => format!("add {}", names(server)),
         MembershipEdit::AddLearner(server) => format!("make {} a learner", names(server)),

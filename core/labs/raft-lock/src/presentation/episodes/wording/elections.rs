@@ -2,7 +2,7 @@
 
 use super::Writer;
 use crate::presentation::episodes::Fact;
-use crate::presentation::episodes::elections::{Campaign, MissingVote, StepDown, Tally};
+use crate::presentation::episodes::elections::{Campaign, MissingVote, Rival, StepDown, Tally};
 use crate::protocol::Term;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, Wording, agree, count_in_words, join_with_and,
@@ -63,8 +63,17 @@ impl Writer<'_, '_> {
                 let text = format!("{names} split the vote, so nobody wins term {term}.");
                 Clause::sentence(id, text).headed("Split vote")
             }
-            Fact::Withdrawal(term) => {
-                let rest = format!("to the follower state in term {term}");
+            Fact::Withdrawal(term, rival) => {
+                let occasion = match rival {
+                    Some(Rival::Leader(leader)) => {
+                        format!("on hearing from the leader {}", self.name(leader))
+                    }
+                    Some(Rival::HigherTerm(sender)) => {
+                        format!("on seeing {}'s higher term {term}", self.name(sender))
+                    }
+                    None => format!("in term {term}"),
+                };
+                let rest = format!("to the follower state {occasion}");
                 self.clause(id, "return", rest).shared()
             }
             Fact::StepDown(reason) => {
