@@ -5,7 +5,7 @@ use crate::session::Session;
 use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_protocol::LaneRequest;
 use lightcone_trace::frame::Status;
-use lightcone_trace::{Action, NodeId};
+use lightcone_trace::{Action, NodeId, RecordKind};
 
 /// More buttons would take too much of the diagram's width.
 const ACTIONS_MAX: usize = 2;
@@ -55,4 +55,23 @@ pub fn lane_actions(s: &Session, node: NodeId) -> Vec<LaneAction> {
                 .collect()
         }
     }
+}
+
+/// The first request of the process that has gone longest without one.
+pub(crate) fn next_request(s: &Session) -> Option<Command> {
+    let trace = s.run().trace();
+    let latest_request = |node: NodeId| {
+        let mut earlier = (trace.first()..s.run().position()).rev();
+        earlier.find(|&id| {
+            let record = trace.record(id);
+            record.kind == RecordKind::Request && record.node == node
+        })
+    };
+    let offer = |node: NodeId| {
+        let command = lane_actions(s, node).into_iter().next()?.command;
+        matches!(command, Command::LaneRequest(..)).then_some((node, command))
+    };
+    let offers = (0..s.run().names().len() as NodeId).filter_map(offer);
+    let (_, command) = offers.min_by_key(|&(node, _)| latest_request(node))?;
+    Some(command)
 }

@@ -5,6 +5,7 @@ use crate::branches::BranchCommand;
 use crate::command::{Command, LayoutCommand, SessionCommand, ViewCommand};
 use crate::controllers::{branches, imported, presentation};
 use crate::imported::ImportedFile;
+use crate::lane_actions::next_request;
 use crate::panel_layout::MainArea;
 use crate::screen::ScreenCommand;
 use crate::script::ScriptCommand;
@@ -153,6 +154,7 @@ impl Page {
                 }
                 Command::Situation(index)
             }
+            "a" if !press.is_repeat => next_request(&self.store.read())?,
             "b" => Command::Branch(BranchCommand::ToggleCompareWithOriginal),
             "c" => Command::ToggleCut,
             " " | "k"

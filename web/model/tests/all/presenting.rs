@@ -8,8 +8,9 @@ use lightcone_core::spec::BuiltinScenario;
 use lightcone_core::trace::RecordId;
 use lightcone_core::trace::frame::{BadgeStatus, InFlightFrame};
 use lightcone_guides::language::Answer;
+use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::controllers::presentation::{Caption, SpeakerCue, is_on_detour, stage_title};
+use lightcone_model::controllers::presentation::{Caption, SpeakerCue};
 use lightcone_model::guide::{AnswerStatus, GuideCommand};
 use lightcone_model::page::{Message, PageMode};
 use lightcone_model::platform::Platform;
@@ -194,7 +195,7 @@ fn presenting_keeps_the_time_the_main_picture_and_a_live_run() {
     assert!(tab.session().playback.is_live());
     assert_eq!(tab.page.shown_views(), [(0, ViewId::System)]);
     assert!(tab.page.offers_card_actions());
-    assert!(!is_on_detour(&tab.page));
+    assert!(!tab.session().is_on_detour());
 
     tab.press(" ");
     let paused_ms = shown_ms(&tab);
@@ -244,12 +245,12 @@ fn a_speaker_acts_at_a_step_and_returns_to_the_talk() {
             (caption(&tab), tab.hash())
         });
         tab.press("ArrowLeft");
-        assert!(!is_on_detour(&tab.page));
+        assert!(!tab.session().is_on_detour());
 
         detour(&mut tab);
-        assert!(is_on_detour(&tab.page));
+        assert!(tab.session().is_on_detour());
         tab.press("r");
-        assert!(!is_on_detour(&tab.page));
+        assert!(!tab.session().is_on_detour());
         assert_eq!((caption(&tab), tab.hash()), third);
         tab.press(" ");
         assert_eq!((caption(&tab), tab.hash()), fourth);
@@ -287,15 +288,19 @@ fn a_dropped_vote_shows_at_once_and_never_arrives() {
 }
 
 #[test]
-fn a_violation_that_the_talk_has_passed_does_not_pull_it_back() {
-    let mut tab = Tab::open("?present#lab=vector-clocks&scenario=broken-no-merge");
-    tab.press("End");
-    let end_ms = shown_ms(&tab);
-    assert!(tab.session().run().is_violated());
-    tab.run(SessionCommand::KeepRunning.into());
-    tab.perform("P1 send P2");
-    tab.wait_ms(500.0);
-    assert!(shown_ms(&tab) >= end_ms);
+fn a_violation_that_has_been_passed_does_not_pull_a_live_run_back() {
+    for query in ["?present", ""] {
+        let mut tab = Tab::open(&format!(
+            "{query}#lab=vector-clocks&scenario=broken-no-merge"
+        ));
+        tab.press("End");
+        let end_ms = shown_ms(&tab);
+        assert!(tab.session().run().is_violated());
+        tab.run(SessionCommand::KeepRunning.into());
+        tab.perform("P1 send P2");
+        tab.wait_ms(500.0);
+        assert!(shown_ms(&tab) >= end_ms, "{query}");
+    }
 }
 
 fn at_end_of_talk(link: &str) -> Tab {
@@ -307,11 +312,11 @@ fn at_end_of_talk(link: &str) -> Tab {
 #[test]
 fn a_detour_stops_while_the_winning_vote_can_be_dropped() {
     let mut tab = at_end_of_talk("raft-lock&scenario=intro-clients");
-    let title = stage_title(&tab.page);
+    let title = tab.session().stage_title();
     tab.perform("crash S1");
     assert_eq!(go_on_until(&mut tab, "an election for term 2"), 1);
     assert_eq!(go_on_until(&mut tab, "wins"), 2);
-    assert_eq!(stage_title(&tab.page), title);
+    assert_eq!(tab.session().stage_title(), title);
 
     tab.press("ArrowLeft");
     assert!(!caption(&tab).contains("wins"));
@@ -349,6 +354,28 @@ fn a_request_replaces_the_later_ones_but_a_fault_keeps_them() {
     assert_eq!(action_count(&tab), prepared_count + 1);
     tab.perform("P1 send P2");
     assert_eq!(action_count(&tab), 2);
+}
+
+#[test]
+fn undo_ends_a_detour_and_its_extra_stops() {
+    let mut tab = Tab::open("?present#lab=raft-lock&scenario=intro-crash");
+    let prepared_count = go_on_until(&mut tab, "term 2");
+    tab.press("Home");
+    tab.perform("crash S5");
+    tab.run(Command::Branch(BranchCommand::Undo));
+    assert!(!tab.session().is_on_detour());
+    assert_eq!(go_on_until(&mut tab, "term 2"), prepared_count);
+}
+
+#[test]
+fn one_key_sends_a_request_from_each_client_in_turn() {
+    let mut tab = at_end_of_talk("raft-lock&scenario=intro-clients");
+    let before = records(&tab, "request").len();
+    tab.press("a");
+    tab.press("a");
+    let mut senders = fields(&tab, "request", "node").split_off(before);
+    senders.sort_by_key(ToString::to_string);
+    assert_eq!(senders, ["client_A", "client_B"]);
 }
 
 #[test]

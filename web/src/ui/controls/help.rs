@@ -28,7 +28,7 @@ pub(crate) struct Props {
     pub on_command: Callback<Command>,
 }
 
-const SHORTCUTS: [(&str, &str); 30] = [
+const SHORTCUTS: [(&str, &str); 31] = [
     ("Space", "play, pause or keep running"),
     (", .", "go one event back or forward"),
     (
@@ -41,6 +41,7 @@ const SHORTCUTS: [(&str, &str); 30] = [
         "1 to 9",
         "trigger one of the lab's situations, if it has any",
     ),
+    ("a", "send a request, from each process in turn"),
     ("< >", "play slower or faster"),
     (
         "n p",
@@ -124,12 +125,13 @@ const FILE_SHORTCUTS: [(&str, &str); 13] = [
     ("?", "show this help"),
 ];
 
-const STAGE_SHORTCUTS: [(&str, &str); 11] = [
+const STAGE_SHORTCUTS: [(&str, &str); 12] = [
     ("Space", "go on, or stop what moves"),
     ("→ PgDn", "go to the next step"),
     ("← PgUp", "go to the previous step"),
     (", .", "go one event back or forward"),
     ("Home End", "go to the start or the end"),
+    ("a", "send a request, from each process in turn"),
     ("< >", "play slower or faster"),
     ("r", "go back to the talk"),
     ("v", "switch between the diagram and a view"),
