@@ -9,9 +9,8 @@ use lightcone_diagram::{DiagramIndex, display_event_name};
 use lightcone_engine::Run;
 use lightcone_engine::story::name_action_record;
 use lightcone_figures::clocks::format_clock;
-use lightcone_trace::causality::{is_event, relation};
+use lightcone_trace::causality::{chain_of_causes, is_event, relation};
 use lightcone_trace::{Action, RecordId, RecordKind};
-use std::iter::successors;
 
 /// A longer list names only the events nearest to the selected one.
 const LISTED_MAX: usize = 20;
@@ -54,7 +53,6 @@ pub fn general_reason(run: &Run, id: RecordId) -> Option<String> {
 /// The event that has started the chain of messages which leads to a record, as a noun phrase.
 fn name_origin(run: &Run, id: RecordId) -> Option<String> {
     let trace = run.trace();
-    let cause = |&id: &RecordId| trace.record(id).cause_id();
     let is_origin = |id: &RecordId| {
         use RecordKind::{Boot, Crash, Request, Restart, Timeout};
         matches!(
@@ -62,7 +60,7 @@ fn name_origin(run: &Run, id: RecordId) -> Option<String> {
             Request | Timeout | Boot | Restart | Crash
         )
     };
-    let origin = successors(cause(&id), cause).find(is_origin)?;
+    let origin = chain_of_causes(trace, id).skip(1).find(is_origin)?;
     let record = trace.record(origin);
     let name = &run.display_names()[usize::from(record.node)];
     Some(match record.kind {

@@ -107,18 +107,16 @@ impl Component for App {
                 >
                     { workspace::skip_link("the diagram", "#diagram") }
                     if page.shows_section(Section::Network) || page.is_phone() {
-                        <button
-                            class="skip sr"
-                            onclick={send(&on_command, ScreenCommand::SkipToFaults)}
-                        >
-                            { "Skip to the faults" }
-                        </button>
+                        { workspace::skip_button(
+                            "the faults",
+                            send(&on_command, ScreenCommand::SkipToFaults),
+                        ) }
                     }
                     <ScreenReaderStatus
                         model={model.clone()}
                         on_command={&on_command}
                     />
-                    { steps::live_log(&model.get()) }
+                    <steps::LiveLog model={model.clone()} on_command={&on_command} />
                     if page.is_presenting() {
                         { presentation::header(page, &on_command) }
                     } else {

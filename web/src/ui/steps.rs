@@ -1,7 +1,7 @@
 //! "What happens": the list of steps, its editor, and the card with the current step.
 
 use crate::platform;
-use crate::ui::controls::{event_value, send, use_size};
+use crate::ui::controls::{ControlProps, event_value, send, use_size};
 use crate::ui::screen::SectionProps;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, SessionCommand};
@@ -316,17 +316,20 @@ pub(crate) fn CurrentStep(
 
 /// Reads out each new sentence of a live run. A step grows by sentences, and a log announces only
 /// what is added to it.
-pub(crate) fn live_log(s: &Session) -> Html {
+#[component]
+pub(crate) fn LiveLog(ControlProps { model, .. }: &ControlProps) -> Html {
+    let s = model.get();
     let is_heard = s.playback.is_live() && s.playback.is_watchable();
-    let sentences = if is_heard {
-        s.latest_sentences()
-    } else {
-        Vec::new()
-    };
+    // Heartbeats do not change the sentences.
+    let news = is_heard.then(|| (s.scenario_cache_key(), s.latest_news()));
+    let sentences = use_memo(news, |news| match news {
+        Some(_) => s.latest_sentences(),
+        None => Vec::new(),
+    });
     html! {
         <div class="sr" role="log" aria-label="Live steps" aria-relevant="additions">
-            for (step, sentence) in sentences {
-                <p key={format!("{step} {sentence}")}>{ &sentence }</p>
+            for (step, sentence) in sentences.iter() {
+                <p key={format!("{step} {sentence}")}>{ sentence }</p>
             }
         </div>
     }

@@ -52,6 +52,11 @@ pub fn previous_event(trace: &Trace, id: RecordId) -> Option<RecordId> {
     })
 }
 
+/// Record `id`, its cause, the cause of that, and so on.
+pub fn chain_of_causes(trace: &Trace, id: RecordId) -> impl Iterator<Item = RecordId> {
+    std::iter::successors(Some(id), |&id| trace.record(id).cause_id())
+}
+
 /// The input whose step made record `id`: the record itself if it is one.
 pub fn step_input(trace: &Trace, id: RecordId) -> Option<RecordId> {
     let Record { node, at_us, .. } = *trace.record(id);

@@ -46,18 +46,12 @@ pub(super) fn with_marks(
     };
     view.named.sort_unstable();
     view.named.dedup();
-    match view.named[..] {
-        [event] => {
-            view.focus = Some(event);
-            view.chosen = [Some(event), None];
-            view.remarks.push(describe_concurrent(run, index, event));
-        }
-        [earlier, later] => {
-            view.chosen = [Some(earlier), Some(later)];
-            view.remarks.push(describe_pair(run, index, earlier, later));
-        }
-        _ => {}
+    view.chosen = [0, 1].map(|place| view.named.get(place).copied());
+    if let [event] = view.named[..] {
+        view.focus = Some(event);
     }
+    let remark = describe_events(run, index, &view.named);
+    view.remarks.extend(remark);
     // A cut refers to the whole run on screen.
     if index.filter().is_some() {
         view.cut = None;
@@ -70,11 +64,15 @@ pub(super) fn with_marks(
     view
 }
 
-/// How the selected event relates to the others, or the two selected events to each other.
 pub(crate) fn describe_selection(s: &Session) -> Option<String> {
-    match selected_events(s)[..] {
-        [event] => Some(describe_concurrent(s.run(), s.index(), event)),
-        [a, b] => Some(describe_pair(s.run(), s.index(), a.min(b), a.max(b))),
+    describe_events(s.run(), s.index(), &selected_events(s))
+}
+
+/// How one event relates to the others, or two events to each other.
+fn describe_events(run: &Run, index: &DiagramIndex, events: &[RecordId]) -> Option<String> {
+    match *events {
+        [event] => Some(describe_concurrent(run, index, event)),
+        [a, b] => Some(describe_pair(run, index, a.min(b), a.max(b))),
         _ => None,
     }
 }

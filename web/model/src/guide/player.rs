@@ -14,6 +14,7 @@ use lightcone_guides::{Guide, GuideStep, LocatedCommand, load_scenario};
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;
 use lightcone_split::split_point;
+use lightcone_trace::causality::chain_of_causes;
 use lightcone_trace::{RecordId, RecordKind};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -489,7 +490,7 @@ impl GuidePlayer {
                 .iter()
                 .filter(|id| **id < trace.len());
             let arrival_of = |id: &RecordId| {
-                let mut chain = std::iter::successors(Some(*id), |id| trace.record(*id).cause_id());
+                let mut chain = chain_of_causes(trace, *id);
                 let input = chain.find(|id| trace.record(*id).kind == RecordKind::Receive)?;
                 trace.record(input).message_id()
             };

@@ -69,9 +69,11 @@ impl Session {
 
     pub fn traffic_halt(&self) -> Option<TrafficHalt> {
         let traffic = &self.live.traffic;
-        traffic
-            .halt
-            .filter(|_| traffic.planned_for == self.run_version())
+        if traffic.planned_for == self.run_version() {
+            traffic.halt
+        } else {
+            None
+        }
     }
 
     pub(super) fn set_sending_requests(&mut self, is_on: bool) {

@@ -467,10 +467,12 @@ impl App {
 }
 
 pub(super) fn skip_link(name: &str, selector: &'static str) -> Html {
+    skip_button(name, (move |_| platform::focus_selector(selector)).into())
+}
+
+pub(super) fn skip_button(name: &str, onclick: Callback<MouseEvent>) -> Html {
     html! {
-        <button class="skip sr" onclick={move |_: MouseEvent| platform::focus_selector(selector)}>
-            { format!("Skip to {name}") }
-        </button>
+        <button class="skip sr" {onclick}>{ format!("Skip to {name}") }</button>
     }
 }
 

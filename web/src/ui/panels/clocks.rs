@@ -40,9 +40,8 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
     ids.sort_unstable();
 
     let current = s.selection.selected()[0].or_else(|| {
-        ids.iter()
-            .copied()
-            .rfind(|id| Some(*id) <= latest_event(&s))
+        let latest = latest_event(&s);
+        ids.iter().copied().rfind(|id| Some(*id) <= latest)
     });
     let onscroll = use_whole_rows(&area, current.map(|id| id as usize));
 

@@ -2,7 +2,7 @@
 
 use crate::platform;
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, Event, HtmlElement};
 
 /// The parts of the column that scroll, so that the others stay in view.
 const AREAS: [&str; 2] = [
@@ -24,7 +24,13 @@ pub(crate) fn hide_cut_lines() {
 }
 
 pub(crate) fn hide_cut_lines_after_scrolling() {
-    let on_scroll = Closure::<dyn FnMut()>::new(hide_cut_lines);
+    let on_scroll = Closure::<dyn FnMut(Event)>::new(|event: Event| {
+        if let Some(Ok(area)) = event.target().map(JsCast::dyn_into::<HtmlElement>)
+            && area.matches(&AREAS.join(",")) == Ok(true)
+        {
+            clip_to_whole_lines(&area);
+        }
+    });
     // Scroll events do not bubble.
     let _ = platform::window().add_event_listener_with_callback_and_bool(
         "scroll",

@@ -13,6 +13,8 @@ pub(super) struct SystemSeries {
     size: Point,
     /// Keeps the layout from page to page.
     painter: Painter,
+    /// The position and the system of the page that was drawn last.
+    latest: Option<(RecordId, System)>,
 }
 
 impl SystemSeries {
@@ -21,10 +23,14 @@ impl SystemSeries {
             run: whole.run.fork(),
             size: (width.floor(), height.floor()),
             painter: Painter::default(),
+            latest: None,
         }
     }
 
     fn system_at(&mut self, whole: ViewSource<'_>, position: RecordId) -> System {
+        if let Some((_, system)) = self.latest.take_if(|(latest, _)| *latest == position) {
+            return system;
+        }
         self.run.seek(position);
         let run = &self.run;
         System::new(ViewSource { run, ..whole }, &run.frame(), &[])
@@ -34,6 +40,7 @@ impl SystemSeries {
         let previous = self.system_at(whole, stops[number.saturating_sub(1)].end);
         let stop = &stops[number];
         let mut system = self.system_at(whole, stop.end);
+        self.latest = Some((stop.end, system.clone()));
         system.mark_changes(&previous);
 
         let options = PaintOptions::new(self.size, stop.end_us as f64);

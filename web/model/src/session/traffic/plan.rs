@@ -11,11 +11,11 @@ use lightcone_base::sort::sort_by_key;
 use lightcone_engine::{Run, is_ignored_request, traffic_pattern};
 use lightcone_protocol::{LaneRequest, TrafficRequest};
 use lightcone_split::split_point;
+use lightcone_trace::causality::chain_of_causes;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{
     Action, MessageChange, MessageSelector, NodeId, Record, RecordId, RecordKind, Trace,
 };
-use std::iter::successors;
 
 /// A message that takes more records to arrive is lost or stuck behind a fault.
 const REHEARSED_RECORDS_MAX: u32 = 2_000;
@@ -219,5 +219,5 @@ fn first_arrival(
 }
 
 fn is_caused_by(trace: &Trace, id: RecordId, request: RecordId) -> bool {
-    successors(Some(id), |&id| trace.record(id).cause_id()).any(|cause| cause == request)
+    chain_of_causes(trace, id).any(|cause| cause == request)
 }
