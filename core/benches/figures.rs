@@ -4,6 +4,7 @@
 
 use lightcone_core::engine::{run, story::Story};
 use lightcone_core::labs::parse;
+use lightcone_core::script::compile;
 use lightcone_diagram::{
     Axis, Caption, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, RunFigure,
     fit_figure,
@@ -72,6 +73,28 @@ fn report(lab: &str, gap_ms: usize, request: Request) {
     );
 }
 
+/// Multicasts that are all under way at once, so that their arrows cannot be untangled.
+fn report_tangle() {
+    let [small, large] = [10, 100].map(|count| {
+        let mut script =
+            "lab vector-clocks\nset processes=5 network.delay={\"uniform\":[5,200]}\n".to_string();
+        for number in 0..count {
+            script += &format!(
+                "at {}: P{} multicast m{number}\n",
+                3 * number,
+                number % 5 + 1
+            );
+        }
+        let scenario = compile(&script, None)
+            .expect("the script is valid")
+            .scenario;
+        measure(&scenario.to_json()).1
+    });
+    let growth = large / small;
+    println!("| crossing multicasts | 10 and 100 multicasts | {small:.0} ms | {growth:.1} |");
+    assert!(growth <= GROWTH_MAX, "a tangle does not take linear time");
+}
+
 fn main() {
     println!("| Lab | Steps | Shorter run | Growth for ten times the steps |\n|---|---|---|---|");
     report("vector-clocks", 40, |number| {
@@ -82,4 +105,5 @@ fn main() {
         let args = format!(r#""key":"{}","value":{number}"#, ["x", "y"][number % 2]);
         (format!("C{}", 1 + number % 3), "write", args)
     });
+    report_tangle();
 }

@@ -538,3 +538,27 @@ fn steps_choose_a_part_and_a_png_states_its_width() {
         );
     }
 }
+
+fn figure_of_script(name: &str, script: &str, options: &[&str]) -> String {
+    let path = temp_file(name, script);
+    let mut args = vec!["render", &path, "--caption", "-o", "-"];
+    args.extend(options);
+    stdout(&lightcone(&args))
+}
+
+#[test]
+fn a_round_of_a_program_is_not_both_arrows_and_a_nameless_bar() {
+    let script = "lab program/paxos\nat 0: partition P1\nat 5: P1 propose tea\n\
+                  at 10: P3 propose coffee\nat 100: heal";
+    let svg = figure_of_script("phases.lightcone", script, &["--preset", "half"]);
+    assert!(svg.contains(">prepare(n=4)</text>"));
+    assert!(!svg.contains(">phase</text>") && !svg.contains("Bar: "));
+}
+
+#[test]
+fn a_figure_with_every_message_hides_nothing() {
+    let script = "lab program/chang-roberts\nP1 elect";
+    let options = ["--preset", "page", "--orientation", "down"];
+    let svg = figure_of_script("ring.lightcone", script, &options);
+    assert!(svg.contains("Not to scale.") && !svg.contains("Hidden"));
+}

@@ -5,7 +5,7 @@
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{
     self as current, Axis, CutLine, DetailRequest, DiagramIndex, FigurePreset, FigureSize,
-    Highlights, Orientation, OverviewPlan, Paper, TranscriptArrow, TranscriptNote,
+    Highlights, Mode, Orientation, TranscriptArrow, TranscriptNote,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -109,7 +109,7 @@ impl DiagramView {
 
     fn from_current(view: current::DiagramView) -> DiagramView {
         DiagramView {
-            scale: AxisScale::from_current(view.scale, view.overview, view.paper),
+            scale: AxisScale::from_current(view.scale, view.mode),
             width: view.width,
             height: view.height,
             from: view.from,
@@ -149,15 +149,13 @@ impl DiagramView {
         let scale = self.scale.as_deref();
         current::DiagramView {
             scale: scale.and_then(|scale| scale.fitted.clone()).map(Rc::new),
-            overview: scale.and_then(|scale| scale.overview.clone()),
-            paper: scale.and_then(|scale| scale.paper.clone()),
+            mode: scale.map_or(Mode::Plain, |scale| scale.mode.clone()),
+            told: Vec::new(),
             named: Vec::new(),
             omitted: current::OmittedTexts::default(),
             part: None,
             remarks: Vec::new(),
             phrase_log: None,
-            is_timeline: false,
-            headings: Vec::new(),
             width: view.width,
             height: view.height,
             from: view.from,
@@ -198,25 +196,16 @@ impl DiagramView {
 pub struct AxisScale {
     /// `None` on a linear axis, where the scale maps the range from 0 to 1 to itself.
     fitted: Option<current::AxisScale>,
-    overview: Option<Arc<OverviewPlan>>,
-    paper: Option<Paper>,
+    mode: Mode,
 }
 
 impl AxisScale {
-    fn from_current(
-        fitted: Option<Rc<current::AxisScale>>,
-        overview: Option<Arc<OverviewPlan>>,
-        paper: Option<Paper>,
-    ) -> Option<Rc<AxisScale>> {
-        if fitted.is_none() && overview.is_none() && paper.is_none() {
+    fn from_current(fitted: Option<Rc<current::AxisScale>>, mode: Mode) -> Option<Rc<AxisScale>> {
+        if fitted.is_none() && mode == Mode::Plain {
             return None;
         }
         let fitted = fitted.map(Rc::unwrap_or_clone);
-        Some(Rc::new(AxisScale {
-            fitted,
-            overview,
-            paper,
-        }))
+        Some(Rc::new(AxisScale { fitted, mode }))
     }
 
     /// The range that the scale covers, in axis units.
@@ -268,12 +257,12 @@ impl AxisScale {
     }
 
     pub fn is_overview(&self) -> bool {
-        self.overview.is_some()
+        self.mode.plan().is_some()
     }
 
     /// If a record is closed in this overview, the record that stands for it.
     pub fn representative(&self, id: RecordId) -> Option<RecordId> {
-        self.overview.as_ref()?.representative(id)
+        self.mode.plan()?.representative(id)
     }
 }
 
@@ -311,7 +300,7 @@ impl Framing {
 
     fn from_current(framing: current::Framing) -> Framing {
         Framing {
-            scale: AxisScale::from_current(framing.scale, framing.overview, None),
+            scale: AxisScale::from_current(framing.scale, framing.overview.into()),
             axis_px: framing.axis_px,
             order: framing.order,
             idle_lanes: framing.idle_lanes,

@@ -127,7 +127,7 @@ pub(crate) fn framed_view(run: &Run, index: &DiagramIndex, width: f32) -> Diagra
         from,
         to,
         scale,
-        overview,
+        mode: overview.into(),
         order,
         left_out: idle_lanes,
         expanded,

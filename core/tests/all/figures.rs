@@ -1,6 +1,8 @@
 //! Figures for reports have the requested size and show the relevant part of the run.
 
 mod captions;
+mod causes;
+mod effects;
 mod faults;
 mod overlapping_runs;
 mod paper;

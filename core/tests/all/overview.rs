@@ -157,11 +157,13 @@ fn a_bar_leaves_out_who_is_down_or_cut_off() {
         ]
     );
     let (run, index) = run_builtin_with_index("zk-lock", "minority");
-    assert_eq!(bars(&overview(&run, &index, Vec::new()))[0].1, [0, 1]);
+    let mut bars = bars(&overview(&run, &index, Vec::new())).into_iter();
+    let after_partition = bars.find(|(id, _)| *id > index.changes()[0]);
+    assert_eq!(after_partition.unwrap().1, [0, 1]);
 }
 
 #[test]
-fn in_random_runs_bars_stand_at_deciding_events_and_open_steps_show_what_decided_them() {
+fn in_random_runs_bars_stand_at_events_of_their_rounds_and_open_steps_show_what_decided_them() {
     let mut bar_count = 0;
     let mut cited_count = 0;
     for (lab, seed) in LABS
@@ -176,12 +178,11 @@ fn in_random_runs_bars_stand_at_deciding_events_and_open_steps_show_what_decided
         let scene = overview(&run, &index, Vec::new());
         let file = svg::write(&scene, &run, &index, Theme::Light, "", "");
         for (id, _) in bars(&scene) {
+            // A round with an earlier effect than its decision stands at that effect's receive.
+            let mut episodes = story.log.episodes().iter();
             assert!(
-                story
-                    .log
-                    .episodes()
-                    .iter()
-                    .any(|episode| episode.deciding == id),
+                episodes.any(|episode| episode.deciding == id)
+                    || trace.record(id).kind == RecordKind::Receive,
                 "{name}: {id}"
             );
             let attributes = format!(

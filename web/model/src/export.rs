@@ -563,7 +563,7 @@ pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramV
     let mut view = s.diagram_view(width, height);
     view.now_us = None;
     view.footer = true;
-    if view.is_timeline {
+    if view.is_timeline() {
         // The caption counts its steps from the first.
         view.excerpt.events = s.known_steps();
     }

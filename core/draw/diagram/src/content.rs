@@ -13,8 +13,9 @@ mod partitions;
 
 pub(crate) use clocks::mark_changes;
 pub(crate) use notes::DrawnSymbols;
-pub(crate) use partitions::side_letter;
+pub(crate) use partitions::Side;
 
+use crate::causes::trigger_of;
 use crate::index::{Arrow, RecordHints, SubjectId, arrow_ending_at, changes_status, has_mark};
 use crate::lanes::Lanes;
 use crate::layout::clock::Clock;
@@ -83,6 +84,9 @@ pub(crate) struct Transmission {
     /// Where the line begins: at the origin, or at a retransmission, so that it does not seem to
     /// cross a partition.
     pub(crate) start: RecordId,
+    /// The start of a partition before which the message has reached a paused process, if it is
+    /// received only later. The line ends there, so that it does not seem to cross the partition.
+    pub(crate) arrival: Option<RecordId>,
     pub(crate) lanes: [usize; 2],
     pub(crate) hint: Rc<MessageHint>,
 }
@@ -119,8 +123,10 @@ pub(crate) struct Content<'a> {
     pub(crate) is_dense: bool,
     pinned: Vec<RecordId>,
     pinned_messages: Vec<MessageId>,
+    /// The messages that have led to the pinned and the told records, and are not drawn anyway.
+    causes: BTreeSet<MessageId>,
     /// What is drawn besides the candidates: the pinned records, and both ends of the pinned
-    /// messages. Sorted.
+    /// messages and of the causes. Sorted.
     additions: Vec<RecordId>,
 }
 
@@ -137,15 +143,16 @@ impl<'a> Content<'a> {
         let lanes = Lanes::of(run, index, view);
         let pinned_messages = messages_to_pin(run, index, view, &lanes, &pinned);
 
-        let plan = view.overview.as_deref();
+        let plan = view.mode.plan().map(|plan| &**plan);
         let candidates = match plan {
             Some(plan) => Some(&plan.records[..]),
             None if view.skips_background() => Some(&index.foreground[..]),
             None => None,
         };
+        let causes = causes_of_pinned(trace, index, view, &pinned);
         let mut additions = pinned.clone();
         if candidates.is_some() {
-            for &id in pinned_messages.iter() {
+            for &id in pinned_messages.iter().chain(&causes) {
                 additions.extend(index.ends_of(trace, id).chain([trace.message(id).send]));
             }
         }
@@ -171,6 +178,7 @@ impl<'a> Content<'a> {
             is_dense: false,
             pinned,
             pinned_messages,
+            causes,
             additions,
         };
 
@@ -274,10 +282,18 @@ impl<'a> Content<'a> {
         self.view.scale.as_ref()?.background_from_us
     }
 
-    /// Whether a message is one of the latest heartbeats of a timeline.
+    /// Whether a message is one of the latest heartbeats of a timeline. A reply leaves the tail
+    /// together with the message that it answers.
     pub(crate) fn is_in_tail(&self, id: MessageId) -> bool {
-        self.tail_start_us()
-            .is_some_and(|us| self.trace.message(id).sent_us > us)
+        let message = self.trace.message(id);
+        self.tail_start_us().is_some_and(|start_us| {
+            let question = trigger_of(self.trace, message.send)
+                .map(|receive| self.trace.record(receive).message)
+                .filter(|&question| self.index.hints.is_hidden(question))
+                .map(|question| self.trace.message(question))
+                .filter(|question| question.from == message.to);
+            question.unwrap_or(message).sent_us > start_us
+        })
     }
 
     pub(crate) fn shows_message(&self, id: MessageId) -> bool {
@@ -314,6 +330,10 @@ impl<'a> Content<'a> {
             return Visibility::HiddenAs(WITHIN_GROUP);
         }
 
+        if self.causes.contains(&id) {
+            return Visibility::Drawn;
+        }
+
         // An overview has already chosen its messages, so the rules of a summary do not apply.
         if let Some(plan) = self.plan {
             return if plan.shows_message(id) {
@@ -323,7 +343,9 @@ impl<'a> Content<'a> {
             };
         }
 
-        if let Some(name) = bookkeeping {
+        if let Some(name) = bookkeeping
+            && !self.index.hidden_causes.contains(&id)
+        {
             return Visibility::HiddenAs(name);
         }
         let is_faint = hint.is_some_and(|hint| hint.stroke == Stroke::Faint);
@@ -362,6 +384,41 @@ fn messages_to_pin(
 
     messages.sort_unstable();
     messages
+}
+
+/// The hidden messages that lead to the `pinned` records, or to those that the view tells.
+fn causes_of_pinned(
+    trace: &Trace,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    pinned: &[RecordId],
+) -> BTreeSet<MessageId> {
+    let mut causes = BTreeSet::new();
+    // A plan has selected what is told, and what was pinned when it was made.
+    let plan = view.mode.plan();
+    let told = view.told.iter().filter(|_| plan.is_none());
+    for &id in pinned.iter().chain(told).filter(|&&id| id < trace.len()) {
+        let record = trace.record(id);
+        let mut effect = id;
+        if let (RecordKind::Drop, Some(message)) = (record.kind, record.message_id()) {
+            causes.insert(message);
+            effect = trace.message(message).send;
+        } else if record.kind == RecordKind::Send
+            && record.sent_messages().all(|id| index.hints.is_hidden(id))
+            && view.told.binary_search(&id).is_ok()
+        {
+            causes.extend(record.sent_messages());
+        }
+        index.hints.trace_back(trace, effect, &mut |receive| {
+            let message = trace.record(receive).message;
+            let is_missing = match plan {
+                Some(plan) => plan.representative(receive).is_none() && !plan.shows(receive),
+                None => index.hints.is_hidden(message) && !index.hidden_causes.contains(&message),
+            };
+            index.hints.is_in_box(trace, message) || (is_missing && causes.insert(message))
+        });
+    }
+    causes
 }
 
 fn starts_step(kind: RecordKind) -> bool {
@@ -923,9 +980,11 @@ impl Content<'_> {
             } else {
                 Rc::clone(hint)
             };
+            let start = self.start_of(arrow);
             self.arrows.push(Transmission {
                 arrow,
-                start: self.start_of(arrow),
+                start,
+                arrival: self.partition_passed_by(arrow, start),
                 lanes,
                 hint,
             });

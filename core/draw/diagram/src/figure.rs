@@ -13,6 +13,7 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::frame::Frame;
 use lightcone_trace::{RecordId, RecordKind};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -58,7 +59,7 @@ impl RunFigure {
     ) -> RunFigure {
         let mut view = view.clone();
         view.excerpt.numbered |= caption.is_some();
-        let story = match &view.paper {
+        let story = match view.paper() {
             Some(paper) => Arc::clone(&paper.story),
             None if caption.is_some() => Arc::new(Story::of(run)),
             None => Arc::default(),
@@ -81,17 +82,14 @@ impl RunFigure {
         let mut figure = RunFigure {
             scene: Scene::default(),
             text,
-            height_max_mm: view.paper.as_ref().map(|paper| paper.height_max_mm),
-            has_dropped_sentences: view
-                .paper
-                .as_ref()
-                .is_some_and(|paper| paper.omits_sentences),
+            height_max_mm: view.paper().map(|paper| paper.height_max_mm),
+            has_dropped_sentences: view.paper().is_some_and(|paper| paper.omits_sentences),
             breaks: Vec::new(),
             steps_end: f32::MAX,
             names: None,
             row_ends: Vec::new(),
             heights_by_step: Vec::new(),
-            told: told_records(run, index, &view, &story),
+            told: drawable_records(run, index, &view),
         };
 
         if let Some(paper) = view.step_rows() {
@@ -347,7 +345,7 @@ impl TextBelow {
         if view.omitted.sentences {
             return below;
         }
-        let paper = view.paper.as_ref();
+        let paper = view.paper();
         if !paper.is_some_and(|paper| paper.omits_sentences) {
             below.steps.clone_from(&text.steps);
         }
@@ -386,55 +384,49 @@ fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Sto
     reaches_end && !is_prepared && index.filter().is_none()
 }
 
-/// The messages, losses and faults that the view's automatic steps mention or need. A bar stands
-/// for those of its round, and a group's lane for those within the group.
-fn told_records(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    story: &Story,
-) -> Vec<RecordId> {
-    let trace = run.trace();
-    let lanes = crate::lanes::Lanes::of(run, index, view);
-    let (first, end) = visible_records(trace, index, view);
-    let mut told = Vec::new();
-    for event in view
+/// The records that the view's automatic steps mention, and the losses that explain them.
+pub(crate) fn told_records(run: &Run, view: &DiagramView, story: &Story) -> Vec<RecordId> {
+    let automatic = view
         .excerpt
         .events
         .iter()
-        .filter(|event| event.is_automatic())
-    {
-        let step = story.step_at(event.id).map(|step| &story.steps[step]);
-        for clause in step
-            .iter()
-            .filter(|step| !step.is_folded)
-            .flat_map(|step| &step.clauses)
-        {
-            let id = clause.record;
-            let record = trace.record(id);
-            let is_drawable = match (record.kind, record.message_id()) {
-                (RecordKind::Send | RecordKind::Receive | RecordKind::Drop, Some(message)) => {
-                    let message = trace.message(message);
-                    lanes.of_node(message.from) != lanes.of_node(message.to)
-                }
-                (kind, _) => crate::index::changes_status(kind),
-            };
-            let is_in_bar = view
-                .overview
-                .as_ref()
-                .is_some_and(|plan| plan.bar_of(id).is_some());
-            if is_drawable && !is_in_bar && (first..end).contains(&id) && !index.excludes(id) {
-                told.push(id);
-            }
-        }
-    }
-    for (step, loss) in explaining_losses(run, story) {
-        let message = trace.message(trace.record(loss).message);
-        let is_told = view.excerpt.has(story.steps[step].first);
-        let crosses_lanes = lanes.of_node(message.from) != lanes.of_node(message.to);
-        if is_told && crosses_lanes && (first..end).contains(&loss) && !index.excludes(loss) {
-            told.push(loss);
-        }
-    }
+        .filter(|event| event.is_automatic());
+    let shown = BTreeSet::from_iter(automatic.filter_map(|event| story.step_at(event.id)));
+    let steps = shown.iter().map(|&step| &story.steps[step]);
+    let clauses = steps
+        .filter(|step| !step.is_folded)
+        .flat_map(|step| &step.clauses);
+    let mut losses = explaining_losses(run, story);
+    losses.retain(|(step, _)| shown.contains(step));
+    let mut told = Vec::from_iter(clauses.map(|clause| clause.record));
+    told.extend(losses.into_iter().map(|(_, loss)| loss));
+    told.sort_unstable();
     told
+}
+
+/// The told messages, losses and faults that need a mark or an arrow. A bar stands for those of its
+/// round, and a group's lane for those within the group.
+fn drawable_records(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Vec<RecordId> {
+    let trace = run.trace();
+    let lanes = crate::lanes::Lanes::of(run, index, view);
+    let (first, end) = visible_records(trace, index, view);
+    let is_drawable = |&id: &RecordId| {
+        let record = trace.record(id);
+        let has_shape = match (record.kind, record.message_id()) {
+            (RecordKind::Send | RecordKind::Receive | RecordKind::Drop, Some(message)) => {
+                let message = trace.message(message);
+                lanes.of_node(message.from) != lanes.of_node(message.to)
+            }
+            (kind, _) => crate::index::changes_status(kind),
+        };
+        let is_in_bar = view
+            .mode
+            .plan()
+            .is_some_and(|plan| plan.bar_of(id).is_some());
+        has_shape && !is_in_bar && !index.excludes(id)
+    };
+    let told = view.told.iter().copied();
+    told.filter(|id| (first..end).contains(id))
+        .filter(is_drawable)
+        .collect()
 }

@@ -13,13 +13,13 @@ mod tracks;
 use super::{LINK_LAYER, RecordFilter};
 use compressed_axis::CompressedAxis;
 pub use compressed_axis::IdleGap;
-use hints::HintTable;
-pub(crate) use hints::{BandStart, RecordHints};
+pub(crate) use hints::{BandStart, HintTable, RecordHints};
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hue};
 use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind, Trace};
 pub use phases::Phase;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 pub(crate) use tracks::{SubjectId, TrackRow};
 
@@ -131,6 +131,10 @@ pub struct DiagramIndex {
     pub(crate) hints: HintTable,
     /// The records that are more than background traffic, in order.
     pub(crate) foreground: Vec<RecordId>,
+    /// The records at which a band visibly changes.
+    pub(crate) band_effects: Vec<RecordId>,
+    /// The messages that a summary draws only because they cause something that it draws.
+    pub(crate) hidden_causes: BTreeSet<MessageId>,
 }
 
 /// Whether a record is drawn as a mark on a lane, unless it is hidden.

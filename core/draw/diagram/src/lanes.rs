@@ -221,7 +221,7 @@ impl DiagramView {
             .excerpt
             .events
             .iter()
-            .filter(|event| !event.is_automatic() || self.overview.is_none());
+            .filter(|event| !event.is_automatic() || !self.is_overview());
         let steps = steps.map(|event| event.id);
         let marked = [
             &self.lit,

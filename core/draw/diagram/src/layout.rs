@@ -19,6 +19,7 @@ mod marks;
 mod names;
 pub(crate) mod routing;
 mod ruler;
+mod sides;
 mod text;
 
 pub use arrows::{ArrowEnd, ArrowLine};
@@ -59,6 +60,11 @@ pub const MARK_RADIUS: f32 = 4.6;
 pub(crate) const FAINT_ALPHA: f32 = 0.58;
 /// The opacity of events that are concurrent with the one in focus.
 pub(crate) const CONCURRENT_ALPHA: f32 = 0.25;
+/// The lengths of a dash and a gap for what the link layer does, a duplicate, and a message that
+/// has not been received.
+pub(crate) const LINK_DASH: (f32, f32) = (1.5, 3.0);
+pub(crate) const DUPLICATE_DASH: (f32, f32) = (7.0, 3.0);
+pub(crate) const WAITING_DASH: (f32, f32) = (4.0, 3.0);
 /// The height of the times above the lanes.
 pub(crate) const RULER_HEIGHT: f32 = 22.0;
 pub(crate) const RIGHT_MARGIN: f32 = 10.0;

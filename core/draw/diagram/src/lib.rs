@@ -11,6 +11,7 @@
 
 mod axis;
 mod caption;
+mod causes;
 mod compat;
 mod content;
 mod damage;
@@ -24,6 +25,7 @@ pub mod layout;
 pub mod legend;
 pub mod marks;
 mod message_kinds;
+mod mode;
 mod overview;
 mod paper;
 mod preset;
@@ -53,6 +55,7 @@ pub use index::{Arrow, DiagramIndex, IdleGap, Phase};
 pub use message_kinds::{
     LINK_LAYER, drawn_message, kind_of_message, message_kind_of_record, message_style_index,
 };
+pub use mode::Mode;
 pub use overview::OverviewPlan;
 pub use paper::Paper;
 pub use preset::FigurePreset;
@@ -78,7 +81,6 @@ use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{MessageId, NodeId, RecordId};
 use std::rc::Rc;
-use std::sync::Arc;
 
 /// A cut, drawn as a line across the lanes.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,6 +123,8 @@ pub struct DiagramView {
     pub hidden: Vec<&'static str>,
     /// Records highlighted as part of a violation.
     pub lit: Vec<RecordId>,
+    /// Records that a figure's sentences tell, which are drawn with their causes. Sorted.
+    pub told: Vec<RecordId>,
     /// Records to draw a ring around.
     pub ringed: Vec<RecordId>,
     /// Messages to highlight, because they explain something.
@@ -144,14 +148,7 @@ pub struct DiagramView {
     pub fade_idle: bool,
     /// Spaces the story axis for this picture. Without it, the axis is linear in its units.
     pub scale: Option<Rc<AxisScale>>,
-    /// What is drawn of each step, if this is an overview.
-    pub overview: Option<Arc<OverviewPlan>>,
-    /// Whether the scale is that of a [`Timeline`], which has the steps above its lanes.
-    pub is_timeline: bool,
-    /// The headings of a timeline, in order. In an overview, they replace those of the story.
-    pub headings: Vec<StepHeading>,
-    /// How the view is fitted to a page, if it is a figure for a report.
-    pub paper: Option<Paper>,
+    pub mode: Mode,
     /// The number of rows that the axis wraps onto. They share the height.
     pub rows: u8,
     /// A group that has one of these processes gets a lane for each member.
@@ -234,6 +231,7 @@ impl DiagramView {
             folded: false,
             hidden: vec![LINK_LAYER],
             lit: Vec::new(),
+            told: Vec::new(),
             ringed: Vec::new(),
             evidence: Vec::new(),
             veil: None,
@@ -247,10 +245,7 @@ impl DiagramView {
             excerpt: Highlights::default(),
             fade_idle: false,
             scale: None,
-            overview: None,
-            is_timeline: false,
-            headings: Vec::new(),
-            paper: None,
+            mode: Mode::Plain,
             rows: 1,
             expanded: Vec::new(),
             hides_faint: false,

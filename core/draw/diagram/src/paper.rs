@@ -2,7 +2,7 @@
 //!
 //! It is made in four passes. [`graph`] lists what is drawn, without heights. [`placement`] puts
 //! each event as high as it can go, and routes the arrows around the marks. [`labels`] finds room
-//! for the words. [`repair`] pushes events down where a label found no room, and then repeats
+//! for the words. [`repair`] pushes events down where an arrow curves or a label found no room, and then repeats
 //! placement and labels.
 
 mod columns;
@@ -16,7 +16,7 @@ mod rows;
 use crate::content::{Content, Mark};
 use crate::layout::chip_width;
 use crate::scene::Scene;
-use crate::{DiagramIndex, DiagramView, FigurePreset, Orientation};
+use crate::{DiagramIndex, DiagramView, FigurePreset, OverviewPlan};
 use columns::Columns;
 use graph::{Graph, NodeKey};
 use lightcone_engine::Run;
@@ -24,12 +24,15 @@ use lightcone_engine::story::Story;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::Hue;
 use rows::Row;
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
 /// With more lanes, sentences beside them would leave no room for a word on each.
 const LANES_BESIDE_TEXT_MAX: usize = 9;
+/// A figure is tangled if its arrows pass more nodes than this on average.
+const PASSED_NODES_MAX: usize = 40;
 
 /// How generously a vertical figure is spaced.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -66,6 +69,8 @@ impl Style {
 #[derive(Clone, Debug)]
 pub struct Paper {
     pub(crate) story: Arc<Story>,
+    /// `None` if it draws all that a summary does.
+    pub(crate) plan: Option<Arc<OverviewPlan>>,
     pub(crate) records: Range<RecordId>,
     pub(crate) height_max_mm: f32,
     /// Whether the steps have only their numbers, although there is a caption.
@@ -80,21 +85,13 @@ pub struct Paper {
 impl PartialEq for Paper {
     fn eq(&self, other: &Paper) -> bool {
         self.story.steps == other.story.steps
+            && self.plan == other.plan
             && self.records == other.records
             && self.height_max_mm == other.height_max_mm
             && self.omits_sentences == other.omits_sentences
             && self.has_rows_of_steps == other.has_rows_of_steps
             && self.style == other.style
             && self.pushes == other.pushes
-    }
-}
-
-impl DiagramView {
-    /// The paper, if the view's steps are rows.
-    pub(crate) fn step_rows(&self) -> Option<&Paper> {
-        let is_vertical = self.orientation == Orientation::Down;
-        let paper = self.paper.as_ref();
-        paper.filter(|paper| paper.has_rows_of_steps && is_vertical)
     }
 }
 
@@ -112,6 +109,8 @@ pub(crate) struct VerticalLayout<'a> {
     columns: Columns,
     rows: Vec<Row>,
     graph: Graph,
+    /// The spacing of each row.
+    spacings: OnceCell<Vec<f32>>,
 }
 
 impl<'a> VerticalLayout<'a> {
@@ -145,12 +144,21 @@ impl<'a> VerticalLayout<'a> {
             columns,
             rows,
             graph,
+            spacings: OnceCell::new(),
         }
     }
 
     /// Whether the steps' sentences stand beside their rows.
     pub(crate) fn has_sentences(&self) -> bool {
         self.columns.text_width.is_some()
+    }
+
+    /// Whether so many arrows are under way at once that no move could clear them. Trying would take
+    /// time that grows with the square of their number.
+    fn is_tangled(&self) -> bool {
+        let links = &self.graph.links;
+        let passed: usize = links.iter().map(|link| link.head - link.tail).sum();
+        passed > PASSED_NODES_MAX * links.len()
     }
 
     pub(crate) fn draw(&self) -> Body {

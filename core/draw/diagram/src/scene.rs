@@ -378,10 +378,13 @@ impl Scene {
         paths
     }
 
-    /// The arrows that bend more than one to its own lane has to.
+    /// The arrows between two lanes that are not straight.
     pub(crate) fn curved_arrows(&self) -> impl Iterator<Item = &ArrowHitbox> {
         let arrows = self.arrows.iter().zip(self.arrow_paths());
-        arrows.filter_map(|(arrow, path)| (path.len() > 3).then_some(arrow))
+        let across = |point: Point| self.along(point).1;
+        arrows.filter_map(move |(arrow, path)| {
+            (path.len() > 2 && across(arrow.from) != across(arrow.to)).then_some(arrow)
+        })
     }
 
     /// A point's coordinates along and across the time axis.

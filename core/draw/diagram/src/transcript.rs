@@ -212,11 +212,8 @@ impl Content<'_> {
             .iter()
             .map(|&lane| &self.lanes.all[lane]);
         let names = Vec::from_iter(members.clone().map(|lane| lane.name.as_str()));
-        let log = &self.view.overview.as_ref()?.story.log;
-        let kind = log.owner(mark.id).map_or("round of messages", |episode| {
-            log.episode(episode).kind.singular
-        });
-        let text = format!("{}: {}", self.words.apply(kind), names.join(", "));
+        let name = &self.view.mode.plan()?.bars[&mark.id].name;
+        let text = format!("{}: {}", self.words.apply(name), names.join(", "));
         // The round comes before the change of state that its last message causes.
         let follows_message = self.trace.record(mark.step.start).kind == RecordKind::Receive;
         let id = if follows_message {
@@ -235,8 +232,7 @@ impl Content<'_> {
         let starts = drawn_bands(self, lane);
         let lane = &self.lanes.all[lane];
         let time = |start: &BandStart| self.trace.record(start.record).at_us;
-        let fold =
-            |start: &BandStart| Some(self.view.overview.as_ref()?.fold_at(start.record)?.first);
+        let fold = |start: &BandStart| Some(self.view.mode.plan()?.fold_at(start.record)?.first);
         // Of the bands in one instant or one folded column, only the last has room for a word.
         let crowds =
             starts.chunk_by(|a, b| time(a) == time(b) || (fold(a).is_some() && fold(a) == fold(b)));

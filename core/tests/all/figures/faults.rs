@@ -21,19 +21,19 @@ fn places_of(scene: &Scene, wanted: &str) -> Vec<Point> {
 }
 
 #[test]
-fn each_side_but_the_largest_has_its_letter_on_its_lanes() {
+fn each_side_but_the_largest_has_a_box_and_a_name() {
     let scene = figure(&[
         "lab total-order",
         "set processes=6",
         "P1 multicast A",
         "partition P1 P3 | P5",
     ]);
-    for (letter, expected) in [("X", &[0, 2][..]), ("Y", &[4]), ("Z", &[])] {
-        let places = places_of(&scene, letter).into_iter();
+    for (name, expected) in [("Side 1", &[0, 2][..]), ("Side 2", &[4]), ("Side 3", &[])] {
+        let places = places_of(&scene, name).into_iter();
         let lanes = Vec::from_iter(places.filter_map(|at| scene.nearest_lane(at)));
-        assert_eq!(lanes, expected, "{letter}");
+        assert_eq!(lanes, expected, "{name}");
     }
-    assert!(scene.note.text().contains("X, Y: sides of the partition."));
+    assert_eq!(super::effects::shaded_boxes(&scene).len(), 3);
 }
 
 #[test]

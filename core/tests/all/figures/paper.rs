@@ -1,5 +1,6 @@
 //! Figures for a page or a column choose their direction, fit, and have no defects.
 
+use super::causes::CauseCheck;
 use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
 use crate::common::{
     for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
@@ -7,26 +8,61 @@ use crate::common::{
 use lightcone_core::engine::{Run, run, story::Story};
 use lightcone_core::script::compile;
 use lightcone_core::trace::RecordKind;
-use lightcone_diagram::scene::Scene;
+use lightcone_diagram::scene::{Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_diagram::{
     Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
     FigureRequest, FigureSize, Orientation, RunFigure, fit_figure, fit_story_figure,
 };
 
-const PAGE: FigureRequest = FigureRequest {
+pub(super) const PAGE: FigureRequest = FigureRequest {
     has_caption: true,
     ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), None)
 };
 /// A run with more steps may need a second page.
 const STEPS_MAX: usize = 20;
-/// Most of the others are runs of `total-order` with many losses.
-const CLEAN_PERCENT_MIN: usize = 95;
+/// The others need a further page, or lack a word.
+const CLEAN_PERCENT_MIN: usize = 90;
+const STRAIGHT_PERCENT_MIN: usize = 95;
 
-fn figure(run: &Run, index: &DiagramIndex, request: FigureRequest) -> RunFigure {
+/// Also checks that every effect in it has its causes.
+pub(super) fn figure(run: &Run, index: &DiagramIndex, request: FigureRequest) -> RunFigure {
     let base = DiagramView::summary(run, index, Axis::Story);
     let view = fit_figure(run, index, base, request);
     let caption = request.has_caption.then(|| Caption::of(run, None));
-    RunFigure::new(run, index, &view, &run.frame(), caption.as_ref())
+    let figure = RunFigure::new(run, index, &view, &run.frame(), caption.as_ref());
+    let missing = CauseCheck::new(run, index, &view, &figure.scene).missing_causes();
+    assert_eq!(
+        missing,
+        [""; 0],
+        "{}: {request:?}",
+        run.scenario().to_json()
+    );
+    figure
+}
+
+/// The number of arrows between two lanes, and of those that are straight.
+pub(super) fn count_straight_arrows(scene: &Scene) -> [usize; 2] {
+    let mut counts = [0, 0];
+    for (number, arrow) in scene.arrows.iter().enumerate() {
+        let is_own = |item: &&_| matches!(item, SceneItem { part: Some(ShapeOwner::Arrow(own)), .. } if *own == number);
+        let first_piece = scene
+            .items
+            .iter()
+            .filter(is_own)
+            .find_map(|item| match item.shape {
+                Shape::Line { from, to, .. } => Some((to.0 - from.0, to.1 - from.1)),
+                _ => None,
+            });
+        let whole = (arrow.to.0 - arrow.from.0, arrow.to.1 - arrow.from.1);
+        if let Some(piece) = first_piece
+            && scene.along(whole).1 != 0.0
+        {
+            let turn = piece.1.atan2(piece.0) - whole.1.atan2(whole.0);
+            counts[0] += 1;
+            counts[1] += usize::from(turn.sin().abs() < 0.002);
+        }
+    }
+    counts
 }
 
 fn scripted(script: &str) -> (Run, Scene) {
@@ -63,11 +99,13 @@ fn assert_time_runs_down(run: &Run, scene: &Scene, name: &str) {
 }
 
 #[test]
-fn overlapping_runs_fit_a_page_without_defects() {
+fn overlapping_runs_fit_a_page_with_straight_arrows() {
     let mut judged = 0;
     let mut faulty = Vec::new();
-    for seed in 0..scaled_cases(25).max(3) {
-        for lab in LAB_IDS {
+    // Arrows and straight ones, in all labs and in those with chips.
+    let mut totals = [[0, 0]; 2];
+    for lab in LAB_IDS {
+        for seed in 0..scaled_cases(25).max(3) {
             let name = format!("{lab}, seed {seed}");
             let (run, index) = run_with_index(&overlapping_scenario_json(lab, seed));
             let figure = figure(&run, &index, PAGE);
@@ -75,6 +113,11 @@ fn overlapping_runs_fit_a_page_without_defects() {
             assert_eq!(defects.misplaced_labels, 0, "{name}");
             if figure.scene.orientation == Orientation::Down {
                 assert_time_runs_down(&run, &figure.scene, &name);
+            }
+            let counts = count_straight_arrows(&figure.scene);
+            let has_chips = ["total-order", "causal-multicast", "causal-kv"].contains(&lab);
+            for total in &mut totals[..=usize::from(has_chips)] {
+                *total = [total[0] + counts[0], total[1] + counts[1]];
             }
             if Story::of(&run).steps.len() <= STEPS_MAX {
                 judged += 1;
@@ -85,11 +128,68 @@ fn overlapping_runs_fit_a_page_without_defects() {
             }
         }
     }
+    for [arrows, straight] in totals {
+        assert!(
+            100 * straight >= STRAIGHT_PERCENT_MIN * arrows,
+            "{totals:?}"
+        );
+    }
     assert!(judged >= 2 * LAB_IDS.len());
     assert!(
         100 * (judged - faulty.len()) >= CLEAN_PERCENT_MIN * judged,
         "of {judged}: {faulty:#?}"
     );
+}
+
+/// The requests for each size, and for each direction that it has.
+fn all_requests() -> Vec<FigureRequest> {
+    let preset = |preset| FigureRequest {
+        size: FigureSize::Preset(preset),
+        ..PAGE
+    };
+    let half = FigureRequest {
+        height_max_mm: FigureRequest::HALF_PAGE_HEIGHT_MM,
+        ..PAGE
+    };
+    let mut requests = vec![preset(FigurePreset::Slide)];
+    for orientation in [Orientation::Right, Orientation::Down] {
+        requests.extend(
+            [PAGE, half, preset(FigurePreset::Column)].map(|request| FigureRequest {
+                orientation: Some(orientation),
+                ..request
+            }),
+        );
+    }
+    requests
+}
+
+#[test]
+fn every_effect_has_its_causes_in_both_directions_and_at_each_size() {
+    for seed in 0..scaled_cases(10).max(1) {
+        for lab in LAB_IDS {
+            let (run, index) = run_with_index(&overlapping_scenario_json(lab, seed));
+            for request in all_requests() {
+                figure(&run, &index, request);
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn built_in_scenarios_have_their_causes_and_all_their_steps() {
+    for_sampled_scenarios(|name, run, index| {
+        for request in all_requests() {
+            let told = figure(run, index, request).text.steps;
+            for step in run.scenario().effective_steps() {
+                assert!(
+                    told.iter().any(|text| text.ends_with(&step.says)),
+                    "{name}: {}",
+                    step.says
+                );
+            }
+        }
+    });
 }
 
 #[test]

@@ -251,7 +251,7 @@ impl Page {
             .light_up_message(session.frame(), &mut scene);
         branches::paint_compared_run(self, session, &mut scene, &view);
 
-        self.canvases.scene.set_overview(view.overview);
+        self.canvases.scene.set_overview(view.mode.plan().cloned());
         let moved = self.canvases.paint_diagram(scene, self.theme);
         if let Some(embedder) = &self.parent_page {
             embedder.notify(&*self.platform, session);

@@ -2,7 +2,7 @@
 
 use crate::lists::toggle;
 use lightcone_diagram::{
-    DetailLevel, DiagramIndex, LINK_LAYER, Orientation, message_kind_of_record,
+    Axis, DetailLevel, DiagramIndex, LINK_LAYER, Orientation, message_kind_of_record,
 };
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
@@ -14,6 +14,8 @@ pub struct DetailSettings {
     /// Whether the diagram shows every event instead of a summary.
     shows_routine: bool,
     level: DetailLevel,
+    /// The level and the axis that the button "Whole run" has replaced, for its next press.
+    pub(super) before_toggle: Option<(Option<DetailLevel>, Axis)>,
     /// Hidden message kinds.
     hidden_kinds: Vec<&'static str>,
 }
@@ -24,6 +26,7 @@ impl DetailSettings {
             clock_labels: labels,
             shows_routine: false,
             level: DetailLevel::Automatic,
+            before_toggle: None,
             hidden_kinds: vec![LINK_LAYER],
         }
     }
@@ -92,6 +95,7 @@ impl DetailSettings {
     pub(super) fn choose_level(&mut self, level: Option<DetailLevel>) {
         self.shows_routine = level.is_none();
         self.level = level.unwrap_or_default();
+        self.before_toggle = None;
     }
 
     pub(super) fn has_clocks(&self) -> bool {

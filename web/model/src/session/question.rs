@@ -62,28 +62,23 @@ impl QuestionState {
         view: &DiagramView,
         frame: &Frame,
     ) -> Scene {
-        let mut scene = lay_out(run, index, view, frame);
         let Some(question) = &self.open else {
-            return scene;
+            return lay_out(run, index, view, frame);
         };
 
         // The summary draws some messages only once they have changed something.
-        let is_missing = |id: &MessageId| {
-            let is_in_flight = frame.in_flight.iter().any(|flight| flight.carries(*id));
-            is_in_flight && scene.arrows.iter().all(|arrow| arrow.message != *id)
-        };
-        let evidence = Vec::from_iter(question.awaited.iter().copied().filter(is_missing));
-        if !evidence.is_empty() {
-            let revealing = DiagramView {
-                evidence,
-                ..view.clone()
-            };
-            scene = lay_out(run, index, &revealing, frame);
-        }
+        let mut view = view.clone();
+        let sent = question
+            .awaited
+            .iter()
+            .filter(|&&id| id < run.trace().message_count());
+        view.told = sent.map(|&id| run.trace().message(id).send).collect();
+        view.told.sort_unstable();
+        let mut scene = lay_out(run, index, &view, frame);
 
         for (id, record) in &question.circled {
             if *id >= run.trace().len() {
-                ring_upcoming_event(&mut scene, run, index, view, *id, record);
+                ring_upcoming_event(&mut scene, run, index, &view, *id, record);
             }
         }
         scene

@@ -1,7 +1,7 @@
 //! Shows a user's run on a scrolling timeline if it is live, or too long to draw whole.
 
 use super::{DetailSettings, LIVE_RECORDS_MAX, LaneSettings, Session};
-use lightcone_diagram::{Axis, DetailLevel, DiagramView, Framing, LaneChoice, Timeline};
+use lightcone_diagram::{Axis, DetailLevel, DiagramView, Framing, LaneChoice, Mode, Timeline};
 use lightcone_trace::NodeId;
 
 /// What the positions on a timeline depend on, apart from its records.
@@ -63,7 +63,7 @@ impl Session {
             _ => Timeline::default(),
         };
         let (run, index) = self.whole_run().unwrap_or((&self.run, &self.index));
-        view.is_timeline = true;
+        let mut headings = Vec::new();
         view.lit = run.cited_records();
         view.left_out = lanes.idle;
         view.expanded = view.expanded_after_toggling(&lanes.expanded);
@@ -74,10 +74,10 @@ impl Session {
             view.excerpt
                 .events
                 .push(self.story.steps()[step].event.clone());
-            view.headings.push(self.story.heading(step));
+            headings.push(self.story.heading(step));
         }
-        view.headings
-            .extend(self.story.replaced_headings(timeline.context_start()));
+        headings.extend(self.story.replaced_headings(timeline.context_start()));
+        view.mode = Mode::Timeline(headings);
         let framing = timeline.extend(run, index, &view, self.live.has_started);
         self.timeline = Some((key, timeline));
         Some(Framing {
@@ -93,12 +93,14 @@ impl Session {
     /// Adds only the steps in view, so that a frame costs the same however long the run is.
     pub(super) fn add_steps_to_timeline(&self, view: &mut DiagramView) {
         let (first, end) = lightcone_diagram::visible_records(self.run.trace(), &self.index, view);
+        let mut headings = Vec::new();
         for step in self.story.steps_among(first..end) {
             view.excerpt
                 .events
                 .push(self.story.steps()[step].event.clone());
-            view.headings.push(self.heading_at_cursor(step));
+            headings.push(self.heading_at_cursor(step));
         }
+        view.mode = Mode::Timeline(headings);
     }
 
     /// Call this before an action changes what follows the cursor.

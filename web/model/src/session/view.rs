@@ -8,7 +8,7 @@ use super::{CutTool, SearchState, Session};
 use crate::command::ViewCommand;
 use lightcone_diagram::{
     self as diagram, Axis, AxisScale, DetailLevel, DetailRequest, DiagramIndex, DiagramView,
-    Framing, IdleGap, KeyEvent, LINK_LAYER, is_dense,
+    Framing, IdleGap, KeyEvent, LINK_LAYER, Mode, is_dense,
 };
 use lightcone_engine::Run;
 use lightcone_figures::ViewId;
@@ -486,24 +486,28 @@ impl Session {
             return;
         };
         view.scale.clone_from(&framing.scale);
-        view.overview.clone_from(&framing.overview);
+        view.mode = match self.timeline {
+            Some(_) => Mode::Timeline(Vec::new()),
+            None => framing.overview.clone().into(),
+        };
         view.expanded = view.expanded_after_toggling(&framing.expanded);
         view.order = self.lanes();
-        view.is_timeline = self.timeline.is_some();
     }
 
     fn add_steps(&self, view: &mut DiagramView) {
         view.excerpt.numbered = true;
-        if view.is_timeline {
+        if view.is_timeline() {
             return self.add_steps_to_timeline(view);
         }
         view.excerpt.events = self.known_steps();
-        if view.is_overview() && !self.is_prepared() {
+        if let Mode::Overview(_, headings) = &mut view.mode
+            && !self.is_prepared()
+        {
             let unfinished = self
                 .story
                 .steps_among(self.run.position()..self.run.trace().len());
             let automatic = unfinished.filter(|&step| self.story.automatic_step(step).is_some());
-            view.headings = automatic.map(|step| self.heading_at_cursor(step)).collect();
+            *headings = automatic.map(|step| self.heading_at_cursor(step)).collect();
         }
     }
 
@@ -561,13 +565,23 @@ impl Session {
         if self.playback.is_live() {
             self.playback.pause();
         }
-        let level = if self.viewport.is_overview() {
-            DetailLevel::Summary
-        } else {
-            DetailLevel::Overview
-        };
-        self.detail.choose_level(Some(level));
-        self.set_axis(Axis::Story);
+        // A second press takes back the first, so that the export is as before too.
+        let was_overview = self.viewport.is_overview();
+        if let Some((level, axis)) = self.detail.before_toggle {
+            self.detail.choose_level(level);
+            self.set_axis(axis);
+        }
+        if self.viewport.is_overview() == was_overview {
+            let level = self.detail.is_summary().then(|| self.detail.level());
+            let before = (level, self.viewport.axis());
+            self.detail.choose_level(Some(if was_overview {
+                DetailLevel::Summary
+            } else {
+                DetailLevel::Overview
+            }));
+            self.detail.before_toggle = Some(before);
+            self.set_axis(Axis::Story);
+        }
         if self.viewport.is_overview() {
             self.fit();
         }

@@ -88,6 +88,22 @@ fn labels_with_every_kind_of_character_survive_the_svg() {
 }
 
 #[test]
+fn whole_run_on_and_off_leaves_the_export_as_it_was() {
+    let mut tab = Tab::open("");
+    tab.paste("lab raft-lock\nclient_A acquire a\ncrash leader\nclient_B acquire b\n");
+    let options = ExportOptions {
+        format: ExportFormat::Svg,
+        ..ExportOptions::figure()
+    };
+    let before = export(&mut tab, options.clone());
+    for is_overview in [true, false] {
+        tab.run(ViewCommand::ToggleOverview.into());
+        assert_eq!(tab.session().viewport.is_overview(), is_overview);
+    }
+    assert_eq!(export(&mut tab, options), before);
+}
+
+#[test]
 fn the_print_figure_has_no_colours() {
     let options = ExportOptions {
         format: ExportFormat::Svg,

@@ -78,7 +78,12 @@ fn mark_positions(tab: &Tab) -> BTreeMap<u32, f32> {
 fn words(tab: &Tab) -> String {
     let s = tab.session();
     let steps = s.listed_steps().map(|step| s.step_text(step));
-    let headings = s.diagram_view(1_000.0, 400.0).headings.into_iter();
+    let headings = s
+        .diagram_view(1_000.0, 400.0)
+        .mode
+        .headings()
+        .to_vec()
+        .into_iter();
     Vec::from_iter(
         steps
             .chain(headings.map(|heading| heading.text))

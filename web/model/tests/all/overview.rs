@@ -142,7 +142,7 @@ fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps()
     while tab.session().playback.is_playing() {
         let step = tab.session().story.current_step(tab.session().run());
         let view = tab.session().diagram_view(800.0, 400.0);
-        layouts.push((step, (view.scale, view.overview)));
+        layouts.push((step, (view.scale, view.mode.plan().cloned())));
         if tab.scene().arrows.iter().any(|arrow| arrow.in_flight) {
             steps_with_flights.extend(step);
         }

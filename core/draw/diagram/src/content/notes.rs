@@ -1,9 +1,11 @@
 //! What every layout says about its content: labels, rings, the legend and the note.
 
 use super::{Content, Mark, Transmission, WITHIN_GROUP};
-use crate::layout::{ArrowEnd, ArrowLine, Emphasis};
+use crate::layout::{ArrowEnd, ArrowLine, DUPLICATE_DASH, Emphasis, LINK_DASH};
 use crate::legend::{LegendSymbol, explain_vectors};
 use crate::message_kinds::label_wordings;
+use crate::scene::ArrowHitbox;
+use crate::theme::ColourRole;
 use crate::visible_records;
 use lightcone_base::format::pluralize;
 use lightcone_spec::ClockLabels;
@@ -54,6 +56,51 @@ impl Content<'_> {
         }
         self.words.reword_wordings(&mut wordings);
         wordings
+    }
+
+    /// The label of an arrow that has none where a box at one of its ends says what it carries.
+    pub(crate) fn label_without_box(&self, drawn: &Transmission) -> Vec<String> {
+        let label = self.run.display_message_label(drawn.arrow.message);
+        vec![self.words.label(&label)]
+    }
+
+    /// The line of a message as every layout styles it. It has no place yet.
+    pub(crate) fn styled_line(&self, hitbox: ArrowHitbox, hint: &MessageHint) -> ArrowLine {
+        // A message that makes the cut inconsistent, or that is delayed, stands out.
+        let ArrowHitbox { message, copy, .. } = hitbox;
+        let is_backwards = !hitbox.link && self.view.crosses_cut_backwards(message);
+        let is_delayed = !hitbox.link && self.index.delayed().contains(&(message, copy));
+        let is_heavy = is_backwards || is_delayed;
+        let stroke = if is_heavy {
+            Stroke::Strong
+        } else if !hitbox.link && self.is_in_tail(message) {
+            Stroke::Faint
+        } else {
+            hint.stroke
+        };
+        ArrowLine {
+            hitbox,
+            bends: Vec::new(),
+            end: ArrowEnd::Head(0.0),
+            ink: if is_backwards {
+                ColourRole::Bad
+            } else {
+                ColourRole::ink(hint.hue)
+            },
+            stroke,
+            alpha: if is_backwards {
+                1.0
+            } else {
+                self.alpha_of(hitbox.origin)
+            },
+            dash: if hitbox.link {
+                Some(LINK_DASH)
+            } else {
+                (copy > 1).then_some(DUPLICATE_DASH)
+            },
+            is_heavy,
+            wordings: Vec::new(),
+        }
     }
 
     /// The lit records, except those that only lead up to a violation. A violation cites the
@@ -142,7 +189,9 @@ impl Content<'_> {
         let mut hidden = Vec::from_iter(self.idle_lanes());
         hidden.extend(self.undrawn_losses());
         if self.view.is_overview() {
-            hidden.push("minor messages".into());
+            if self.has_undrawn_messages() {
+                hidden.push("minor messages".into());
+            }
             return hidden;
         }
         if self.view.skips_background() {
@@ -162,6 +211,20 @@ impl Content<'_> {
             });
         }
         hidden
+    }
+
+    /// Whether an overview leaves out a message for which no bar or fold stands.
+    fn has_undrawn_messages(&self) -> bool {
+        // Each row of a figure that wraps has to give the same answer.
+        let (first, end) = visible_records(self.trace, self.index, self.view);
+        let is_closed = |id| {
+            let plan = self.view.mode.plan();
+            plan.is_some_and(|plan| plan.bar_of(id).is_some() || plan.fold_at(id).is_some())
+        };
+        (first..end).any(|id| {
+            let mut sent = self.trace.record(id).sent_messages();
+            sent.any(|message| !self.shows_message(message)) && !is_closed(id)
+        })
     }
 
     /// Counts the random losses that a figure has no cross for. The screen has its metrics.

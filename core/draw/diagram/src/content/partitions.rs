@@ -1,33 +1,87 @@
-//! The sides of partitions, and how long they last.
+//! The sides of partitions, how long they last, and where they stop a message.
 
 use super::Content;
+use crate::index::Arrow;
 use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::FaultState;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
+use std::ops::Range;
 
-const SIDE_LETTERS: [&str; 6] = ["X", "Y", "Z", "U", "V", "W"];
-
-pub(crate) fn side_letter(number: usize) -> String {
-    let letter = SIDE_LETTERS[number % SIDE_LETTERS.len()];
-    match number / SIDE_LETTERS.len() {
-        0 => letter.into(),
-        round => format!("{letter}{}", round + 1),
-    }
+/// Neighbouring lanes on one side of a partition. Each side but the largest is marked.
+#[derive(Clone)]
+pub(crate) struct Side {
+    pub(crate) lanes: Range<usize>,
+    pub(crate) start: RecordId,
+    pub(crate) end: Option<RecordId>,
+    /// Its position among the sides that are marked.
+    pub(crate) number: usize,
+    /// Who is meant, if the box alone does not say so.
+    pub(crate) name: Option<String>,
 }
 
 impl Content<'_> {
-    /// The sides of a partition without the largest. Empty for other records.
-    pub(crate) fn marked_sides(&self, id: RecordId) -> Vec<Vec<NodeId>> {
-        let Some(Action::Partition(groups)) = self.run.action_of(id) else {
-            return Vec::new();
-        };
-        let mut sides = FaultState::sides_of(groups, self.run.names().len());
-        sides.pop();
-        sort_by_key(&mut sides, |side| side.iter().min().copied());
+    /// The marked sides of all partitions that last into the content's records.
+    pub(crate) fn sides(&self) -> Vec<Side> {
+        let changes = self.index.changes().iter();
+        let begun = changes.take_while(|&&id| id < self.records.end);
+        let mut sides = Vec::from_iter(begun.flat_map(|&id| self.sides_of(id)));
+        sides.retain(|side| side.end.is_none_or(|end| end >= self.records.start));
         sides
     }
 
-    pub(crate) fn end_of_partition(&self, id: RecordId) -> Option<RecordId> {
+    /// The processes of each side but the largest. Empty unless the record is a partition.
+    fn marked_groups(&self, id: RecordId) -> Vec<Vec<NodeId>> {
+        let Some(Action::Partition(groups)) = self.run.action_of(id) else {
+            return Vec::new();
+        };
+        let mut groups = FaultState::sides_of(groups, self.run.names().len());
+        groups.pop();
+        sort_by_key(&mut groups, |group| group.iter().min().copied());
+        groups
+    }
+
+    fn sides_of(&self, start: RecordId) -> Vec<Side> {
+        let groups = self.marked_groups(start);
+        let mut sides: Vec<Side> = Vec::new();
+        for (number, group) in groups.iter().enumerate() {
+            let name = (groups.len() > 1).then(|| format!("Side {}", number + 1));
+            for lane in 0..self.lanes.all.len() {
+                let first_track = self.lanes.tracks_around(lane).start;
+                let (inside, outside): (Vec<NodeId>, Vec<NodeId>) = (0..self.run.names().len()
+                    as NodeId)
+                    .filter(|&node| self.lanes.of_node(node) == Some(first_track))
+                    .partition(|node| group.contains(node));
+                if inside.is_empty() {
+                    continue;
+                }
+                // A group's lane may stand for processes on several sides.
+                let names = inside.iter();
+                let names = names.map(|&node| self.run.display_names()[usize::from(node)].as_str());
+                let name = match outside.is_empty() {
+                    true => name.clone(),
+                    false => Some(format!("only {}", Vec::from_iter(names).join(", "))),
+                };
+                let name = name.map(|name| self.words.label(&name));
+                match sides.last_mut() {
+                    Some(side)
+                        if (side.number, side.lanes.end, &side.name) == (number, lane, &name) =>
+                    {
+                        side.lanes.end += 1
+                    }
+                    _ => sides.push(Side {
+                        lanes: lane..lane + 1,
+                        start,
+                        end: self.end_of_partition(start),
+                        number,
+                        name,
+                    }),
+                }
+            }
+        }
+        sides
+    }
+
+    fn end_of_partition(&self, id: RecordId) -> Option<RecordId> {
         let ends_partition = |&later: &RecordId| match self.trace.record(later).kind {
             RecordKind::Act => self.run.action_of(later) == Some(&Action::Settle),
             kind => matches!(kind, RecordKind::Partition | RecordKind::Heal),
@@ -35,5 +89,36 @@ impl Content<'_> {
         let landmarks = self.index.landmarks();
         let next = landmarks.partition_point(|other| *other <= id);
         landmarks[next..].iter().copied().find(ends_partition)
+    }
+
+    /// The partition that is in force at a record.
+    fn partition_at(&self, id: RecordId) -> Option<RecordId> {
+        let changes = self.index.changes();
+        let earlier = &changes[..changes.partition_point(|&change| change < id)];
+        let is_partition = |&&id: &&RecordId| self.trace.record(id).kind == RecordKind::Partition;
+        let start = *earlier.iter().rfind(is_partition)?;
+        let is_in_force = self.end_of_partition(start).is_none_or(|end| end > id);
+        is_in_force.then_some(start)
+    }
+
+    /// The box at whose edge a message is lost: the sender's, or else the receiver's.
+    pub(crate) fn side_that_stops(&self, loss: RecordId, lanes: [usize; 2]) -> Option<Side> {
+        let mut sides = self.sides_of(self.partition_at(loss)?);
+        sides.retain(|side| side.lanes.contains(&lanes[0]) != side.lanes.contains(&lanes[1]));
+        let position = |lane| sides.iter().position(|side| side.lanes.contains(lane));
+        let position = lanes.iter().find_map(position)?;
+        Some(sides.swap_remove(position))
+    }
+
+    /// See [`Transmission::arrival`](super::Transmission::arrival).
+    pub(super) fn partition_passed_by(&self, arrow: Arrow, start: RecordId) -> Option<RecordId> {
+        let end = self.trace.record(arrow.end);
+        if end.kind != RecordKind::Receive {
+            return None;
+        }
+        let partition = self.partition_at(arrow.end).filter(|&id| id > start)?;
+        let groups = self.marked_groups(partition);
+        let side_of = |node| groups.iter().position(|group| group.contains(&node));
+        (side_of(self.trace.record(arrow.origin).node) != side_of(end.node)).then_some(partition)
     }
 }

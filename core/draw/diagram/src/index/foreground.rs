@@ -1,7 +1,9 @@
 //! Lists the *foreground*: the records that are more than background traffic such as heartbeats.
-//! With this list, idle time costs nothing to draw.
+//! With this list, idle time costs nothing to draw. Background traffic joins it once it causes
+//! something that is drawn.
 
 use super::DiagramIndex;
+use crate::overview::bands::look_alike;
 use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
 
 impl DiagramIndex {
@@ -20,10 +22,10 @@ impl DiagramIndex {
         let is_drawn = match record.kind {
             RecordKind::Send => record
                 .sent_messages()
-                .any(|message| self.is_drawn_message(message)),
+                .any(|message| !self.hints.is_hidden(message)),
             RecordKind::Receive | RecordKind::Drop => {
                 trace.record(record.cause.min(id)).kind != RecordKind::Link
-                    && self.is_drawn_message(record.message)
+                    && !self.hints.is_hidden(record.message)
             }
             RecordKind::Link => false,
             _ => !self.is_bookkeeping(trace, id),
@@ -31,12 +33,57 @@ impl DiagramIndex {
         if is_drawn || changes_band || self.hints.record(id).is_some() {
             self.foreground.push(id);
         }
-        // The record may have revealed earlier messages. If so, add their sends and ends too.
+
+        let has_new_band = self.has_new_band(trace, id);
+        if has_new_band {
+            self.band_effects.push(id);
+        }
+        let has_mark = matches!(
+            record.kind,
+            RecordKind::Send | RecordKind::Receive | RecordKind::Deliver | RecordKind::Local
+        );
+        if (is_drawn && has_mark) || has_new_band || self.hints.record(id).is_some() {
+            self.reveal_causes(trace, id);
+        }
+        // The lab may have revealed earlier messages at this record.
         for message in std::mem::take(&mut self.hints.revealed) {
-            self.add_to_foreground(trace.message(message).send);
-            for end in Vec::from_iter(self.ends_of(trace, message)) {
-                self.add_to_foreground(end);
+            self.add_message_to_foreground(trace, message);
+            self.reveal_causes(trace, trace.message(message).send);
+        }
+    }
+
+    fn has_new_band(&self, trace: &Trace, id: RecordId) -> bool {
+        let Some(node) = trace.record(id).node_id() else {
+            return false;
+        };
+        match self.hints.bands(node.into(), &(id..id + 1)) {
+            [old, new] => !look_alike(old, new),
+            starts => starts.iter().any(|first| first.record == id),
+        }
+    }
+
+    fn reveal_causes(&mut self, trace: &Trace, effect: RecordId) {
+        let mut revealed = Vec::new();
+        self.hints.trace_back(trace, effect, &mut |receive| {
+            let message = trace.record(receive).message;
+            if self.hints.is_in_box(trace, message) {
+                return true;
             }
+            let is_new = self.hints.is_hidden(message) && self.hidden_causes.insert(message);
+            if is_new {
+                revealed.push(message);
+            }
+            is_new
+        });
+        for message in revealed {
+            self.add_message_to_foreground(trace, message);
+        }
+    }
+
+    fn add_message_to_foreground(&mut self, trace: &Trace, message: MessageId) {
+        self.add_to_foreground(trace.message(message).send);
+        for end in Vec::from_iter(self.ends_of(trace, message)) {
+            self.add_to_foreground(end);
         }
     }
 
@@ -44,11 +91,5 @@ impl DiagramIndex {
         if let Err(position) = self.foreground.binary_search(&id) {
             self.foreground.insert(position, id);
         }
-    }
-
-    fn is_drawn_message(&self, message: MessageId) -> bool {
-        self.hints
-            .message(message)
-            .is_none_or(|hint| hint.bookkeeping.is_none())
     }
 }

@@ -1,7 +1,7 @@
 //! Arrows, and one label for each kind of message in a round.
 
 use super::bands::BAND_COST;
-use super::{FAINT_ALPHA, Font, LABEL_FONT, Painter, SMALL_FONT, Size};
+use super::{FAINT_ALPHA, Font, LABEL_FONT, LINK_DASH, Painter, SMALL_FONT, Size};
 use crate::geometry::{centre, distance};
 use crate::marks::{arrowhead, cross, point_before_end};
 use crate::scene::{ArrowHitbox, LabelHitbox, Point, Rect, ShapeOwner};
@@ -79,6 +79,18 @@ impl ArrowLine {
             dash: None,
             is_heavy: false,
             wordings: Vec::new(),
+        }
+    }
+
+    /// The line for the time in which its message has arrived, but is not received yet.
+    pub(crate) fn into_wait(mut self, label: String) -> ArrowLine {
+        self.hitbox.link = true;
+        ArrowLine {
+            stroke: Stroke::Faint,
+            dash: Some(LINK_DASH),
+            is_heavy: false,
+            wordings: vec![label],
+            ..self
         }
     }
 
@@ -218,7 +230,7 @@ impl Painter {
     }
 
     /// How far the arrow of a message from a lane to itself rises above that lane.
-    fn detour_height(&self) -> f32 {
+    fn loop_height(&self) -> f32 {
         (self.lane_spacing * 0.36).min(22.0)
     }
 
@@ -253,9 +265,9 @@ impl Painter {
             }
         }
 
-        // A message from a lane to itself would vanish in the lane, so it takes a detour.
+        // A message from a lane to itself would vanish in the lane, so it makes a loop.
         if line.bends.is_empty() && (from.1 - to.1).abs() < 1.0 {
-            let top = (f32::midpoint(from.0, to.0), from.1 - self.detour_height());
+            let top = (f32::midpoint(from.0, to.0), from.1 - self.loop_height());
             self.line([from, top], width, dash, ink, alpha);
             from = top;
         }
@@ -426,9 +438,9 @@ impl Painter {
         let top = from.1.min(to.1);
         let bottom = from.1.max(to.1);
 
-        // An arrow from a lane to itself crosses no gap. Its label goes above or after its detour.
+        // An arrow from a lane to itself crosses no gap. Its label goes above or after its loop.
         if bottom - top < 1.0 {
-            let y = top - self.detour_height() - h / 2.0 - 2.0;
+            let y = top - self.loop_height() - h / 2.0 - 2.0;
             let above = Rect::around((f32::midpoint(from.0, to.0), y), w, h);
             let after = rect_at(to.0 + 4.0, y + 2.0);
             return vec![(above, 0.0), (after, 0.2)];

@@ -19,7 +19,7 @@ pub(crate) fn drawn_bands<'a>(content: &'a Content, lane: usize) -> Cow<'a, [Ban
         ..
     } = content;
     let lane = &content.lanes.all[lane];
-    let Some(plan) = &view.overview else {
+    let Some(plan) = view.mode.plan() else {
         return index.hints.lane_bands(lane, records).into();
     };
     let records = with_whole_folds(plan, records);
@@ -31,6 +31,11 @@ pub(crate) fn drawn_bands<'a>(content: &'a Content, lane: usize) -> Cow<'a, [Ban
 /// several terms.
 pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
     merge_similar_bands(starts, |band| band.hue == Hue::Grey)
+}
+
+/// Whether two bands are idle, and are joined where room is short.
+pub(crate) fn look_alike(first: &BandStart, second: &BandStart) -> bool {
+    merge_idle_bands(&[first.clone(), second.clone()]).len() == 1
 }
 
 /// Joins bands in a row that `may_merge`, if they look alike and have the same shortest wording.

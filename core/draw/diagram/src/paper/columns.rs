@@ -1,8 +1,9 @@
 //! Divides the width among the lanes, the steps' numbers and their sentences.
 
 use super::Style;
+use super::graph::CHIP_DISTANCE;
 use super::rows::TextStyle;
-use crate::content::Content;
+use crate::content::{Content, Side};
 use crate::layout::{Font, chip_width};
 use crate::scene::Point;
 use crate::{FigurePreset, lanes::Lane};
@@ -109,8 +110,13 @@ impl Columns {
         // A margin takes at most about what one lane would get.
         let margin_max = self.lanes_right / (count as f32 + 1.0);
         let left = margin(content, 0, margin_max);
-        // Words, unlike clocks, may reach into the column of the steps' numbers.
-        let right_share = if has_clocks(content) { 1.0 } else { 0.8 };
+        // Words, unlike clocks and chips, may reach into the column of the steps' numbers.
+        let has_chips = content.marks.iter().any(|mark| mark.chip.is_some());
+        let right_share = if has_clocks(content) || has_chips {
+            1.0
+        } else {
+            0.8
+        };
         let right = margin(content, last, right_share * margin_max);
         let room = self.lanes_right - left - right;
 
@@ -193,6 +199,14 @@ impl Columns {
         (0.42 * self.pitch).min(32.0)
     }
 
+    /// The left and the right edge of the box around a side of a partition.
+    pub(super) fn edges_of(&self, side: &Side) -> [f32; 2] {
+        [
+            (self.xs[side.lanes.start] - self.side_padding()).max(1.0),
+            (self.xs[side.lanes.end - 1] + self.side_padding()).min(self.lanes_right),
+        ]
+    }
+
     /// The number of lanes under a stretch of the width.
     pub(super) fn lanes_under(&self, left: f32, right: f32) -> usize {
         let first = self.xs.partition_point(|x| *x < left);
@@ -235,7 +249,9 @@ fn margin(content: &Content, lane: usize, margin_max: f32) -> f32 {
         let clock = mark.clock.as_ref().map_or(0.0, |clock| clock.width());
         let note = mark.note.as_ref().map_or(0.0, |n| Font::SMALL.width(n));
         let chip = mark.chip.as_deref().map_or(0.0, chip_width);
-        wanted = wanted.max(clock.max(note) + 14.0).max(chip / 2.0 + 6.0);
+        wanted = wanted
+            .max(clock.max(note) + 14.0)
+            .max(chip + CHIP_DISTANCE + 1.0);
     }
     let name = (NAME_FONT.width(&outer.name) / 2.0 + 3.0).min(1.5 * margin_max);
     wanted.min(margin_max).max(name)

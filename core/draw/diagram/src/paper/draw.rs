@@ -19,9 +19,6 @@ use std::collections::BTreeMap;
 
 /// At this distance between lanes, the painter draws marks at their full size.
 const FULL_SIZE_SPACING: f32 = 100.0;
-const SIDE_TINT_ALPHA: f32 = 0.55;
-/// The outline of each side of a partition, so that they differ in greyscale.
-const SIDE_DASHES: [Option<(f32, f32)>; 3] = [Some((5.0, 3.0)), None, Some((1.2, 2.4))];
 /// From the middle of a line of text to its baseline, as a share of the font's size.
 const BASELINE: f32 = 0.3;
 
@@ -189,40 +186,16 @@ impl<'a> Artist<'a> {
     }
 
     fn draw_partitions(&mut self) {
-        let columns = &self.layout.columns;
-        let padding = columns.side_padding();
-        for side in &self.layout.graph.sides {
-            let [top, bottom] = self.layout.span_ys(self.placement, side.span);
-            let left = (columns.xs[side.lanes.start] - padding).max(1.0);
-            let right = (columns.xs[side.lanes.end - 1] + padding).min(columns.lanes_right);
+        for (side, span) in &self.layout.graph.sides {
+            let [top, bottom] = self.layout.span_ys(self.placement, *span);
+            let [left, right] = self.layout.columns.edges_of(side);
             let area = Rect {
                 x: left,
                 y: top,
                 w: right - left,
                 h: bottom - top,
             };
-            self.painter.add(
-                Shape::Fill(area),
-                ColourRole::tint(Hue::Purple),
-                SIDE_TINT_ALPHA,
-            );
-            let corners = [
-                (left, top),
-                (right, top),
-                (right, bottom),
-                (left, bottom),
-                (left, top),
-            ];
-            let dash = SIDE_DASHES[side.number % SIDE_DASHES.len()];
-            for edge in corners.windows(2) {
-                self.painter.line(
-                    [edge[0], edge[1]],
-                    0.8,
-                    dash,
-                    ColourRole::ink(Hue::Purple),
-                    0.6,
-                );
-            }
+            self.painter.draw_side(area, side.number);
         }
     }
 
@@ -258,7 +231,7 @@ impl<'a> Artist<'a> {
         } = self.layout;
         for (node, &y) in graph.nodes.iter().zip(&self.placement.ys) {
             if let (NodeKind::Fold(section), Some(plan), Some(strip)) =
-                (node.kind, &content.view.overview, node.footprint(y))
+                (node.kind, content.view.mode.plan(), node.footprint(0.0, y))
             {
                 self.painter.draw_box(strip.bounds(), 4.0, Hue::Grey, 1.0);
                 self.painter.add_hitbox(node.key.0, (node.x, y), true);
@@ -308,6 +281,7 @@ impl<'a> Artist<'a> {
             let mark = &content.marks[mark];
             let at = (node.x, self.placement.ys[position]);
             let mut spot = MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue));
+            spot.at.0 += self.placement.offsets[position];
             spot.is_faint = mark.is_faint;
             spot.alpha = content.alpha_of(mark.id);
             if mark.bar.is_none() {

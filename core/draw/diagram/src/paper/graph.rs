@@ -5,16 +5,16 @@ use super::columns::Columns;
 use super::rows::Row;
 use super::{Paper, Style};
 use crate::CutLine;
-use crate::content::{Content, Mark, Transmission};
+use crate::content::{Content, Mark, Side, Transmission};
 use crate::index::BandStart;
 use crate::layout::footprint::Footprint;
-use crate::layout::{ArrowEnd, ArrowLine, MARK_RADIUS, chip_width};
+use crate::layout::{ArrowEnd, ArrowLine, MARK_RADIUS, WAITING_DASH, chip_width};
 use crate::overview::bands::{merge_idle_bands, merge_similar_bands};
 use crate::overview::{Section, StepDetail};
 use crate::scene::{ArrowHitbox, Point, Rect};
 use crate::theme::ColourRole;
 use lightcone_engine::story::Story;
-use lightcone_trace::hints::{BandHint, BandShape, Hue, MessageHint, Stroke};
+use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_reason};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -29,20 +29,28 @@ const FOLD_HEIGHT: f32 = 17.0;
 const RINGED_RADIUS: f32 = 10.5;
 const CROSS_RADIUS: f32 = 5.0;
 pub(super) const DOT_RADIUS: f32 = 2.4;
-/// The pattern of what the link layer does.
-const LINK_DASH: (f32, f32) = (1.5, 3.0);
+/// How far a chip that gives way still reaches over its lane, and stays from the next.
+const CHIP_OVERLAP: f32 = 5.0;
+const CHIP_CLEARANCE: f32 = 12.0;
+/// From an outer lane to a chip beside it.
+pub(super) const CHIP_DISTANCE: f32 = 9.0;
 
 /// Orders the nodes of one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Slot {
+    /// Where an arrow from before the figure comes in.
+    Edge(usize),
     /// The line of a cut, just before the record.
     Cut(usize),
+    /// The end of an arrow that arrives just before a partition begins.
+    Early(usize),
     Network,
     /// The end of an arrow whose receive decides a bar.
     Arrival(usize),
     Mark,
     Lane(usize),
     Loss,
+    /// The end of an arrow that gets no further, at no particular time.
     Unreceived(MessageId),
 }
 
@@ -73,18 +81,25 @@ pub(super) struct Node {
     pub(super) x: f32,
     /// What it covers at a height of 0; `None` if it is invisible.
     shape: Option<Footprint>,
+    /// How far it may move sideways to give way to an arrow, best first. Only a chip can.
+    pub(super) offsets: Vec<f32>,
     /// The lanes on which it takes room.
     pub(super) lanes: Range<usize>,
-    /// The arrows that end here.
+    /// The arrows that end here, and those that start here.
     pub(super) incoming: Vec<usize>,
-    pub(super) has_outgoing: bool,
+    pub(super) outgoing: Vec<usize>,
 }
 
 impl Node {
-    pub(super) fn footprint(&self, y: f32) -> Option<Footprint> {
+    pub(super) fn footprint(&self, offset: f32, y: f32) -> Option<Footprint> {
         let mut shape = self.shape?;
-        shape.centre.1 = y;
+        shape.centre = (shape.centre.0 + offset, y);
         Some(shape)
+    }
+
+    /// Whether it is a chip outside an outer lane.
+    pub(super) fn is_in_margin(&self) -> bool {
+        self.offsets[0] != 0.0
     }
 
     /// Half the width and the height.
@@ -109,15 +124,6 @@ pub(super) struct Band {
     pub(super) hint: Arc<BandHint>,
 }
 
-/// Neighbouring lanes on one side of a partition.
-pub(super) struct Side {
-    pub(super) lanes: Range<usize>,
-    pub(super) span: Span,
-    /// Its position among the sides that are marked, and their number.
-    pub(super) number: usize,
-    pub(super) count: usize,
-}
-
 /// The user's cut, or one of the lab's, such as a snapshot.
 pub(super) struct Cut {
     pub(super) label: String,
@@ -131,7 +137,7 @@ pub(super) struct Graph {
     pub(super) nodes: Vec<Node>,
     pub(super) links: Vec<Link>,
     pub(super) bands: Vec<Band>,
-    pub(super) sides: Vec<Side>,
+    pub(super) sides: Vec<(Side, Span)>,
     pub(super) cuts: Vec<Cut>,
 }
 
@@ -181,7 +187,7 @@ impl Graph {
             renumber(&mut link.head);
         }
         let bands = self.bands.iter_mut().flat_map(|band| &mut band.span);
-        let sides = self.sides.iter_mut().flat_map(|side| &mut side.span);
+        let sides = self.sides.iter_mut().flat_map(|(_, span)| span);
         let cuts = self.cuts.iter_mut().flat_map(|cut| &mut cut.crossings);
         bands.chain(sides).chain(cuts).flatten().for_each(renumber);
         self
@@ -189,10 +195,11 @@ impl Graph {
 
     /// The node that stands for a record: its mark or its cross, or else the last node before it.
     pub(super) fn node_near(&self, content: &Content, id: RecordId) -> Option<usize> {
-        let id = content
-            .mark_of(id)
-            .map_or(id, |mark| content.marks[mark].id);
-        let after = self.nodes.partition_point(|node| node.key.0 <= id);
+        let key = match content.mark_of(id) {
+            Some(mark) => (content.marks[mark].id, Slot::Mark),
+            None => (id, Slot::Loss),
+        };
+        let after = self.nodes.partition_point(|node| node.key <= key);
         after.checked_sub(1)
     }
 }
@@ -229,9 +236,10 @@ impl GraphBuilder<'_> {
                 row: self.rows.partition_point(|row| row.first <= key.0) - 1,
                 x,
                 shape,
+                offsets: vec![0.0],
                 lanes,
                 incoming: Vec::new(),
-                has_outgoing: false,
+                outgoing: Vec::new(),
             });
             self.graph.nodes.len() - 1
         })
@@ -270,12 +278,64 @@ impl GraphBuilder<'_> {
             Footprint::disc((x, 0.0), mark_radius(mark))
         };
         let kind = NodeKind::Mark(position);
-        self.add_node((mark.id, Slot::Mark), kind, x, lanes, Some(shape));
+        let node = self.add_node((mark.id, Slot::Mark), kind, x, lanes, Some(shape));
+        if let (Some(text), None) = (&mark.chip, &mark.bar) {
+            self.graph.nodes[node].offsets = match self.offset_in_margin(mark) {
+                Some(offset) => vec![offset],
+                None => self.offsets_of_chip(mark.lane, chip_width(text)),
+            };
+        }
+    }
+
+    /// Outside an outer lane no arrow passes, so a chip stands there, beside its event. `None` if any
+    /// chip of that event has no room there.
+    fn offset_in_margin(&self, mark: &Mark) -> Option<f32> {
+        let marks = &self.content.marks;
+        let first = marks.partition_point(|other| other.step.start < mark.step.start);
+        let event = marks[first..]
+            .iter()
+            .take_while(|other| other.step == mark.step);
+        let xs = &self.columns.xs;
+        let (side, room) = match mark.lane {
+            _ if marks[first].chip.is_some() || marks[first].bar.is_some() => return None,
+            0 => (-1.0, xs[0]),
+            lane if lane + 1 == xs.len() => (1.0, self.columns.lanes_right - xs[lane]),
+            _ => return None,
+        };
+        let mut chips = event.flat_map(|mark| &mark.chip);
+        let fits = chips.all(|text| CHIP_DISTANCE + chip_width(text) <= room);
+        fits.then_some(side * (CHIP_DISTANCE + chip_width(mark.chip.as_ref()?) / 2.0))
+    }
+
+    /// A chip stands on its lane, or hangs to a side without reaching another lane.
+    fn offsets_of_chip(&self, lane: usize, width: f32) -> Vec<f32> {
+        let xs = &self.columns.xs;
+        let left = lane
+            .checked_sub(1)
+            .map_or(0.0, |lane| xs[lane] + CHIP_CLEARANCE);
+        let right = xs
+            .get(lane + 1)
+            .map_or(self.columns.lanes_right, |x| x - CHIP_CLEARANCE);
+        let reach = width / 2.0 - CHIP_OVERLAP;
+        let mut offsets = vec![
+            (-reach).max(left + width / 2.0 - xs[lane]),
+            reach.min(right - width / 2.0 - xs[lane]),
+        ];
+        if 2 * lane >= xs.len() {
+            offsets.reverse();
+        }
+        let fits = |x: f32| x - width / 2.0 >= left - 0.1 && x + width / 2.0 <= right + 0.1;
+        offsets.retain(|offset| offset.abs() <= reach && fits(xs[lane] + offset));
+        offsets.insert(0, 0.0);
+        // As a last resort, it stands beside its lane.
+        let beside = [-1.0, 1.0].map(|side| side * (width / 2.0 + CHIP_DISTANCE));
+        offsets.extend(beside.into_iter().filter(|offset| fits(xs[lane] + offset)));
+        offsets
     }
 
     fn add_folds(&mut self) {
         let content = self.content;
-        let Some(plan) = &content.view.overview else {
+        let Some(plan) = content.view.mode.plan() else {
             return;
         };
         for (position, section) in plan.sections.iter().enumerate() {
@@ -293,7 +353,7 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// The mark of a record, or else a dot on a lane. A record before the figure is at its start.
+    /// The mark of a record, or else a dot on a lane. A record before the figure is at its edge.
     ///
     /// An arrow that left a bar would seem to come from any of its members. So it gets a dot too,
     /// in the slot `beside_bar`.
@@ -302,11 +362,15 @@ impl GraphBuilder<'_> {
         let key = match content.mark_of(id).map(|mark| &content.marks[mark]) {
             Some(mark) if mark.bar.is_some() => (mark.id, beside_bar),
             Some(mark) => return self.by_key[&(mark.id, Slot::Mark)],
-            None => (
-                id.max(content.records.start.saturating_sub(1)),
-                Slot::Lane(lane),
-            ),
+            None if id < content.records.start => {
+                return self.add_point((content.records.start - 1, Slot::Edge(lane)), lane);
+            }
+            None => (id, Slot::Lane(lane)),
         };
+        self.add_dot(key, lane)
+    }
+
+    fn add_dot(&mut self, key: NodeKey, lane: usize) -> usize {
         let x = self.columns.xs[lane];
         let dot = Some(Footprint::disc((x, 0.0), DOT_RADIUS));
         self.add_node(key, NodeKind::Dot, x, lane..lane + 1, dot)
@@ -331,33 +395,6 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// Where a partition stops a message: at the edge of the receiver's side if that is shaded, and
-    /// otherwise at the edge of the sender's.
-    fn edge_of_partition(&self, loss: RecordId, sender: usize, receiver: usize) -> f32 {
-        let content = self.content;
-        let mut earlier = content
-            .index
-            .changes()
-            .iter()
-            .copied()
-            .filter(|id| *id < loss);
-        let partition = earlier.rfind(|&id| content.trace.record(id).kind == RecordKind::Partition);
-        let sides = partition
-            .filter(|&id| content.end_of_partition(id).is_none_or(|end| end > loss))
-            .map_or(Vec::new(), |id| content.marked_sides(id));
-        let shaded_around = |lane: usize| {
-            let mut ranges = sides.iter().flat_map(|side| self.neighbouring_lanes(side));
-            ranges.find(|lanes| lanes.contains(&lane))
-        };
-        match (shaded_around(receiver), shaded_around(sender)) {
-            (Some(lanes), _) if sender < lanes.start => self.short_of(sender, lanes.start),
-            (Some(lanes), _) if sender >= lanes.end => self.short_of(sender, lanes.end - 1),
-            (None, Some(lanes)) if receiver < lanes.start => self.short_of(receiver, lanes.start),
-            (None, Some(lanes)) => self.short_of(receiver, lanes.end - 1),
-            _ => self.short_of(sender, receiver),
-        }
-    }
-
     fn add_transmission(&mut self, drawn: &Transmission) {
         let arrow = drawn.arrow;
         let [sender, receiver] = drawn.lanes;
@@ -366,86 +403,90 @@ impl GraphBuilder<'_> {
             return;
         }
         let mut tail = self.tail_of_arrow(drawn.start, sender);
-        let mut line = self.styled_line(arrow.message, arrow.copy, &drawn.hint);
-        line.hitbox.origin = arrow.origin;
-        line.hitbox.link = arrow.link;
+        let hitbox = ArrowHitbox {
+            message: arrow.message,
+            copy: arrow.copy,
+            origin: arrow.origin,
+            link: arrow.link,
+            ..ArrowHitbox::default()
+        };
+        let mut line = self.content.styled_line(hitbox, &drawn.hint);
         line.wordings = self.content.wordings_of(drawn);
         // Along an axis, the box at one of its ends would say what the arrow carries.
         if line.wordings.is_empty()
             && !arrow.link
             && drawn.lanes.iter().any(|&lane| self.has_boxes(lane))
         {
-            let label = self.content.run.display_message_label(arrow.message);
-            line.wordings = vec![self.content.words.label(&label)];
-        }
-        let [sent, ended] = [arrow.origin, arrow.end].map(|id| self.content.alpha_of(id));
-        let is_lost = self.content.trace.record(arrow.end).kind == RecordKind::Drop;
-        line.alpha = if is_lost { sent } else { sent.min(ended) };
-        if arrow.link {
-            line.dash = Some(LINK_DASH);
+            line.wordings = self.content.label_without_box(drawn);
         }
         if arrow.end >= records.end {
             return self.add_unreceived(tail, drawn.lanes, line);
         }
-
         line.hitbox.end = Some(arrow.end);
         let end = self.content.trace.record(arrow.end);
-        let head = if end.kind == RecordKind::Drop {
-            line.end = ArrowEnd::Lost;
-            let (x, lanes) = match drop_reason(end) {
-                DropReason::Crashed => (self.columns.xs[receiver], receiver..receiver + 1),
-                DropReason::Partition => {
-                    (self.edge_of_partition(arrow.end, sender, receiver), 0..0)
-                }
-                _ => (self.short_of(sender, receiver), 0..0),
-            };
-            // The copies of a multicast that end at one edge of a partition all look the same.
-            let is_new = self.crosses.insert((tail, x.to_bits()));
-            if !is_new && !self.is_cited(arrow.end) {
-                return;
+        if end.kind == RecordKind::Drop {
+            return self.add_loss(drawn, tail, line);
+        }
+
+        line.alpha = line.alpha.min(self.content.alpha_of(arrow.end));
+        let buffering = self.bufferings.get(&(arrow.origin, end.node)).copied();
+        let early_arrival = match (buffering, drawn.arrival) {
+            (Some(id), _) if (drawn.start..arrow.end).contains(&id) => {
+                Some((id, Slot::Lane(receiver), "buffered"))
             }
-            let cross = Some(Footprint::disc((x, 0.0), CROSS_RADIUS));
-            self.add_node((arrow.end, Slot::Loss), NodeKind::Cross, x, lanes, cross)
-        } else {
-            let buffering = self.bufferings.get(&(arrow.origin, end.node)).copied();
-            if let Some(id) = buffering.filter(|id| (drawn.start..arrow.end).contains(id)) {
-                (tail, line) = self.add_early_arrival(id, receiver, tail, line);
-            }
-            let head = self.head_of_arrow(arrow.end, receiver);
-            let radius = self.graph.nodes[head].half().1.min(MARK_RADIUS);
-            line.end = ArrowEnd::Head(radius + 0.8);
-            head
+            (_, Some(id)) if id >= records.start => Some((id, Slot::Early(receiver), "waits")),
+            _ => None,
         };
+        // The arrow ends where the message arrives, and a dotted line leads on to its receive.
+        if let Some((id, slot, label)) = early_arrival {
+            let head = self.add_dot((id, slot), receiver);
+            let wait = line.clone().into_wait(self.content.words.label(label));
+            line.hitbox.end = Some(id);
+            line.end = ArrowEnd::Head(DOT_RADIUS + 0.8);
+            self.add_link(Link { tail, head, line });
+            (tail, line) = (head, wait);
+        }
+        let head = self.head_of_arrow(arrow.end, receiver);
+        let radius = self.graph.nodes[head].half().1.min(MARK_RADIUS);
+        line.end = ArrowEnd::Head(radius + 0.8);
         self.add_link(Link { tail, head, line });
+    }
+
+    fn add_loss(&mut self, drawn: &Transmission, tail: usize, mut line: ArrowLine) {
+        let loss = drawn.arrow.end;
+        let [sender, receiver] = drawn.lanes;
+        let mut key = (loss, Slot::Loss);
+        let mut lanes = 0..0;
+        let mut x = self.short_of(sender, receiver);
+        match drop_reason(self.content.trace.record(loss)) {
+            DropReason::Crashed => (x, lanes) = (self.columns.xs[receiver], receiver..receiver + 1),
+            DropReason::Partition
+                if let Some(side) = self.content.side_that_stops(loss, drawn.lanes) =>
+            {
+                let starts_inside = side.lanes.contains(&sender);
+                x = self.columns.edges_of(&side)[usize::from(starts_inside == (sender < receiver))];
+                // It ends just beside its sender, so any later it would run along the lane.
+                if starts_inside && side.start < drawn.start {
+                    let send = self.graph.nodes[tail].key.0;
+                    key = (send, Slot::Unreceived(drawn.arrow.message));
+                }
+            }
+            _ => {}
+        }
+
+        // The copies of a multicast that end at one edge of a partition all look the same.
+        let is_new = self.crosses.insert((tail, x.to_bits()));
+        if is_new || self.is_cited(loss) {
+            let cross = Some(Footprint::disc((x, 0.0), CROSS_RADIUS));
+            let head = self.add_node(key, NodeKind::Cross, x, lanes, cross);
+            line.end = ArrowEnd::Lost;
+            self.add_link(Link { tail, head, line });
+        }
     }
 
     fn is_cited(&self, id: RecordId) -> bool {
         let step = self.story.step_at(id).map(|step| &self.story.steps[step]);
         step.is_some_and(|step| step.cites(id)) || self.content.is_pinned(id)
-    }
-
-    /// Ends an arrow where the receiver's link layer buffers its message. Returns that node, and
-    /// the line for the wait until the receive.
-    fn add_early_arrival(
-        &mut self,
-        id: RecordId,
-        lane: usize,
-        tail: usize,
-        mut line: ArrowLine,
-    ) -> (usize, ArrowLine) {
-        let mut wait = ArrowLine {
-            stroke: Stroke::Faint,
-            dash: Some(LINK_DASH),
-            is_heavy: false,
-            wordings: vec![self.content.words.label("buffered")],
-            ..line.clone()
-        };
-        wait.hitbox.link = true;
-        let head = self.head_of_arrow(id, lane);
-        line.hitbox.end = Some(id);
-        line.end = ArrowEnd::Head(DOT_RADIUS + 0.8);
-        self.add_link(Link { tail, head, line });
-        (head, wait)
     }
 
     fn has_boxes(&self, lane: usize) -> bool {
@@ -468,15 +509,21 @@ impl GraphBuilder<'_> {
     fn add_unreceived_messages(&mut self) {
         for message in self.content.unreceived_messages() {
             let tail = self.tail_of_arrow(message.send, message.lanes[0]);
-            let mut line = self.styled_line(message.id, 1, message.hint);
-            line.hitbox.origin = message.send;
+            let hitbox = ArrowHitbox {
+                message: message.id,
+                copy: 1,
+                origin: message.send,
+                ..ArrowHitbox::default()
+            };
+            let mut line = self.content.styled_line(hitbox, message.hint);
+            line.wordings = self.content.message_wordings(message.id, 1, message.hint);
             self.add_unreceived(tail, message.lanes, line);
         }
     }
 
     fn add_unreceived(&mut self, tail: usize, lanes: [usize; 2], mut line: ArrowLine) {
         line.hitbox.in_flight = true;
-        line.dash = Some((4.0, 3.0));
+        line.dash = Some(WAITING_DASH);
         let key = (
             self.graph.nodes[tail].key.0,
             Slot::Unreceived(line.hitbox.message),
@@ -486,40 +533,15 @@ impl GraphBuilder<'_> {
         self.add_link(Link { tail, head, line });
     }
 
-    fn styled_line(&self, message: MessageId, copy: u16, hint: &MessageHint) -> ArrowLine {
-        let is_delayed = self.content.index.delayed().contains(&(message, copy));
-        let is_backwards = self.content.view.crosses_cut_backwards(message);
-        let is_heavy = is_delayed || is_backwards;
-        let stroke = if is_heavy {
-            Stroke::Strong
-        } else {
-            hint.stroke
-        };
-        ArrowLine {
-            hitbox: ArrowHitbox {
-                message,
-                copy,
-                ..ArrowHitbox::default()
-            },
-            ink: if is_backwards {
-                ColourRole::Bad
-            } else {
-                ColourRole::ink(hint.hue)
-            },
-            dash: (copy > 1).then_some((7.0, 3.0)),
-            is_heavy,
-            wordings: self.content.message_wordings(message, copy, hint),
-            ..ArrowLine::along(&[(0.0, 0.0); 2], ArrowEnd::Head(0.0), stroke)
-        }
-    }
-
     fn add_link(&mut self, link: Link) {
         // A process's message to itself may end at the mark from which it starts.
         if self.graph.nodes[link.tail].key < self.graph.nodes[link.head].key {
             self.graph.nodes[link.head]
                 .incoming
                 .push(self.graph.links.len());
-            self.graph.nodes[link.tail].has_outgoing = true;
+            self.graph.nodes[link.tail]
+                .outgoing
+                .push(self.graph.links.len());
             self.graph.links.push(link);
         }
     }
@@ -557,6 +579,7 @@ impl GraphBuilder<'_> {
         }
         for (position, (from, hint)) in changes.iter().enumerate() {
             let to = changes.get(position + 1).and_then(|(node, _)| *node);
+            let to = to.map(|node| self.first_chip_up_to(node, *from));
             if let Some(hint) = hint {
                 self.graph.bands.push(Band {
                     lane,
@@ -565,6 +588,23 @@ impl GraphBuilder<'_> {
                 });
             }
         }
+    }
+
+    /// A state that ends with some deliveries, such as a wait for them, ends at the first of them,
+    /// unless it only began `after` that.
+    fn first_chip_up_to(&self, node: usize, after: Option<usize>) -> usize {
+        // The marks are the first nodes, in their order.
+        let marks = &self.content.marks;
+        let is_earlier_chip = |&earlier: &usize| {
+            marks[earlier].chip.is_some()
+                && marks[earlier].step == marks[node].step
+                && Some(earlier) > after.filter(|&after| after < marks.len())
+        };
+        match self.graph.nodes[node].kind {
+            NodeKind::Mark(_) => (0..node).rev().take_while(is_earlier_chip).last(),
+            _ => None,
+        }
+        .unwrap_or(node)
     }
 
     fn add_cones(&mut self, lane: usize) {
@@ -626,11 +666,7 @@ impl GraphBuilder<'_> {
         if id < content.records.start || id < first_mark.min(first_step) {
             return None;
         }
-        let fold = content
-            .view
-            .overview
-            .as_ref()
-            .and_then(|plan| plan.fold_at(id));
+        let fold = content.view.mode.plan().and_then(|plan| plan.fold_at(id));
         let strip = fold.and_then(|fold| self.by_key.get(&(fold.first, Slot::Network)));
         strip
             .copied()
@@ -639,45 +675,13 @@ impl GraphBuilder<'_> {
 
     fn add_partitions(&mut self) {
         let content = self.content;
-        for &id in content.index.changes() {
-            let sides = content.marked_sides(id);
-            if sides.is_empty() || id >= content.records.end {
-                continue;
-            }
-            let end = content.end_of_partition(id);
-            if end.is_some_and(|end| end < content.records.start) {
-                continue;
-            }
-            let span = [Some(id), end].map(|id| {
+        for side in content.sides() {
+            let span = [Some(side.start), side.end].map(|id| {
                 let id = id.filter(|id| content.records.contains(id))?;
                 Some(self.add_node((id, Slot::Network), NodeKind::Boundary, 0.0, 0..0, None))
             });
-            for (number, members) in sides.iter().enumerate() {
-                for lanes in self.neighbouring_lanes(members) {
-                    self.graph.sides.push(Side {
-                        lanes,
-                        span,
-                        number,
-                        count: sides.len(),
-                    });
-                }
-            }
+            self.graph.sides.push((side, span));
         }
-    }
-
-    /// The lanes of some processes, joined where they lie side by side.
-    fn neighbouring_lanes(&self, members: &[NodeId]) -> Vec<Range<usize>> {
-        let mut ranges: Vec<Range<usize>> = Vec::new();
-        for (position, lane) in self.content.lanes.all.iter().enumerate() {
-            if !members.contains(&lane.node) {
-                continue;
-            }
-            match ranges.last_mut() {
-                Some(range) if range.end == position => range.end += 1,
-                _ => ranges.push(position..position + 1),
-            }
-        }
-        ranges
     }
 
     fn add_users_cut(&mut self, cut: &CutLine) {

@@ -228,13 +228,17 @@ struct Labeller<'a> {
 
 impl Labeller<'_> {
     fn point_of(&self, node: usize) -> Point {
-        (self.layout.graph.nodes[node].x, self.placement.ys[node])
+        let x = self.layout.graph.nodes[node].x + self.placement.offsets[node];
+        (x, self.placement.ys[node])
     }
 
     fn add_obstacles(&mut self) {
         let graph = &self.layout.graph;
         for (position, node) in graph.nodes.iter().enumerate() {
-            if let Some(footprint) = node.footprint(self.placement.ys[position]) {
+            if let Some(footprint) = node.footprint(
+                self.placement.offsets[position],
+                self.placement.ys[position],
+            ) {
                 self.obstacles.insert(footprint, Obstacle::Node(position));
             }
         }
@@ -589,7 +593,8 @@ impl Labeller<'_> {
                 // Only a tag on its own band may cover other lanes. From the side, it would touch
                 // two lanes and belong to neither.
                 let is_within_band = is_on_band && y + height <= bottom + 2.0;
-                if covered == 0.0 || is_within_band {
+                // A tag must stand where its state holds.
+                if y < bottom && (covered == 0.0 || is_within_band) {
                     let price = 3.0 * side.abs()
                         + LATE_TAG * (y - first_y)
                         + TAG_AFTER_MARK * f32::from(y + height > next_mark_y)
@@ -735,7 +740,7 @@ impl Labeller<'_> {
         let VerticalLayout { graph, content, .. } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
             if let NodeKind::Fold(section) = node.kind
-                && let Some(plan) = &content.view.overview
+                && let Some(plan) = content.view.mode.plan()
             {
                 self.place_name_of_bar(position, &plan.sections[section].heading, Hue::Grey);
             }
@@ -744,7 +749,7 @@ impl Labeller<'_> {
             };
             let mark = &content.marks[mark];
             if let Some(bar) = &mark.bar
-                && let Some(plan) = &content.view.overview
+                && let Some(plan) = content.view.mode.plan()
             {
                 self.place_name_of_bar(position, &plan.bars[&mark.id].name, bar.hue);
                 continue;
@@ -776,7 +781,7 @@ impl Labeller<'_> {
     fn place_name_of_bar(&mut self, node: usize, name: &str, hue: Hue) {
         let y = self.placement.ys[node];
         let Some(bar) = self.layout.graph.nodes[node]
-            .footprint(y)
+            .footprint(0.0, y)
             .map(|bar| bar.bounds())
         else {
             return;
@@ -815,18 +820,17 @@ impl Labeller<'_> {
         self.count_needed(is_written);
     }
 
-    /// Names the cuts, and the sides of a partition that has more than two.
+    /// Names the cuts, and the sides of partitions that need it.
     fn place_names_of_areas(&mut self) {
         let graph = &self.layout.graph;
-        for side in graph.sides.iter().filter(|side| side.count > 1) {
-            let [top, bottom] = self.layout.span_ys(self.placement, side.span);
+        for (side, span) in &graph.sides {
+            let Some(name) = &side.name else { continue };
+            let [top, bottom] = self.layout.span_ys(self.placement, *span);
             let x = self.layout.columns.xs[side.lanes.start];
             let ys = (0..20).map(|step| top + SMALL_FONT / 2.0 + 1.0 + 6.0 * step as f32);
             let anchors = Vec::from_iter(ys.take_while(|y| *y < bottom).map(|y| (x, y)));
-            let name = format!("Side {}", crate::content::side_letter(side.number));
-            let name = self.layout.content.words.label(&name);
             let font = Font::SMALL.in_hue(Hue::Purple);
-            self.place_near(&anchors, name, font, side.span[0]);
+            self.place_near(&anchors, name.clone(), font, span[0]);
         }
 
         for cut in &graph.cuts {

@@ -1,6 +1,6 @@
-//! Pushes events down until every word has room.
+//! Pushes events down until the arrows are straight, and every word has room.
 //!
-//! A *fault* is a word without a good place, or a collision. A *push* is a distance in pixels by
+//! A *fault* is a word without a good place, a curve, or a collision. A *push* is a distance in pixels by
 //! which a node is moved down. A *move* is one push that is tried in one row.
 //!
 //! Rows hardly affect each other. So each round tries one push in every faulty row at once, and
@@ -11,10 +11,9 @@ use super::graph::NodeKey;
 use super::labels::Fault;
 use std::collections::BTreeMap;
 
-const ROUNDS_MAX: usize = 24;
+const ROUNDS_MAX: usize = 18;
 /// A fault that costs less is not worth another round.
 const FAULT_COST_MIN: f32 = 12.0;
-const COLLISION_COST: f32 = 150.0;
 /// The cost of a pixel of height.
 const HEIGHT_COST: f32 = 0.6;
 /// The pushes to try, in order: about one line of text, two lines, half a line, and enough to pass
@@ -42,8 +41,16 @@ impl Trial {
 impl VerticalLayout<'_> {
     /// The pushes that remove most faults, without making the body taller than `height_max`.
     pub(crate) fn repair(&self, height_max: f32) -> Pushes {
-        let mut pushes = Pushes::new();
-        let mut current = self.judge(&pushes);
+        if self.is_tangled() {
+            return Pushes::new();
+        }
+        // Labels take most of the time, and would only have to move again with the arrows.
+        let straightened = self.improve(Pushes::new(), height_max, false);
+        self.improve(straightened, height_max, true)
+    }
+
+    fn improve(&self, mut pushes: Pushes, height_max: f32, has_labels: bool) -> Pushes {
+        let mut current = self.judge(&pushes, has_labels);
         let height_max = height_max.max(current.height);
         // How many pushes have failed in each row since one last helped.
         let mut attempts = vec![0; self.rows.len()];
@@ -53,7 +60,7 @@ impl VerticalLayout<'_> {
                 break;
             }
             // Try all moves at once, and see which of them lower the cost around their row.
-            let trial = self.judge(&with_moves(&pushes, &moves));
+            let trial = self.judge(&with_moves(&pushes, &moves), has_labels);
             let mut helpful = Vec::new();
             for &(row, key, push) in &moves {
                 attempts[row] += 1;
@@ -70,7 +77,7 @@ impl VerticalLayout<'_> {
             let trial = if helpful.len() == moves.len() {
                 trial
             } else {
-                self.judge(&kept)
+                self.judge(&kept, has_labels)
             };
             if trial.cost() < current.cost() && trial.height <= height_max {
                 for &(row, ..) in &helpful {
@@ -83,16 +90,11 @@ impl VerticalLayout<'_> {
         pushes
     }
 
-    fn judge(&self, pushes: &Pushes) -> Trial {
-        let placement = self.place(pushes);
-        let mut faults = self.label(&placement).faults;
-        for &node in &placement.collisions {
-            let incoming = self.graph.nodes[node].incoming.iter();
-            let tails = incoming.map(|&link| self.graph.links[link].tail);
-            faults.push(Fault {
-                cost: COLLISION_COST,
-                movers: [node].into_iter().chain(tails).collect(),
-            });
+    fn judge(&self, pushes: &Pushes, has_labels: bool) -> Trial {
+        let mut placement = self.place(pushes);
+        let mut faults = std::mem::take(&mut placement.faults);
+        if has_labels {
+            faults.extend(self.label(&placement).faults);
         }
         faults.sort_by(|a, b| b.cost.total_cmp(&a.cost));
 

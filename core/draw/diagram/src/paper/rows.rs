@@ -133,7 +133,7 @@ fn first_record(
         let told_until = story
             .step_at(previous)
             .map(|step| story.steps[step].told_until);
-        let plan = content.view.overview.as_deref();
+        let plan = content.view.mode.plan().map(|plan| &**plan);
         let section = plan
             .zip(story.step_at(event.id))
             .map(|(plan, step)| &plan.sections[step]);

@@ -147,10 +147,10 @@ impl<'a> Collector<'a> {
             content,
             items: Vec::new(),
         };
-        if let Some(plan) = &view.overview {
+        if let Some(plan) = view.mode.plan() {
             collector.add_sections(plan);
         }
-        if view.is_timeline {
+        if view.is_timeline() {
             collector.add_headings();
         }
         collector.add_marks();
@@ -239,7 +239,7 @@ impl<'a> Collector<'a> {
 
     /// Adds the start of each step of a timeline.
     fn add_headings(&mut self) {
-        for heading in &self.view.headings {
+        for heading in self.view.mode.headings() {
             if self.content.records.contains(&heading.id) {
                 let text = self.content.words.apply(&heading.text);
                 let text_px = self.extent(text_width(&text, SMALL_FONT, true), 0.0);
@@ -298,11 +298,7 @@ impl<'a> Collector<'a> {
         } else {
             self.index.hints.lane_bands(row, records)
         };
-        let merged = self
-            .view
-            .overview
-            .as_ref()
-            .map(|_| merge_idle_bands(starts));
+        let merged = self.view.mode.plan().map(|_| merge_idle_bands(starts));
         let starts = merged.as_deref().unwrap_or(starts);
         let time = |start: &BandStart| trace.record(start.record).at_us;
         let first_us = self
@@ -319,8 +315,8 @@ impl<'a> Collector<'a> {
 
             let fold = self
                 .view
-                .overview
-                .as_ref()
+                .mode
+                .plan()
                 .and_then(|plan| plan.fold_at(start.record));
             if let Some(fold) = fold {
                 // Inside the column, bands are to scale. Only those before and after it get room.
@@ -401,7 +397,7 @@ impl<'a> Collector<'a> {
     }
 
     fn is_in_crowded_open_step(&self, id: RecordId) -> bool {
-        self.view.overview.as_ref().is_some_and(|plan| {
+        self.view.mode.plan().is_some_and(|plan| {
             plan.compression > Compression::Outlines
                 && plan.section_of(id).is_some_and(|section| section.is_open)
         })
@@ -422,7 +418,7 @@ impl<'a> Collector<'a> {
     /// Whether a band begins and ends in one closed round, as that of a candidate does, or before
     /// the story.
     fn is_transient(&self, start: &BandStart, next: &BandStart) -> bool {
-        let Some(plan) = &self.view.overview else {
+        let Some(plan) = self.view.mode.plan() else {
             return false;
         };
         if plan.story.step_at(next.record).is_none() {
@@ -472,7 +468,7 @@ impl<'a> Collector<'a> {
                 let mut gaps = self.index.folds(before.units, item.units).iter();
                 gaps.any(|gap| gap.open && gap.from_us < item.at_us && before.at_us < gap.to_us)
             };
-            self.items[i].interval = if let Some(plan) = &self.view.overview {
+            self.items[i].interval = if let Some(plan) = self.view.mode.plan() {
                 self.elastic_interval(plan, before, item)
             } else if item.at_us > before.at_us && is_expanded() {
                 Interval::Expanded
@@ -490,7 +486,7 @@ impl<'a> Collector<'a> {
     /// Limits the room of the open steps, so that one with many round trips does not squeeze the
     /// others.
     fn limit_open_steps(&mut self) {
-        let Some(plan) = &self.view.overview else {
+        let Some(plan) = self.view.mode.plan() else {
             return;
         };
         let is_open = |item: &Item| {
@@ -589,7 +585,7 @@ impl<'a> Collector<'a> {
             // A wait between two turns must not vanish.
             _ if is_late_band() => (BAND_PX_MIN, 0.4 * delays),
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
-            // A partition's letter must not touch the bar of its consequence.
+            // A partition's edge must not touch the bar of its consequence.
             _ if self.run.trace().record(before.id).kind == RecordKind::Partition => {
                 (BAR_WIDTH + MARK_SPACING / 2.0, delays)
             }

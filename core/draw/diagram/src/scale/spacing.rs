@@ -247,7 +247,7 @@ impl Spacing {
             heading_saving,
             label_gaps,
             first_tracks,
-            overview: view.overview.clone(),
+            overview: view.mode.plan().cloned(),
             tracks: index.hints.tracks.rows(),
         }
     }

@@ -296,10 +296,3 @@ fn push_knot(knots: &mut Vec<Knot>, knot: Knot) {
         });
     }
 }
-
-impl DiagramView {
-    /// Whether only the index's foreground can have marks.
-    pub(crate) fn skips_background(&self) -> bool {
-        self.is_timeline && self.folded && self.hidden.contains(&crate::LINK_LAYER)
-    }
-}

@@ -4,8 +4,9 @@
 use super::KeyEvent;
 use crate::content::Content;
 use crate::lanes::Lanes;
-use crate::overview::{Compression, OverviewPlan};
-use crate::{DiagramIndex, DiagramView};
+use crate::overview::{Compression, OverviewPlan, PlanRequest, StepDetail};
+use crate::scale::LabelRoom;
+use crate::{DiagramIndex, DiagramView, Mode};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
@@ -20,6 +21,14 @@ const REPETITIVE_CROSSINGS_MAX: usize = 30;
 const PARTITIONED_ARROWS_MAX: usize = 50;
 /// The most arrows that are worth drawing although they are part of no automatic step.
 const UNTOLD_ARROWS_MAX: usize = 8;
+/// The overviews to try, each with the room that its labels need.
+const OVERVIEW_ATTEMPTS: [(Compression, LabelRoom); 5] = [
+    (Compression::Folds, LabelRoom::Readable),
+    (Compression::Outlines, LabelRoom::Tight),
+    (Compression::ShortHeadings, LabelRoom::Tight),
+    (Compression::StaggeredHeadings, LabelRoom::Tight),
+    (Compression::Bars, LabelRoom::Bare),
+];
 
 /// How much a view that hides bookkeeping shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -105,7 +114,7 @@ impl DetailChooser<'_> {
     }
 
     /// Whether arrows are hard to follow even if they have room. An author may want a round in
-    /// which all talk to all. This estimate is for the screen; a figure counts its defects.
+    /// which all talk to all.
     pub(super) fn is_tangled(&self, content: &Content) -> bool {
         let is_partition =
             |&id: &RecordId| self.run.trace().record(id).kind == RecordKind::Partition;
@@ -134,11 +143,6 @@ impl DetailChooser<'_> {
         self.story.steps.iter().any(|step| step.is_folded)
     }
 
-    /// Whether folding the repetition may be enough.
-    pub(super) fn may_only_fold(&self, view: &DiagramView) -> bool {
-        self.has_repetition() && self.level(view) == DetailLevel::Automatic
-    }
-
     /// The positions of the steps that the user has opened, or in which messages are held.
     pub(super) fn open_steps(&self) -> Vec<usize> {
         let step = |&id: &RecordId| self.story.step_at(id);
@@ -157,17 +161,81 @@ impl DetailChooser<'_> {
         open
     }
 
-    /// The overview for a view that has no scale yet.
-    pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
-        let open = self.open_steps();
-        let plan = OverviewPlan::new(self.run, self.index, self.story, compression, &open);
-        self.with_groups_between_clients(DiagramView {
-            overview: Some(Arc::new(plan)),
-            ..view.clone()
+    /// The first overview that passes an `attempt`, from the most to the least detailed. The screen,
+    /// slides and figures along an axis all choose like this.
+    pub(super) fn first_overview<T>(
+        &self,
+        view: &DiagramView,
+        attempt: &dyn Fn(DiagramView, LabelRoom) -> Option<T>,
+    ) -> Option<T> {
+        let may_only_fold = self.has_repetition() && self.level(view) == DetailLevel::Automatic;
+        let mut attempts = OVERVIEW_ATTEMPTS.into_iter();
+        attempts.find_map(|(compression, room)| {
+            let is_useful = match compression {
+                Compression::Folds => may_only_fold,
+                // A figure gives its headings only the room that its events leave.
+                Compression::ShortHeadings | Compression::StaggeredHeadings => !view.footer,
+                Compression::Outlines | Compression::Bars => true,
+            };
+            let overview = is_useful.then(|| self.overview(view, compression))?;
+            let is_tangled = || {
+                let records = self.run.trace().ids();
+                self.is_tangled(&Content::select(
+                    self.run,
+                    self.index,
+                    &overview,
+                    records,
+                    usize::MAX,
+                ))
+            };
+            if compression == Compression::Folds && is_tangled() {
+                return None;
+            }
+            attempt(overview, room)
         })
     }
 
-    pub(super) fn with_groups_between_clients(&self, mut view: DiagramView) -> DiagramView {
+    /// The overview for a view that has no scale yet.
+    pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
+        let detail = match compression {
+            Compression::Folds => StepDetail::Arrows,
+            Compression::Bars => StepDetail::Bars,
+            _ => StepDetail::Outline,
+        };
+        self.with_plan(view, compression, &|_| detail)
+    }
+
+    /// `closed_detail` says how a step is drawn that is neither open nor a repetition.
+    pub(super) fn with_plan(
+        &self,
+        view: &DiagramView,
+        compression: Compression,
+        closed_detail: &dyn Fn(usize) -> StepDetail,
+    ) -> DiagramView {
+        let authored = view
+            .excerpt
+            .events
+            .iter()
+            .filter(|step| !step.is_automatic());
+        let mut pinned = Vec::from_iter(authored.map(|step| step.id));
+        pinned.extend(&view.lit);
+        let request = PlanRequest {
+            story: self.story,
+            compression,
+            open: &self.open_steps(),
+            closed_detail,
+            pinned: &pinned,
+        };
+        let plan = Some(Arc::new(OverviewPlan::new(self.run, self.index, &request)));
+        let mut view = view.clone();
+        match &mut view.mode {
+            Mode::Paper(paper) => paper.plan = plan,
+            mode => *mode = plan.into(),
+        }
+        self.with_groups_between_clients(view)
+    }
+
+    fn with_groups_between_clients(&self, mut view: DiagramView) -> DiagramView {
         let is_grouped = || {
             Lanes::of(self.run, self.index, &view)
                 .all

@@ -5,17 +5,17 @@
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use super::framing::idle_lanes;
 use super::highlights::RangeFinder;
-use super::paper::PaperPlanner;
 use super::{Highlights, RecordFilter, ResolvedSteps};
 use crate::caption::{Caption, PartText};
 use crate::content::Content;
+use crate::figure::told_records;
 use crate::lanes::Lanes;
 use crate::overview::Compression;
 use crate::paper::{Paper, Style};
 use crate::preset::{FigurePreset, SLIDE_ZOOMS};
 use crate::scale::{LabelRoom, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, ROUTED_ARROWS_MAX, axis_length, lay_out, row_height};
-use crate::{Axis, AxisScale, Defects, DiagramIndex, DiagramView, Orientation};
+use crate::{Axis, AxisScale, DiagramIndex, DiagramView, Mode, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
@@ -37,10 +37,6 @@ const CAPTION_PX: [f32; 2] = [26.0, 21.0];
 /// A summary becomes an overview if its rows would be wider than this together: with an author's
 /// steps, and without.
 const SUMMARY_PX_MAX: [f32; 2] = [1_300.0, 750.0];
-/// With more curved arrows, a figure along an axis is hard to follow although it has no defect.
-const CLEAR_CURVES_MAX: usize = 6;
-/// An overview has no arrows, which counts as much as this many defects.
-const OVERVIEW_CONFUSION: usize = 2;
 /// Up to this many chosen steps are drawn with all their arrows.
 const CLOSE_UP_STEPS_MAX: u32 = 3;
 /// A figure whose range the user has chosen wraps onto at most this many rows.
@@ -189,7 +185,7 @@ impl FigureRequest {
     }
 
     /// `None` unless the figure is for a page or a column.
-    fn paper_preset(&self) -> Option<FigurePreset> {
+    pub(super) fn paper_preset(&self) -> Option<FigurePreset> {
         match self.size {
             FigureSize::Preset(preset @ (FigurePreset::Page | FigurePreset::Column)) => {
                 Some(preset)
@@ -246,7 +242,7 @@ pub fn fit_story_figure(
     if request.has_caption && index.filter().is_none() {
         part = chosen.and_then(|records| PartText::of(run, story, &records));
     }
-    let view = DiagramView {
+    let mut view = DiagramView {
         excerpt: if request.shows_steps {
             Highlights::among(run, index, story, &records)
         } else {
@@ -259,11 +255,12 @@ pub fn fit_story_figure(
         lit: run.cited_records(),
         footer: true,
         scale: None,
-        overview: None,
-        paper: None,
+        mode: Mode::Plain,
         part,
         ..base
     };
+
+    view.told = told_records(run, &view, story);
 
     // On paper, a step keeps its arrows anyway for as long as they fit.
     let mut detail = detail.clone();
@@ -281,6 +278,10 @@ pub fn fit_story_figure(
     let mut planner = Planner {
         run,
         index,
+        chooser: &chooser,
+        caption: request
+            .has_caption
+            .then(|| Caption::of_story(run, story, None)),
         request,
         view,
         records,
@@ -296,29 +297,18 @@ pub fn fit_story_figure(
     let expanded = chooser.groups_to_expand_in(&planner.view, request.is_close_up());
     planner.view.expanded = planner.view.expanded_after_toggling(&expanded);
     planner.level = chooser.level(&planner.view);
-    let Some(preset) = request.paper_preset() else {
-        return planner.fit(&chooser);
-    };
-
-    if planner.view.axis == Axis::Story && request.orientation != Some(Orientation::Right) {
-        let paper_planner = PaperPlanner {
-            chooser: &chooser,
-            planner: &planner,
-            preset,
-            caption: request
-                .has_caption
-                .then(|| Caption::of_story(run, story, None)),
-        };
-        if let Some(view) = paper_planner.choose() {
-            return view;
-        }
+    if request.paper_preset().is_none() {
+        return planner.fit();
+    }
+    if planner.view.axis == Axis::Story
+        && request.orientation != Some(Orientation::Right)
+        && let Some(view) = planner.fit_page()
+    {
+        return view;
     }
     planner.view.orientation = request.orientation.unwrap_or_default();
-    let paper = planner.paper(&chooser);
-    DiagramView {
-        paper: Some(paper),
-        ..planner.fit(&chooser)
-    }
+    planner.view.mode = Mode::Paper(planner.paper());
+    planner.fit()
 }
 
 /// A width with a number of rows, and the least label room for which it is good enough.
@@ -343,8 +333,11 @@ fn full_canvas(width: f32, rows: u8, label_room: LabelRoom) -> Canvas {
 
 #[derive(Clone)]
 pub(super) struct Planner<'a> {
-    run: &'a Run,
-    index: &'a DiagramIndex,
+    pub(super) run: &'a Run,
+    pub(super) index: &'a DiagramIndex,
+    pub(super) chooser: &'a DetailChooser<'a>,
+    /// `None` if the figure has no caption.
+    pub(super) caption: Option<Caption>,
     pub(super) request: FigureRequest,
     pub(super) view: DiagramView,
     pub(super) records: Range<RecordId>,
@@ -365,9 +358,10 @@ impl Planner<'_> {
     }
 
     /// The paper of a figure along an axis.
-    pub(super) fn paper(&self, chooser: &DetailChooser<'_>) -> Paper {
+    pub(super) fn paper(&self) -> Paper {
         Paper {
-            story: Arc::clone(chooser.story),
+            story: Arc::clone(self.chooser.story),
+            plan: None,
             records: self.records.clone(),
             height_max_mm: self.request.height_max_mm,
             omits_sentences: false,
@@ -384,38 +378,19 @@ impl Planner<'_> {
         self.hide_idle_lanes();
     }
 
-    /// Draws the summary if it has room and is clear, and otherwise an overview if that is clearer.
-    fn fit(self, chooser: &DetailChooser<'_>) -> DiagramView {
+    /// Draws the summary if it has room and is clear, and otherwise an overview.
+    fn fit(self) -> DiagramView {
         if self.level == DetailLevel::Overview {
-            return self.fit_overview(chooser);
+            return self.fit_overview();
         }
         let mut summary = self.clone();
         summary.trim();
-        if self.level != DetailLevel::Automatic {
-            return summary.fit_axis();
-        }
-        if !summary.fits() {
-            return self.fit_overview(chooser);
-        }
-
-        let summary = summary.fit_axis();
-        let confusion = self.confusion(&summary);
-        if confusion <= OVERVIEW_CONFUSION {
-            return summary;
-        }
-        let overview = self.clone().fit_overview(chooser);
-        if self.confusion(&overview) + OVERVIEW_CONFUSION < confusion {
-            overview
+        let is_clear = || summary.fits() && !self.chooser.is_tangled(&summary.content());
+        if self.level == DetailLevel::Summary || is_clear() {
+            summary.fit_axis()
         } else {
-            summary
+            self.fit_overview()
         }
-    }
-
-    /// The misleading defects of a view, and the curves that it has too many.
-    fn confusion(&self, view: &DiagramView) -> usize {
-        let scene = lay_out(self.run, self.index, view, &self.run.frame());
-        let curves = scene.curved_arrows().count();
-        Defects::of(&scene, &[]).misleading() + curves.saturating_sub(CLEAR_CURVES_MAX)
     }
 
     fn fit_axis(self) -> DiagramView {
@@ -430,11 +405,8 @@ impl Planner<'_> {
     }
 
     /// The figure in one row of the story axis, if all its words have room there.
-    pub(super) fn fit_one_row(
-        mut self,
-        chooser: &DetailChooser<'_>,
-        may_close_rounds: bool,
-    ) -> Option<DiagramView> {
+    pub(super) fn fit_one_row(mut self, may_close_rounds: bool) -> Option<DiagramView> {
+        let chooser = self.chooser;
         match self.level {
             DetailLevel::Summary if may_close_rounds => return None,
             DetailLevel::Overview
@@ -617,24 +589,24 @@ impl Planner<'_> {
     }
 
     /// Takes the overview that gives up least and still fits, or else the smallest.
-    fn fit_overview(mut self, chooser: &DetailChooser<'_>) -> DiagramView {
+    fn fit_overview(mut self) -> DiagramView {
         self.level = DetailLevel::Overview;
         self.hide_idle_lanes();
-        let base = self.view.clone();
-        if chooser.may_only_fold(&base) {
-            self.view = chooser.overview(&base, Compression::Folds);
-            let canvas = self.first_fitting(&self.canvases());
-            if canvas.is_some_and(|canvas| canvas.rows == 1) {
-                let folded = self.clone().fit_axis();
-                if self.confusion(&folded) == 0 {
-                    return folded;
-                }
-            }
-        }
-        self.view = chooser.overview(&base, Compression::Outlines);
-        if self.request.size != FigureSize::Growing && !self.fits() {
-            self.view = chooser.overview(&base, Compression::Bars);
-        }
+        let attempt = |view, room| {
+            let planner = Planner {
+                view,
+                ..self.clone()
+            };
+            // All arrows of several rows would be too many.
+            let is_enough = |canvas: Canvas| canvas.rows == 1 || room != LabelRoom::Readable;
+            let grows = self.request.size == FigureSize::Growing && room != LabelRoom::Readable;
+            let fits = planner
+                .first_fitting(&planner.canvases())
+                .is_some_and(is_enough);
+            (fits || grows).then_some(planner.view)
+        };
+        let fitting = self.chooser.first_overview(&self.view, &attempt);
+        self.view = fitting.unwrap_or_else(|| self.chooser.overview(&self.view, Compression::Bars));
         self.fit_axis()
     }
 

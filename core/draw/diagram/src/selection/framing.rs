@@ -3,16 +3,14 @@
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
-
 use crate::overview::{Compression, OverviewPlan};
 use crate::scale::{LabelRoom, STAGGER_PX, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out};
-use crate::{Axis, AxisScale, DiagramIndex, DiagramView};
+use crate::{Axis, AxisScale, DiagramIndex, DiagramView, Mode};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{NodeId, RecordId};
-
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -144,7 +142,7 @@ impl LaneChoice {
         let DetailChooser { run, index, .. } = *chooser;
         view.lit = run.cited_records();
         view.scale = None;
-        view.overview = None;
+        view.mode = Mode::Plain;
         let expanded = chooser.groups_to_expand(view);
         view.expanded = view.expanded_after_toggling(&expanded);
         let content = Content::select(run, index, view, 0..run.trace().len(), EXPORT_MARKS_MAX);
@@ -205,7 +203,7 @@ impl Candidate {
         let (scale, overview) = match self.view.axis {
             Axis::Story => (
                 Some(Rc::new(self.scale(run, index))),
-                self.view.overview.clone(),
+                self.view.mode.plan().cloned(),
             ),
             Axis::Time | Axis::Logical => (None, None),
         };
@@ -266,25 +264,11 @@ fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate
     if chooser.story.steps.len() as f32 * STAGGER_PX > view.width.max(view.height) {
         return candidate(Compression::Outlines);
     }
-    let attempts = [
-        (Compression::Folds, LabelRoom::Readable),
-        (Compression::Outlines, LabelRoom::Tight),
-        (Compression::ShortHeadings, LabelRoom::Tight),
-        (Compression::StaggeredHeadings, LabelRoom::Tight),
-        (Compression::Bars, LabelRoom::Bare),
-    ];
-    let may_only_fold = chooser.may_only_fold(view);
-    for (compression, room) in attempts {
-        let only_folds = compression == Compression::Folds;
-        if only_folds && !may_only_fold {
-            continue;
-        }
-        let tried = candidate(compression);
-        if tried.fits(room) && !(only_folds && tried.is_tangled) {
-            return tried;
-        }
-    }
-    candidate(Compression::Outlines)
+    let attempt = |overview, room| {
+        Some(Candidate::new(chooser, overview)).filter(|candidate| candidate.fits(room))
+    };
+    let fitting = chooser.first_overview(view, &attempt);
+    fitting.unwrap_or_else(|| candidate(Compression::Outlines))
 }
 
 impl DiagramView {

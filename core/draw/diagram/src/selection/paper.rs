@@ -4,20 +4,17 @@
 //! into bars only until it fits.
 
 use super::DetailLevel;
-use super::detail::DetailChooser;
 use super::figure::{FigureRequest, Planner};
 use super::framing::idle_lanes;
 use super::highlights::RangeFinder;
-use crate::caption::Caption;
 use crate::content::Content;
 use crate::figure::RunFigure;
-use crate::overview::{OverviewPlan, StepDetail};
+use crate::overview::{Compression, StepDetail};
 use crate::paper::{Paper, Style, VerticalLayout};
 use crate::preset::FigurePreset;
-use crate::{DiagramView, Orientation};
+use crate::{DiagramView, Mode, Orientation, visible_records};
 use lightcone_engine::story::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 /// More marks fill over ten pages, and are drawn along an axis instead.
 const MARKS_MAX: usize = 1_500;
@@ -39,8 +36,10 @@ const STYLES: [(Style, f32); 9] = [
     (Style::new(0.5, 0.06).dense(), 1.0),
     (Style::new(0.3, 0.1).dense(), 1.0),
 ];
-/// A summary that lacks more labels is too crowded, although it fits.
-const MISSING_WORDS_MAX: usize = 2;
+/// A figure with more defects is too crowded, although it fits.
+const PASSABLE_DEFECTS_MAX: usize = 2;
+/// A summary with more hidden messages among peers as causes is calmer with bars for them.
+const HIDDEN_CAUSES_MAX: usize = 12;
 /// If defects remain, a figure is tried in at most this many of them.
 const STYLES_TRIED_MAX: usize = 3;
 /// The share of the page that is left for repairs when the detail is chosen.
@@ -56,8 +55,7 @@ struct Candidate {
     /// Whether a defect is worse than a word without room.
     misleads: bool,
     lacks_clocks: bool,
-    /// Whether it has few steps and straight arrows, like a textbook's figure.
-    is_plain: bool,
+    curves: usize,
 }
 
 impl Candidate {
@@ -68,27 +66,29 @@ impl Candidate {
     fn is_readable(&self) -> bool {
         self.fits && !self.misleads && !self.lacks_clocks
     }
+
+    /// Whether it has few steps and straight arrows, like a textbook's figure.
+    fn is_plain(&self) -> bool {
+        self.view.excerpt.events.len() <= PLAIN_STEPS_MAX && self.curves <= PLAIN_CURVES_MAX
+    }
+
+    /// Whether it has so few defects that fewer arrows would not make it better.
+    fn is_passable(&self) -> bool {
+        self.fits && !self.lacks_clocks && self.defects <= PASSABLE_DEFECTS_MAX
+    }
 }
 
-pub(super) struct PaperPlanner<'a> {
-    pub(super) chooser: &'a DetailChooser<'a>,
-    /// It has the whole range, and has not been fitted yet.
-    pub(super) planner: &'a Planner<'a>,
-    pub(super) preset: FigurePreset,
-    /// `None` if the figure has no caption.
-    pub(super) caption: Option<Caption>,
-}
-
-impl PaperPlanner<'_> {
+impl Planner<'_> {
     /// `None` if the run is too long for rows of steps, or its clocks have no room in them.
-    pub(super) fn choose(&self) -> Option<DiagramView> {
-        let DetailChooser { run, index, .. } = self.chooser;
+    pub(super) fn fit_page(&self) -> Option<DiagramView> {
         let Planner {
+            run,
+            index,
             request,
             view,
             records,
             ..
-        } = self.planner;
+        } = self;
         if Content::select(run, index, view, records.clone(), UNFOLDED_MARKS_MAX).is_dense {
             return None;
         }
@@ -101,13 +101,15 @@ impl PaperPlanner<'_> {
         let mut too_tall = None;
         for omits_sentences in omissions {
             let row = self.one_row(omits_sentences, false);
-            if let Some(row) = row.as_ref().filter(|row| row.is_clean() && row.is_plain) {
+            if let Some(row) = row.as_ref().filter(|row| row.is_clean() && row.is_plain()) {
                 return Some(row.view.clone());
             }
             let vertical = self.vertical(omits_sentences)?;
             // A row that is not plain is hard to follow, which is worse than a missing word.
             let is_better = |row: &Candidate| {
-                row.fits && rank(row) < rank(&vertical) && (row.is_plain || !vertical.is_readable())
+                row.fits
+                    && rank(row) < rank(&vertical)
+                    && (row.is_plain() || !vertical.is_readable())
             };
             if let Some(row) = row.filter(is_better) {
                 return Some(row.view);
@@ -131,15 +133,12 @@ impl PaperPlanner<'_> {
         too_tall
     }
 
-    fn paper(&self, omits_sentences: bool) -> Paper {
-        Paper {
-            omits_sentences,
-            ..self.planner.paper(self.chooser)
-        }
+    fn preset(&self) -> FigurePreset {
+        self.request.paper_preset().unwrap_or(FigurePreset::Page)
     }
 
     fn figure(&self, view: &DiagramView) -> RunFigure {
-        let DetailChooser { run, index, .. } = self.chooser;
+        let Planner { run, index, .. } = self;
         RunFigure::new(run, index, view, &run.frame(), self.caption.as_ref())
     }
 
@@ -151,26 +150,27 @@ impl PaperPlanner<'_> {
             defects: defects.total(),
             misleads: defects.misleading() > 0,
             lacks_clocks: figure.scene.clockless > 0,
-            is_plain: view.excerpt.events.len() <= PLAIN_STEPS_MAX
-                && figure.scene.curved_arrows().count() <= PLAIN_CURVES_MAX,
+            curves: figure.scene.curved_arrows().count(),
             view,
         }
     }
 
     /// `None` if a row is too short, or another direction was asked for.
     fn one_row(&self, omits_sentences: bool, may_close_rounds: bool) -> Option<Candidate> {
-        if self.planner.request.orientation.is_some() {
+        if self.request.orientation.is_some() {
             return None;
         }
         let with_type = |type_pt: f32| {
-            let mut planner = self.planner.clone();
+            let mut planner = self.clone();
             planner.view.width = self.width_for(type_pt);
-            let mut view = planner.fit_one_row(self.chooser, may_close_rounds)?;
-            view.paper = Some(self.paper(omits_sentences));
-            Some(self.judge(view))
+            planner.view.mode = Mode::Paper(Paper {
+                omits_sentences,
+                ..self.paper()
+            });
+            Some(self.judge(planner.fit_one_row(may_close_rounds)?))
         };
-        let usual = with_type(self.preset.type_pt())?;
-        if usual.is_clean() || self.preset.type_pt() == TYPE_PT {
+        let usual = with_type(self.preset().type_pt())?;
+        if usual.is_clean() || self.preset().type_pt() == TYPE_PT {
             return Some(usual);
         }
         // Smaller type leaves more room between the words.
@@ -182,73 +182,105 @@ impl PaperPlanner<'_> {
 
     /// The width in picture units at which the smallest text has this size.
     fn width_for(&self, type_pt: f32) -> f32 {
-        self.preset.width() * self.preset.type_pt() / type_pt
+        self.preset().width() * self.preset().type_pt() / type_pt
     }
 
     fn vertical(&self, omits_sentences: bool) -> Option<Candidate> {
-        let mut base = self.planner.view.clone();
+        let mut base = self.view.clone();
         base.orientation = Orientation::Down;
         base.width = self.width_for(TYPE_PT);
-        base.paper = Some(Paper {
+        base.mode = Mode::Paper(Paper {
+            omits_sentences,
             has_rows_of_steps: true,
-            ..self.paper(omits_sentences)
+            ..self.paper()
         });
         let level = self.chooser.level(&base);
-        let is_authored = base.excerpt.is_authored(self.chooser.run);
+        let is_authored = base.excerpt.is_authored(self.run);
         let prefers_summary = level == DetailLevel::Automatic && is_authored;
         if level == DetailLevel::Summary || prefers_summary {
             let summary = self.finish(self.with_range(base.clone()));
             // An author's steps speak of the arrows, so these matter more than a word.
-            let is_good = summary.as_ref().is_some_and(|summary| {
-                summary.is_readable() && summary.defects <= MISSING_WORDS_MAX
-            });
-            if is_good || level == DetailLevel::Summary {
+            let is_good = |summary: &Candidate| {
+                summary.is_passable()
+                    && !summary.misleads
+                    && !self.has_many_hidden_causes(&summary.view)
+            };
+            if level == DetailLevel::Summary || summary.as_ref().is_some_and(is_good) {
                 return summary;
             }
-            let closed = self.with_closed_rounds(&base);
-            return [summary, closed].into_iter().flatten().min_by_key(rank);
+            let closed = self.with_least_compression(&base);
+            return [closed, summary].into_iter().flatten().min_by_key(rank);
         }
-        self.with_closed_rounds(&base)
+        self.with_least_compression(&base)
     }
 
-    /// Closes the fewest rounds with which the figure fits, and more if that removes defects.
-    fn with_closed_rounds(&self, base: &DiagramView) -> Option<Candidate> {
-        let closings = self.closings();
-        let view = |count: usize| self.with_range(self.with_plan(base, &closings[..count]));
-        let outlines = closings.partition_point(|(_, detail)| *detail == StepDetail::Outline);
-        let counts = Vec::from_iter(match self.chooser.request.level {
-            DetailLevel::Overview => outlines..=closings.len(),
-            _ => 0..=closings.len(),
+    fn has_many_hidden_causes(&self, view: &DiagramView) -> bool {
+        let Planner { run, index, .. } = self;
+        let (first, end) = visible_records(run.trace(), index, view);
+        let content = Content::select(run, index, view, first..end, MARKS_MAX);
+        let causes = content.arrows.iter().filter(|drawn| {
+            let [from, to] = drawn
+                .lanes
+                .map(|lane| run.role(content.lanes.all[lane].node));
+            from == to && index.hidden_causes.contains(&drawn.arrow.message)
         });
+        causes.count() > HIDDEN_CAUSES_MAX
+    }
 
-        let least = view(counts[0]);
-        let room = self.room(&view(outlines))?;
-        let is_too_tall = |view: &DiagramView| {
-            self.with_layout(view, |layout| layout.height())
-                .is_none_or(|height| height > (1.0 - REPAIR_SHARE) * room)
+    /// Gives up as little detail as it takes to fit: first rounds close into bars, and then the
+    /// servers share a lane. If neither is enough, the figure takes further pages.
+    fn with_least_compression(&self, base: &DiagramView) -> Option<Candidate> {
+        let closings = self.closings();
+        let outlines = closings.partition_point(|(_, detail)| *detail == StepDetail::Outline);
+        let view = |base: &DiagramView, count: usize| {
+            self.with_range(self.with_plan(base, &closings[..count]))
         };
-        let mut count = counts[0];
-        if is_too_tall(&least) {
-            let too_tall = counts.partition_point(|&count| is_too_tall(&view(count)));
-            count = counts[too_tall.min(counts.len() - 1)];
-        }
-        let first = self.finish(view(count))?;
-        if first.is_clean() {
-            return Some(first);
-        }
-        let second = match first.fits {
-            true if count < outlines => outlines,
-            true if count < closings.len() => closings.len(),
-            // If it needs several pages anyway, it can keep the featured arrows.
-            false if count > outlines => outlines,
-            _ => return Some(first),
+        let least = match self.chooser.request.level {
+            DetailLevel::Overview => outlines,
+            _ => 0,
         };
-        let second = self.finish(view(second))?;
-        Some(if !first.fits || rank(&second) < rank(&first) {
-            second
-        } else {
-            first
-        })
+        let counts = Vec::from_iter(least..=closings.len());
+        let room = (1.0 - REPAIR_SHARE) * self.room(&view(base, outlines))?;
+        let fitting_count = |base: &DiagramView| {
+            let is_too_tall = |&count: &usize| {
+                self.with_layout(&view(base, count), |layout| layout.height())
+                    .is_none_or(|height| height > room)
+            };
+            match is_too_tall(&least) {
+                true => counts.get(counts.partition_point(is_too_tall)).copied(),
+                false => Some(least),
+            }
+        };
+
+        let mut bases = vec![base.clone()];
+        if !base.expanded.is_empty() {
+            bases.push(DiagramView {
+                expanded: Vec::new(),
+                ..base.clone()
+            });
+        }
+        let mut best: Option<Candidate> = None;
+        for base in &bases {
+            let count = fitting_count(base).unwrap_or(closings.len());
+            // Fewer arrows leave more room for the words, but no word is worth all arrows of a step.
+            let counts = [count, count.max(outlines), closings.len()];
+            for (attempt, count) in counts.into_iter().enumerate() {
+                let is_new = attempt == 0 || count > counts[attempt - 1];
+                let is_good =
+                    |best: &Candidate| best.is_clean() || (attempt != 1 && best.is_passable());
+                if is_new && !best.as_ref().is_some_and(is_good) {
+                    let next = self.finish(view(base, count));
+                    best = best.into_iter().chain(next).min_by_key(rank);
+                }
+            }
+            if best.as_ref().is_some_and(Candidate::is_passable) {
+                break;
+            }
+        }
+        // If it needs several pages anyway, it can keep the featured arrows.
+        let base = bases.last()?;
+        best.filter(|best| best.fits)
+            .or_else(|| self.finish(view(base, outlines)))
     }
 
     /// The steps in the order in which they give up detail: repeats first, and first occurrences
@@ -264,10 +296,7 @@ impl PaperPlanner<'_> {
                 .episodes
                 .iter()
                 .any(|&id| story.log.episode(id).kind.expands_group);
-            if !step.is_folded
-                && !open.contains(&position)
-                && self.planner.records.contains(&step.first)
-            {
+            if !step.is_folded && !open.contains(&position) && self.records.contains(&step.first) {
                 ranked.push((is_new, is_election, std::cmp::Reverse(position)));
             }
         }
@@ -292,22 +321,16 @@ impl PaperPlanner<'_> {
     }
 
     fn with_plan(&self, base: &DiagramView, closings: &[(usize, StepDetail)]) -> DiagramView {
-        let DetailChooser {
-            run, index, story, ..
-        } = self.chooser;
         let closed = BTreeMap::from_iter(closings.iter().copied());
-        let plan = OverviewPlan::for_paper(run, index, story, &self.chooser.open_steps(), &closed);
-        self.chooser.with_groups_between_clients(DiagramView {
-            overview: Some(Arc::new(plan)),
-            ..base.clone()
-        })
+        let detail = |step: usize| closed.get(&step).copied().unwrap_or(StepDetail::Arrows);
+        self.chooser.with_plan(base, Compression::Outlines, &detail)
     }
 
     /// Limits a view to an author's story, and hides its idle lanes.
     fn with_range(&self, mut view: DiagramView) -> DiagramView {
-        let DetailChooser { run, index, .. } = self.chooser;
-        let mut records = self.planner.records.clone();
-        if self.planner.may_trim() {
+        let Planner { run, index, .. } = self;
+        let mut records = self.records.clone();
+        if self.may_trim() {
             let content = Content::select(run, index, &view, records, usize::MAX);
             records = RangeFinder::new(&content).story(&view.excerpt.events);
         }
@@ -326,7 +349,7 @@ impl PaperPlanner<'_> {
                 .units(view.axis, run.trace(), last)
                 .max(view.from + 1.0);
         }
-        if let Some(paper) = &mut view.paper {
+        if let Mode::Paper(paper) = &mut view.mode {
             paper.records = records;
         }
         view
@@ -338,8 +361,8 @@ impl PaperPlanner<'_> {
         view: &DiagramView,
         work: impl FnOnce(&VerticalLayout) -> T,
     ) -> Option<T> {
-        let DetailChooser { run, index, .. } = self.chooser;
-        let paper = view.paper.as_ref()?;
+        let Planner { run, index, .. } = self;
+        let paper = view.paper()?;
         if Content::select(run, index, view, paper.records.clone(), MARKS_MAX).is_dense {
             return None;
         }
@@ -355,15 +378,15 @@ impl PaperPlanner<'_> {
     /// The height that the caption and the legend leave for the rows.
     fn room(&self, view: &DiagramView) -> Option<f32> {
         let body = self.with_layout(view, |layout| layout.height())?;
-        let page = self.planner.request.height_max_mm * view.width / self.preset.width_mm();
+        let page = self.request.height_max_mm * view.width / self.preset().width_mm();
         Some(page - (self.figure(view).scene.height - body))
     }
 
-    /// Takes the most generous style that has room, and repairs the figure. If defects remain, a
+    /// Takes the most generous style that has room, and repairs the figure. If defects or curves remain, a
     /// tighter one may leave more room for the repair. A figure rather grows than drops a clock.
     fn finish(&self, view: DiagramView) -> Option<Candidate> {
         let room = self.room(&view)?;
-        let share_of_page = self.planner.request.height_max_mm / FigureRequest::PAGE_HEIGHT_MM;
+        let share_of_page = self.request.height_max_mm / FigureRequest::PAGE_HEIGHT_MM;
         let mut best: Option<Candidate> = None;
         let styles = STYLES.into_iter().filter(|&(style, fill_max)| {
             let height = self.with_layout(&with_style(&view, style), |layout| layout.height());
@@ -374,7 +397,10 @@ impl PaperPlanner<'_> {
         for (style, _) in styles.take(STYLES_TRIED_MAX) {
             let next = self.repaired(with_style(&view, style), room);
             best = best.into_iter().chain(next).min_by_key(rank);
-            if best.as_ref().is_some_and(Candidate::is_clean) {
+            if best
+                .as_ref()
+                .is_some_and(|best| best.is_clean() && best.curves == 0)
+            {
                 break;
             }
         }
@@ -387,19 +413,28 @@ impl PaperPlanner<'_> {
 
     fn repaired(&self, mut view: DiagramView, height_max: f32) -> Option<Candidate> {
         let pushes = self.with_layout(&view, |layout| layout.repair(height_max))?;
-        view.paper.as_mut()?.pushes = pushes;
+        if let Mode::Paper(paper) = &mut view.mode {
+            paper.pushes = pushes;
+        }
         Some(self.judge(view))
     }
 }
 
 /// The better of two candidates has the lower rank.
-fn rank(candidate: &Candidate) -> (bool, bool, usize) {
-    (candidate.lacks_clocks, !candidate.fits, candidate.defects)
+fn rank(candidate: &Candidate) -> (bool, bool, usize, usize) {
+    let Candidate {
+        lacks_clocks,
+        fits,
+        defects,
+        curves,
+        ..
+    } = *candidate;
+    (lacks_clocks, !fits, defects, curves)
 }
 
 fn with_style(view: &DiagramView, style: Style) -> DiagramView {
     let mut view = view.clone();
-    if let Some(paper) = &mut view.paper {
+    if let Mode::Paper(paper) = &mut view.mode {
         paper.style = style;
     }
     view

@@ -10,6 +10,7 @@ mod lane_names;
 mod messages;
 mod partitions;
 mod projection;
+mod routing;
 mod ruler;
 mod sections;
 mod steps;
@@ -17,7 +18,7 @@ mod upcoming;
 
 pub use upcoming::ring_upcoming_event;
 
-use crate::content::Content;
+use crate::content::{Content, Side};
 use crate::lanes::{Lane, Lanes};
 use crate::layout::{
     BandSpan, LANE_MARGIN, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Strip, fit_lanes,
@@ -176,7 +177,8 @@ struct RunRow<'a> {
     /// The place of each of the content's marks.
     spots: Vec<MarkSpot>,
     bands: Vec<BandSpan>,
-    side_spans: Vec<partitions::SideSpan>,
+    /// The sides of partitions in this row, with their boxes.
+    sides: Vec<(Side, Rect)>,
     /// The lit records that violate a rule themselves.
     offending: Vec<RecordId>,
     /// The number of the scene's items that lie behind all arrows, marks and text.
@@ -274,7 +276,7 @@ impl<'a> RunRow<'a> {
             is_last_row,
             spots: Vec::new(),
             bands: Vec::new(),
-            side_spans: Vec::new(),
+            sides: Vec::new(),
             backdrop_len: 0,
         }
     }
@@ -319,7 +321,8 @@ impl<'a> RunRow<'a> {
     fn draw_events(&mut self) {
         // Arrows end at marks, so the marks need their places first, although they lie on top.
         self.place_marks();
-        let lines = self.arrow_lines();
+        let mut lines = self.arrow_lines();
+        self.keep_arrows_off_marks(&mut lines);
         self.highlight(&lines);
         let rounds = self.painter.draw_arrows(&lines);
         self.draw_solid_bands();

@@ -165,7 +165,7 @@ fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView 
         from,
         to,
         scale,
-        overview,
+        mode: overview.into(),
         order,
         expanded,
         ..base.clone()

@@ -30,6 +30,8 @@ pub(crate) struct Episodes {
     tracker: ItemTracker,
     /// The processes that the head of each queue waits for.
     awaited: Vec<Option<NodeSet>>,
+    /// The latest receive at each process from each other one.
+    last_heard: BTreeMap<(NodeId, NodeId), RecordId>,
     /// The sequencer's numbers that each process knows and has not delivered.
     numbers: BTreeMap<(NodeId, ItemIndex), u32>,
     /// The sequencer's highest number so far.
@@ -118,6 +120,8 @@ impl Episodes {
                 (item, None)
             }
             Note::Receive { head, .. } => {
+                let sender = cx.history.trace.message(record.message).from;
+                self.last_heard.insert((node, sender), id);
                 self.awaited[usize::from(node)] = head
                     .as_ref()
                     .map(|head| head.awaited.iter().copied().collect());
@@ -140,6 +144,10 @@ impl Episodes {
                     && number > *position
                 {
                     self.skips.insert(id, number);
+                }
+                // Any late enough message lets a delivery go ahead, not only an acknowledgement.
+                for (_, &receive) in self.last_heard.range((node, 0)..(node + 1, 0)) {
+                    log.cite(receive);
                 }
                 self.tracker.deliver(item, id, record, log);
                 return None;

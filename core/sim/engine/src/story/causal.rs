@@ -10,7 +10,6 @@ use super::handler_of;
 use crate::Run;
 use handler::Handler;
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap};
-use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NONE, NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -196,8 +195,6 @@ impl CausalNarrator {
         log.assign(handler.input, Some(episode));
         if self.handlers_of(episode).len() <= ARROWS_MAX {
             log.feature(handler.input);
-        } else {
-            log.episode_mut(episode).round = Some(Hue::Blue);
         }
         for id in handler.records() {
             match run.trace().record(id).kind {

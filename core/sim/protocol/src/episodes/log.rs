@@ -92,7 +92,8 @@ pub struct Episode {
     pub kind: &'static EpisodeKind,
     /// The cause.
     pub first: RecordId,
-    /// The record that decides the outcome, or else `first`. A bar stands there.
+    /// The record that decides the outcome, or else `first`. A bar stands there, unless its
+    /// round has an earlier effect.
     pub deciding: RecordId,
     /// The record at which the outcome is complete: the deciding one, or a later featured one.
     pub end: RecordId,
@@ -113,7 +114,7 @@ pub struct Episode {
 pub enum Prominence {
     /// While its step is open, unless it is bookkeeping.
     Ordinary,
-    /// Whenever its step is open.
+    /// Whenever its step is open. In a closed step, a bar may stand for it.
     Cited,
     /// Even while its step is closed, if there is room.
     Featured,

@@ -78,8 +78,8 @@ impl RunRow<'_> {
             };
             let is_folded = self
                 .view
-                .overview
-                .as_ref()
+                .mode
+                .plan()
                 .is_some_and(|plan| plan.fold_at(start.record).is_some());
 
             if is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)) {
@@ -132,7 +132,7 @@ impl RunRow<'_> {
     }
 
     pub(super) fn has_unknown_future(&self) -> bool {
-        self.view.now_us.is_some() && (self.view.is_timeline || self.projection.scale.is_none())
+        self.view.now_us.is_some() && (self.view.is_timeline() || self.projection.scale.is_none())
     }
 
     /// How far the run has got.

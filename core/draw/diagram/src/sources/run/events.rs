@@ -235,8 +235,8 @@ impl RunRow<'_> {
                 && self.trace.record(mark.id).code == 0;
             let is_wanted = self
                 .view
-                .overview
-                .as_ref()
+                .mode
+                .plan()
                 .and_then(|plan| plan.section_of(mark.id))
                 .is_some_and(|section| section.is_open || is_lone);
             if let Some(callout) = mark.callout.as_ref()

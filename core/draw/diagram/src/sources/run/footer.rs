@@ -61,7 +61,9 @@ impl RunRow<'_> {
         {
             remarks.push("Dashed arrows that end between lanes are still in transit.".into());
         }
-        remarks.extend(self.explain_sides());
+        if !self.sides.is_empty() {
+            remarks.push("Shaded: cut off.".into());
+        }
         remarks.extend(self.content.remarks_on_marks(self.painter.scene.clockless));
 
         let hidden = self.content.hidden_things();

@@ -15,7 +15,7 @@ const NOW: &str = "Now";
 
 impl RunRow<'_> {
     pub(super) fn draw_headings(&mut self) {
-        let headings = &self.view.headings;
+        let headings = self.view.mode.headings();
         let mut earlier_count = 0;
         let mut placed: Vec<(&StepHeading, f32)> = Vec::new();
         for heading in headings {

@@ -1,16 +1,15 @@
 //! The arrows of messages, from the send to the receive or the loss.
 
-use super::{ROUTED_ARROWS_MAX, RunRow};
+use super::RunRow;
+use crate::causes::trigger_of;
 use crate::content::Transmission;
 use crate::geometry::{centre, lerp, point_on_path};
-use crate::layout::footprint::{Footprint, FootprintIndex};
-use crate::layout::routing::{CLEARANCE, Router};
-use crate::layout::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer};
+use crate::layout::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer, WAITING_DASH};
 use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
-use crate::{Axis, LINK_LAYER, Orientation};
+use crate::{Axis, LINK_LAYER};
 use lightcone_trace::frame::InFlightFrame;
-use lightcone_trace::hints::{Hue, MessageHint, Stroke};
+use lightcone_trace::hints::{BandShape, Hue, MessageHint, Stroke};
 use lightcone_trace::{DropReason, NONE, RecordId, RecordKind, drop_reason};
 
 /// The opacity of an arrow that only passes through the picture, or is beside the point of an
@@ -27,10 +26,6 @@ const STILL_GAP: f32 = 0.35;
 const DOT_RADIUS: f32 = 3.6;
 /// The side of the square around a cross that other arrows should stay out of.
 const CROSS_ROOM: f32 = 14.0;
-/// The lengths of a dash and a gap for a link-layer frame, a duplicate, and a message that waits.
-const FRAME_DASH: (f32, f32) = (1.5, 3.0);
-const DUPLICATE_DASH: (f32, f32) = (7.0, 3.0);
-const WAITING_DASH: (f32, f32) = (4.0, 3.0);
 
 impl RunRow<'_> {
     /// The arrows in view, from left to right.
@@ -38,6 +33,9 @@ impl RunRow<'_> {
         let mut arrows = Vec::from_iter(&self.content.arrows);
         arrows.sort_by_cached_key(|drawn| drawn.arrow.origin);
         let mut lines = Vec::from_iter(arrows.into_iter().map(|drawn| self.finished_line(drawn)));
+
+        let waiting = self.content.arrows.iter();
+        lines.extend(waiting.filter_map(|drawn| self.waiting_line(drawn)));
 
         // Add the messages whose ends are not known yet.
         let unfinished =
@@ -56,16 +54,7 @@ impl RunRow<'_> {
             line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot.right() + 8.0
         });
         self.move_crosses_off_arrows(&mut lines);
-        if self.is_still_enough_to_route() && lines.len() <= ROUTED_ARROWS_MAX {
-            self.route_around_marks(&mut lines);
-        }
         lines
-    }
-
-    /// Routing is too slow for a run that plays on screen, which is laid out for each frame. A run
-    /// whose messages are all held moves only when the user acts.
-    fn is_still_enough_to_route(&self) -> bool {
-        self.view.now_us.is_none() || self.run.scenario().setup.is_always_holding()
     }
 
     fn is_finished_figure(&self) -> bool {
@@ -101,42 +90,6 @@ impl RunRow<'_> {
                 dash: Some(WAITING_DASH),
                 ..self.styled_line(hitbox, message.hint, ArrowEnd::Head(0.0))
             });
-        }
-    }
-
-    /// Curves the arrows that would run through a foreign mark. Marks keep their places, which may
-    /// be their times.
-    fn route_around_marks(&self, lines: &mut [ArrowLine]) {
-        let mut marks = FootprintIndex::new(Orientation::Right);
-        for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
-            let area = self.painter.spot_rect(spot);
-            if spot.chip.is_some() {
-                marks.insert(Footprint::of_rect(area), None);
-            } else if mark.bar.is_none() && !self.is_in_box(spot.x, spot.lane) {
-                marks.insert(Footprint::disc(spot.at, 0.42 * area.w), Some(spot.at));
-            }
-        }
-
-        for line in lines {
-            let ArrowHitbox { from, to, .. } = line.hitbox;
-            // The painter gives a message to the sender's own lane its detour.
-            let is_growing = line.hitbox.in_flight && self.x_of_now().is_some();
-            if (from.1 - to.1).abs() < 1.0 || is_growing {
-                continue;
-            }
-
-            let count_touched = |path: &[Point]| usize::from(touches_mark(&marks, path, from, to));
-            let router = Router {
-                lane_spacing: self.painter.lane_spacing,
-                height_price: 1.0,
-                count_touched: &count_touched,
-            };
-            let (_, path) = router.route(transposed(from), transposed(to));
-            line.bends = path[1..path.len() - 1]
-                .iter()
-                .copied()
-                .map(transposed)
-                .collect();
         }
     }
 
@@ -231,7 +184,8 @@ impl RunRow<'_> {
         let (to, end) = match self.trace.record(arrow.end).kind {
             RecordKind::Drop => (self.loss_point(drawn, from), ArrowEnd::Lost),
             _ => {
-                let (to, distance) = self.end_point(arrow.end, receiver, sender);
+                let end = drawn.arrival.unwrap_or(arrow.end);
+                let (to, distance) = self.end_point(end, receiver, sender);
                 (to, ArrowEnd::Head(distance))
             }
         };
@@ -249,6 +203,8 @@ impl RunRow<'_> {
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
         if !line.wordings.is_empty() {
             line.wordings = self.content.wordings_of(drawn);
+        } else if self.ends_in_foreign_box(drawn) {
+            line.wordings = self.content.label_without_box(drawn);
         }
         if end != ArrowEnd::Lost {
             line.alpha = line.alpha.min(self.content.alpha_of(arrow.end));
@@ -267,68 +223,56 @@ impl RunRow<'_> {
         line
     }
 
-    fn styled_line(&self, hitbox: ArrowHitbox, hint: &MessageHint, end: ArrowEnd) -> ArrowLine {
-        let is_beside_the_point = !self.view.evidence.is_empty()
-            && self.content.focus.is_none()
-            && !self.is_evidence(&hitbox);
-        let alpha = if is_beside_the_point {
-            MINOR_ALPHA
-        } else {
-            self.content.alpha_of(hitbox.origin)
-        };
+    /// Whether a request reaches a bus during another's transaction, whose box does not describe it.
+    fn ends_in_foreign_box(&self, drawn: &Transmission) -> bool {
+        let end = drawn.arrow.end;
+        let lane = drawn.lanes[1];
+        let hints = &self.index.hints;
+        let starts = hints.lane_bands(&self.content.lanes.all[lane], &(end..end + 1));
+        let earlier = starts.first().filter(|start| start.record < end);
+        let band = earlier.and_then(|start| start.band.as_deref());
+        band.is_some_and(|band| band.shape == BandShape::Solid)
+            && !drawn.arrow.link
+            && !self.answers_receiver(drawn)
+    }
 
-        let is_labelled = !hitbox.link
-            && alpha >= 1.0
-            && self.content.arrows.len() <= self.painter.per_screen(LABELLED_ARROWS_MAX);
-        let mut wordings = Vec::new();
-        if is_labelled {
-            wordings = self
+    fn answers_receiver(&self, drawn: &Transmission) -> bool {
+        let trigger = trigger_of(self.trace, drawn.arrow.origin);
+        let question = trigger.map(|id| self.trace.message(self.trace.record(id).message));
+        question.is_some_and(|question| question.from == self.trace.record(drawn.arrow.end).node)
+    }
+
+    /// The wait of a message that has arrived early, along its receiver's lane.
+    fn waiting_line(&self, drawn: &Transmission) -> Option<ArrowLine> {
+        drawn.arrival?;
+        let mut line = self.finished_line(drawn);
+        let (to, gap) = self.end_point(drawn.arrow.end, drawn.lanes[1], drawn.lanes[0]);
+        line.hitbox.from = line.hitbox.to;
+        line.hitbox.to = to;
+        line.end = ArrowEnd::Head(gap);
+        Some(line.into_wait(self.content.words.label("waits")))
+    }
+
+    fn styled_line(&self, hitbox: ArrowHitbox, hint: &MessageHint, end: ArrowEnd) -> ArrowLine {
+        let mut line = self.content.styled_line(hitbox, hint);
+        line.end = end;
+        if self.is_evidence(&hitbox) {
+            line.alpha = 1.0;
+        } else if !self.view.evidence.is_empty() && self.content.focus.is_none() {
+            line.alpha = MINOR_ALPHA;
+        }
+
+        let is_crowded = self.content.arrows.len() > self.painter.per_screen(LABELLED_ARROWS_MAX);
+        if !hitbox.link && line.alpha >= 1.0 && !is_crowded {
+            line.wordings = self
                 .content
                 .message_wordings(hitbox.message, hitbox.copy, hint);
         }
-
-        // A message that makes the cut inconsistent, or that is delayed, stands out.
-        let is_backwards = !hitbox.link && self.view.crosses_cut_backwards(hitbox.message);
-        let is_delayed = !hitbox.link
-            && self
-                .index
-                .delayed()
-                .contains(&(hitbox.message, hitbox.copy));
-        let is_heavy = is_backwards || is_delayed;
-        let is_opaque = is_backwards || self.is_evidence(&hitbox);
-        let ink = if is_backwards {
-            ColourRole::Bad
-        } else {
-            ColourRole::ink(hint.hue)
-        };
-        let stroke = if is_heavy {
-            Stroke::Strong
-        } else if !hitbox.link && self.content.is_in_tail(hitbox.message) {
-            Stroke::Faint
-        } else {
-            hint.stroke
-        };
-        let dash = if hitbox.link {
-            Some(FRAME_DASH)
-        } else {
-            (hitbox.copy > 1).then_some(DUPLICATE_DASH)
-        };
-
-        ArrowLine {
-            hitbox,
-            bends: Vec::new(),
-            end,
-            ink,
-            stroke,
-            alpha: if is_opaque { 1.0 } else { alpha },
-            dash,
-            is_heavy,
-            wordings,
-        }
+        line
     }
 
-    /// Where a lost message ends: on the lane of a crashed receiver, at the partition, or just
-    /// short of the receiver.
+    /// Where a lost message ends: on the lane of a crashed receiver, at the edge of a partition's
+    /// box, or just short of the receiver.
     fn loss_point(&self, drawn: &Transmission, from: Point) -> Point {
         let id = drawn.arrow.end;
         let [sender, receiver] = drawn.lanes;
@@ -337,33 +281,19 @@ impl RunRow<'_> {
         if reason == DropReason::Crashed || sender == receiver {
             return (x, self.lane_y(receiver));
         }
-
-        // Walk from the sender towards the receiver, and stop in the gap before the first lane that
-        // the message cannot reach.
-        let next_lane = |lane: usize| {
-            if sender < receiver {
-                lane + 1
-            } else {
-                lane - 1
-            }
+        if reason == DropReason::Partition
+            && let Some(side) = self.content.side_that_stops(id, drawn.lanes)
+        {
+            let goes_down = sender < receiver;
+            let is_at_lower_edge = side.lanes.contains(&sender) == goes_down;
+            return (x, self.edges_of(&side)[usize::from(is_at_lower_edge)]);
+        }
+        let last = if sender < receiver {
+            receiver - 1
+        } else {
+            receiver + 1
         };
-        let mut route = std::iter::successors(Some(sender), |&lane| {
-            Some(next_lane(lane)).filter(|&next| next != receiver)
-        });
-        let partition = self.index.changes().iter().copied().rfind(|&change| {
-            change < id && self.trace.record(change).kind == RecordKind::Partition
-        });
-        let is_blocked = |lane: usize| {
-            reason == DropReason::Partition
-                && partition.is_some_and(|cut| {
-                    self.side_of(cut, next_lane(lane)) != self.side_of(cut, sender)
-                })
-        };
-        let last = route
-            .find(|&lane| is_blocked(lane) || next_lane(lane) == receiver)
-            .unwrap_or(sender);
-        let y = f32::midpoint(self.lane_y(last), self.lane_y(next_lane(last)));
-        (x, y)
+        (x, f32::midpoint(self.lane_y(last), self.lane_y(receiver)))
     }
 
     /// A message in transit whose end is not known yet.
@@ -474,29 +404,6 @@ impl RunRow<'_> {
             self.painter.underlay_path([pair[0], pair[1]]);
         }
     }
-}
-
-/// Converts between the painter's coordinates and the router's, in which time runs along y.
-fn transposed((x, y): Point) -> Point {
-    (y, x)
-}
-
-/// Whether one of the router's paths comes too close to a mark other than those at the arrow's
-/// ends. A round mark is stored with its centre, and a chip with `None`.
-fn touches_mark(
-    marks: &FootprintIndex<Option<Point>>,
-    path: &[Point],
-    from: Point,
-    to: Point,
-) -> bool {
-    path.windows(2).any(|piece| {
-        let corridor = Footprint::of_segment(transposed(piece[0]), transposed(piece[1]), CLEARANCE);
-        marks.any_overlapping(&corridor, |mark, at| match at {
-            Some(at) => at != from && at != to,
-            // A chip at the end of the arrow cannot be avoided.
-            None => mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
-        })
-    })
 }
 
 /// The finished arrow of a message that is in transit at the cursor, if the run is known beyond the

@@ -26,10 +26,10 @@ const TICKS_MAX: i32 = 200;
 impl RunRow<'_> {
     /// Labels get their room in order of importance: the cursor's time, the silences, the ticks.
     pub(super) fn draw_ruler(&mut self) {
-        if let Some(plan) = &self.view.overview {
+        if let Some(plan) = self.view.mode.plan() {
             return self.draw_sections(plan);
         }
-        if self.view.is_timeline {
+        if self.view.is_timeline() {
             return self.draw_headings();
         }
         if self.has_columns() {
@@ -288,7 +288,7 @@ impl RunRow<'_> {
     pub(super) fn cursor(&self) -> Option<(f32, u64)> {
         let mut x = self.x_of_now()?;
         let edge = self.plot.right();
-        if self.view.is_timeline && (edge..edge + SCROLL_LAG_PX).contains(&x) {
+        if self.view.is_timeline() && (edge..edge + SCROLL_LAG_PX).contains(&x) {
             x = edge;
         }
         if !self.is_in_row(x) || self.view.hides_cursor {

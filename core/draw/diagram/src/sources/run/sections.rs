@@ -1,7 +1,7 @@
 //! The steps of an overview: their headings, the frames of open ones, and folded columns.
 
 use super::{RIGHT_MARGIN, RunRow};
-use crate::layout::{Font, SMALL_FONT};
+use crate::layout::{BAR_WIDTH, Font, SMALL_FONT};
 use crate::overview::{HEADING_GAP, OverviewPlan, Section, StepDetail, heading_indent};
 use crate::scale::STAGGER_PX;
 use crate::scene::{GapHitbox, Rect};
@@ -15,6 +15,8 @@ const HEADING_Y: f32 = 13.0;
 const TIME_Y: f32 = 28.0;
 /// The middles of two rows of headings.
 const STAGGERED_YS: [f32; 2] = [11.0, 30.0];
+/// The name of a bar may cross an arrow or a lane.
+const NAME_COST_MAX: f32 = 2.3;
 const CLOSE: &str = "Close";
 
 impl RunRow<'_> {
@@ -91,25 +93,35 @@ impl RunRow<'_> {
             .min(self.plot.right() + RIGHT_MARGIN - 3.0)
     }
 
-    /// Writes under each grey bar what it is.
+    /// Writes the name of each bar at one of its ends, or else at its side.
     pub(super) fn label_bars(&mut self) {
-        let Some(plan) = &self.view.overview else {
+        let Some(plan) = self.view.mode.plan() else {
             return;
         };
         for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
             if let Some(bar) = &mark.bar
                 && self.is_in_row(spot.x)
-                && let Some(caption) = plan.bars[&mark.id].caption
             {
-                let caption = &self.content.words.label(caption);
-                let size = self.painter.text_size(caption, Font::MUTED);
-                let y = self.lane_y(bar.lanes[bar.lanes.len() - 1])
-                    + self.painter.band_half()
-                    + 3.0
-                    + size.h / 2.0;
-                let place = Rect::around((spot.x, y), size.w + OVERHANG, size.h);
-                self.painter
-                    .write_cheapest([(place, 0.0)], 0.9, caption, Font::MUTED);
+                let name = self.content.words.label(&plan.bars[&mark.id].name);
+                let font = Font::SMALL.in_hue(bar.hue).with_halo();
+                let size = self.painter.text_size(&name, font);
+                let gap = self.painter.band_half() + 3.0 + size.h / 2.0;
+                let below = self.lane_y(bar.lanes[bar.lanes.len() - 1]) + gap;
+                let above = self.lane_y(bar.lanes[0]) - gap;
+                let beside = (size.w + BAR_WIDTH) / 2.0 + 2.0;
+                let between = f32::midpoint(self.lane_y(bar.lanes[0]), self.lane_y(bar.lanes[1]));
+                let places = [
+                    (spot.x, below),
+                    (spot.x, above),
+                    (spot.x + beside, between),
+                    (spot.x - beside, between),
+                ];
+                let places = places.map(|at| (Rect::around(at, size.w + 4.0, size.h), 0.0));
+                let is_written = self
+                    .painter
+                    .write_cheapest(places, NAME_COST_MAX, &name, font);
+                self.painter.scene.named.0 += u32::from(is_written);
+                self.painter.scene.named.1 += 1;
             }
         }
     }
@@ -170,7 +182,7 @@ impl RunRow<'_> {
 
         // Take the longest wording that fits. The view may replace a step's own wordings.
         let left = x - OVERHANG + heading_indent(step.is_some());
-        let mut replaced = self.view.headings.iter();
+        let mut replaced = self.view.mode.headings().iter();
         let wordings = match replaced.find(|heading| heading.id == section.first) {
             Some(heading) => [&heading.text, &heading.short_text],
             None => [&section.heading, &section.short_heading],

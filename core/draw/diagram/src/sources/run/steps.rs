@@ -35,11 +35,11 @@ struct PlacedNumber {
 impl RunRow<'_> {
     /// Whether a step has its number above the lanes.
     fn starts_section(&self, id: RecordId) -> bool {
-        self.view.is_timeline
+        self.view.is_timeline()
             || self
                 .view
-                .overview
-                .as_ref()
+                .mode
+                .plan()
                 .is_some_and(|plan| plan.starts_section(id))
     }
 

@@ -1,0 +1,258 @@
+//! Small figures in which an effect once lacked its cause, or a shape said something false.
+//! [`figure`] checks the causes in each.
+
+use super::paper::{PAGE, count_straight_arrows, figure};
+use crate::common::scene_texts;
+use lightcone_core::engine::run;
+use lightcone_core::script::compile;
+use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::scene::{Point, Rect, Scene, Shape};
+use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::{DiagramIndex, FigureRequest, Orientation};
+
+const HALF: FigureRequest = FigureRequest {
+    height_max_mm: FigureRequest::HALF_PAGE_HEIGHT_MM,
+    ..PAGE
+};
+const DOWN: FigureRequest = FigureRequest {
+    orientation: Some(Orientation::Down),
+    ..PAGE
+};
+const RIGHT: FigureRequest = FigureRequest {
+    orientation: Some(Orientation::Right),
+    ..PAGE
+};
+const OVERTAKEN: &str = "lab causal-multicast; delay P1->P3 70; at 0: P1 multicast question; \
+                         at 20: P2 multicast answer; at 40: P1 multicast thanks";
+
+fn scene(script: &str, request: FigureRequest) -> Scene {
+    let run = run(compile(&script.replace("; ", "\n"), None).unwrap().scenario);
+    figure(&run, &DiagramIndex::of(&run), request).scene
+}
+
+/// Where the texts stand that `is_wanted` accepts, from the top.
+fn places(scene: &Scene, is_wanted: impl Fn(&str) -> bool) -> Vec<Point> {
+    let texts = scene.items.iter().filter_map(|item| match &item.shape {
+        Shape::Text { at, text, .. } if is_wanted(text) => Some(*at),
+        _ => None,
+    });
+    let mut places = Vec::from_iter(texts);
+    places.sort_by(|a, b| a.1.total_cmp(&b.1));
+    places
+}
+
+fn heights(scene: &Scene, wanted: &str) -> Vec<f32> {
+    let places = places(scene, |text| text == wanted);
+    places.into_iter().map(|(_, y)| y).collect()
+}
+
+fn bottom(area: &Rect) -> f32 {
+    area.y + area.h
+}
+
+fn right(area: &Rect) -> f32 {
+    area.x + area.w
+}
+
+fn bars(scene: &Scene) -> Vec<Rect> {
+    let boxes = scene.ballots.iter().map(|(area, _)| *area);
+    boxes.filter(|area| area.h < 12.0).collect()
+}
+
+pub(super) fn shaded_boxes(scene: &Scene) -> Vec<Rect> {
+    let boxes = scene.items.iter().filter_map(|item| match item.shape {
+        Shape::Fill(area) if item.ink == ColourRole::tint(Hue::Purple) => Some(area),
+        _ => None,
+    });
+    boxes.collect()
+}
+
+#[test]
+fn a_bar_precedes_the_writes_that_it_brings() {
+    let scene = scene(
+        "lab causal-kv; client1 put node1 a 1; client2 get node2 a; crash node3; \
+         client2 put node2 b 2; client1 get node1 b; restart node3; client1 put node3 c 3; \
+         client2 get node1 c",
+        HALF,
+    );
+    let chips = heights(&scene, "a=1");
+    assert_eq!(chips.len(), 3);
+    assert!(bottom(&bars(&scene)[0]) < chips[0]);
+}
+
+#[test]
+fn copies_are_drawn_when_they_happen() {
+    let scene = scene(
+        "lab queue; set replicas=3; p1 produce orders book; partition b2; p1 produce orders lamp; \
+         heal; w1 consume orders; w2 consume orders",
+        PAGE,
+    );
+    let healed = bottom(&shaded_boxes(&scene)[0]);
+    let stored = places(&scene, |text| text.contains("lamp is ready")).pop();
+    let copies = heights(&scene, "copy");
+    assert!(
+        copies
+            .iter()
+            .any(|y| (healed..stored.unwrap().1).contains(y))
+    );
+}
+
+#[test]
+fn the_leader_takes_part_in_a_commit() {
+    let scene = scene(
+        "lab zk-lock; c1 lock; partition zk3; c2 lock; c1 unlock; heal",
+        PAGE,
+    );
+    let leader_x = scene.lanes[2];
+    let granted_y = heights(&scene, "Holds the lock")[0];
+    let is_in_bar = |bar: &Rect| bar.y < granted_y && (bar.x..right(bar)).contains(&leader_x);
+    let mut arrows = scene.arrows.iter();
+    assert!(
+        bars(&scene).iter().any(is_in_bar)
+            || arrows.any(|arrow| arrow.from.0 == leader_x && arrow.to.1 < granted_y)
+    );
+}
+
+#[test]
+fn a_reply_has_its_request_and_a_retry_its_reason() {
+    let redirected = scene(
+        "lab raft-lock; set servers=3; timeout S1; client_A acquire a; \
+         partition client_A & client_A release a; wait 30; heal; client_B acquire a",
+        PAGE,
+    );
+    let redirect = heights(&redirected, "ask S1")[0];
+    let releases = heights(&redirected, "release a");
+    // The first one is lost.
+    assert_eq!(releases.iter().filter(|y| **y < redirect).count(), 2);
+
+    let retried = scene(
+        "lab zk-lock; set clients=2; c1 lock; c2 lock; crash c1",
+        PAGE,
+    );
+    let creates = heights(&retried, "create");
+    assert!((creates[0]..creates[1]).contains(&heights(&retried, "NoNode")[0]));
+}
+
+#[test]
+fn lost_copies_go_towards_their_receivers_and_end() {
+    let scene = scene(
+        "lab causal-multicast; P1 multicast hello; partition P2; \
+         P2 multicast alone & P3 multicast news; wait 50; heal; P1 multicast bye",
+        PAGE,
+    );
+    let side = shaded_boxes(&scene)[0];
+    let inside = scene
+        .arrows
+        .iter()
+        .filter(|arrow| side.contains(arrow.from));
+    let ends = Vec::from_iter(inside.map(|arrow| arrow.to.0.round()));
+    assert_eq!(ends, [side.x.round(), right(&side).round()]);
+    let [arrows, straight] = count_straight_arrows(&scene);
+    assert_eq!(arrows, straight);
+}
+
+#[test]
+fn chips_give_way_to_straight_arrows() {
+    assert_eq!(count_straight_arrows(&scene(OVERTAKEN, PAGE)), [6, 6]);
+}
+
+#[test]
+fn a_message_that_waits_arrives_before_the_partition() {
+    for request in [DOWN, RIGHT] {
+        let scene = scene(
+            "lab vector-clocks; at 0: pause P3; at 5: P1 send P3 note; at 30: partition P3; \
+             at 50: resume P3; at 80: heal",
+            request,
+        );
+        let side = shaded_boxes(&scene)[0];
+        let arrow = scene.arrows.iter().find(|arrow| !arrow.link).unwrap();
+        assert!(scene.along(arrow.to).0 <= scene.along((side.x, side.y)).0);
+        assert!(scene_texts(&scene).contains(&"waits"));
+    }
+}
+
+#[test]
+fn a_partition_is_a_box_in_both_directions() {
+    for request in [DOWN, RIGHT] {
+        let scene = scene(
+            "lab vector-clocks; set processes=4; P1 send P3 a; partition P1 P2 | P3 P4; \
+             P2 send P3 b; heal",
+            request,
+        );
+        let [side] = shaded_boxes(&scene)[..] else {
+            panic!("one side is marked")
+        };
+        let across = |corner: Point| scene.along(corner).1;
+        let span = across((side.x, side.y))..across((right(&side), bottom(&side)));
+        let inside = [0, 1, 2].map(|node| span.contains(&scene.lanes[node]));
+        assert_eq!(inside, [true, true, false]);
+        assert!(!scene_texts(&scene).contains(&"X"));
+    }
+}
+
+#[test]
+fn nothing_waits_below_its_delivery() {
+    let scene = scene(
+        "lab total-order; delay P1 P3 40; at 0: P1 multicast \"deposit 50\"; \
+         at 5: P3 multicast \"add 10% interest\"",
+        PAGE,
+    );
+    let tags = places(&scene, |text| {
+        text.ends_with("waits") && !text.contains(':')
+    });
+    assert!(!tags.is_empty());
+    for tag in tags {
+        let lane = scene.nearest_lane(tag);
+        let mut chips = scene.ballots.iter().map(|(area, _)| area);
+        let first = chips.find(|chip| scene.nearest_lane((chip.x + chip.w / 2.0, chip.y)) == lane);
+        assert!(tag.1 < bottom(first.unwrap()), "{tag:?}");
+    }
+}
+
+#[test]
+fn an_earlier_send_comes_in_from_the_edge() {
+    let excerpt = FigureRequest {
+        steps: Some((3, 5)),
+        ..HALF
+    };
+    let scene = scene(OVERTAKEN, excerpt);
+    let question = scene.arrows.iter().find(|arrow| arrow.message == 1);
+    assert_eq!(question.unwrap().from.1, scene.plot.unwrap().y);
+}
+
+#[test]
+fn the_line_to_a_violation_starts_at_its_ring() {
+    let scene = scene(
+        "lab raft-lock; set servers=3; break vote-not-persisted; hold; timeout S1; timeout S3; \
+         S2 receive RequestVote from S1; S1 receive from S2; crash S2; restart S2; \
+         S2 receive RequestVote from S3; S3 receive from S2",
+        PAGE,
+    );
+    let red = scene
+        .items
+        .iter()
+        .filter(|item| item.ink == ColourRole::Bad && item.clipped);
+    let mut rings = Vec::new();
+    let mut lines = Vec::new();
+    for item in red {
+        match item.shape {
+            Shape::Ring { at, .. } => rings.push(at.1),
+            Shape::Line {
+                from,
+                to,
+                dash: Some(_),
+                ..
+            } if from.1 == to.1 => lines.push(from.1),
+            _ => {}
+        }
+    }
+    assert_eq!((rings.len(), &rings), (2, &lines));
+}
+
+#[test]
+fn a_request_that_reaches_a_busy_bus_has_its_own_label() {
+    let scene = scene("lab mesi; C1 write x 1 & C3 read y", RIGHT);
+    // The others are in their boxes.
+    assert_eq!(heights(&scene, "BusRd y").len(), 2);
+    assert_eq!(heights(&scene, "BusRdX x").len(), 1);
+}
