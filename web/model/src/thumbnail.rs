@@ -5,11 +5,14 @@ use crate::session::Session;
 use lightcone_diagram::geometry::distance_to_segment;
 use lightcone_diagram::scene::{ArrowHitbox, Point, Rect, Scene, Shape, ShapeOwner};
 use lightcone_diagram::{DiagramView, lay_out};
+use lightcone_figures::system::{PaintOptions, Painter, System};
 use lightcone_scenario::Labs;
 use lightcone_spec::LabSummary;
 
-/// The height that a lane needs. Those that do not fit are cropped, so that text keeps its size.
+/// The height that a lane needs. If the lanes do not fit, the System view shows the lab instead.
 const LANE_PX: f32 = 33.0;
+/// More messages would crowd a small System view.
+const IN_FLIGHT_MAX: usize = 4;
 /// The run is spaced for this width, so that it is not crowded, and the picture shows a part of it.
 const SPACING_WIDTH_MIN_PX: f64 = 460.0;
 /// Room before the first step in the picture, as a fraction of its width.
@@ -59,13 +62,32 @@ pub fn lay_out_first_scenario(
         view.excerpt.events.clear();
     }
     let draft = lay_out(session.run(), session.index(), &view, session.frame());
+    let message_count = session.run().trace().message_count();
+    if LANE_PX * draft.names.len() as f32 > height as f32 {
+        let scene = draw_system(&mut session, (width as f32, height as f32));
+        return Some((scene, message_count));
+    }
     view.from = start_with_senders(&draft, &view).unwrap_or(from);
-    view.height = view
-        .height
-        .max(RULER_PX + LANE_PX * (draft.names.len() as f32 + 0.3));
     let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
     crop(&mut scene, height as f32);
-    Some((scene, session.run().trace().message_count()))
+    Some((scene, message_count))
+}
+
+/// The processes at the end of the last step that has few messages on their way, but some.
+fn draw_system(session: &mut Session, size: Point) -> Scene {
+    let times_us = Vec::from_iter(session.story.steps().iter().map(|step| step.at_us));
+    let delay_us = session.run().scenario().network.delay.mean_us();
+    let is_calm = |us: &u64| {
+        session.seek_time(*us as f64);
+        (1..=IN_FLIGHT_MAX).contains(&session.frame().in_flight.len())
+    };
+    let mut moments_us = times_us.iter().map(|us| us + delay_us / 2);
+    let now_us = moments_us
+        .rfind(is_calm)
+        .map_or(session.end_us(), |us| us as f64);
+    session.seek_time(now_us);
+    let system = System::new(session.view_source(), session.frame(), &[]);
+    Painter::default().paint_within(&system, &PaintOptions::new(size, now_us))
 }
 
 /// An earlier start of the axis, which shows where the arrows that enter a picture were sent.

@@ -44,11 +44,6 @@ impl SystemSeries {
         system.mark_changes(&previous);
 
         let options = PaintOptions::new(self.size, stop.end_us as f64);
-        let picture = self.painter.paint(&system, &options);
-        let shrink = (self.size.0 / picture.size.0).min(self.size.1 / picture.size.1);
-        picture
-            .into_drawing(options.now_us)
-            .zoomed(shrink)
-            .into_scene(None)
+        self.painter.paint_within(&system, &options)
     }
 }

@@ -9,7 +9,7 @@ use super::pills::{Planner, Track};
 use super::row::Entry;
 use super::{NOTE, System};
 use crate::drawing::scale_rect;
-use lightcone_diagram::scene::{Point, Rect};
+use lightcone_diagram::scene::{Point, Rect, Scene};
 use lightcone_diagram::theme::ColourRole;
 use std::rc::Rc;
 
@@ -50,6 +50,14 @@ pub struct Painter {
 }
 
 impl Painter {
+    /// A still picture that is no larger than its room.
+    pub fn paint_within(&mut self, system: &System, options: &PaintOptions) -> Scene {
+        let picture = self.paint(system, options);
+        let shrink = (options.room.0 / picture.size.0).min(options.room.1 / picture.size.1);
+        let drawing = picture.into_drawing(options.now_us);
+        drawing.zoomed(shrink).into_scene(None)
+    }
+
     pub fn paint(&mut self, system: &System, options: &PaintOptions) -> Picture {
         let brief = Brief::new(system, options);
         if self.layout.take_if(|known| known.brief != brief).is_some() {
