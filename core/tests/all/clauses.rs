@@ -32,6 +32,15 @@ fn neighbours_merge_and_cite_their_last_record() {
 }
 
 #[test]
+fn an_object_is_counted_instead_of_repeated() {
+    let receive = |record, item| Clause::new(record, "P1", "receive", item).shared();
+    assert_eq!(
+        written(&[receive(1, "a"), receive(2, "a"), receive(3, "b")]),
+        ["3: P1 receives a twice and b."]
+    );
+}
+
+#[test]
 fn verbs_agree_with_their_subject() {
     let texts = ["retry", "stay", "fetch", "now be", "cannot"]
         .map(|verb| Clause::new(0, "P", verb, "").text());

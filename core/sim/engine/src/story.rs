@@ -9,6 +9,7 @@ mod conditions;
 mod division;
 mod grouping;
 mod passages;
+mod silence;
 mod summary;
 mod survivors;
 
@@ -22,6 +23,7 @@ use lightcone_protocol::episodes::{
 };
 use lightcone_protocol::erased::DynNarrator;
 use lightcone_trace::{Action, MessageId, RecordId, RecordKind};
+use silence::Silences;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
@@ -149,6 +151,7 @@ fn write_alone(
         told_from: id,
         log: &builder.log,
         survivors: &builder.survivors,
+        silences: Silences::new(run, &builder.log),
         narrator: &builder.narrator,
     };
     write(&writer, action)
@@ -223,6 +226,7 @@ impl StoryBuilder {
             told_from,
             log: &self.log,
             survivors: &self.survivors,
+            silences: Silences::new(run, &self.log),
             narrator: &self.narrator,
         };
         let passages = writer.passages(grouping::group_episodes(run, &self.log));
@@ -295,6 +299,7 @@ struct StepWriter<'a> {
     told_from: RecordId,
     log: &'a EpisodeLog,
     survivors: &'a BTreeMap<RecordId, Vec<MessageId>>,
+    silences: Silences<'a>,
     narrator: &'a AnyNarrator,
 }
 

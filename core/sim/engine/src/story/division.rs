@@ -2,7 +2,8 @@
 //!
 //! A *clause* tells one fact and cites a record. A *passage* is the clauses about some episodes. A
 //! *handler* is an input to a process together with the records of its effects. A step consists of
-//! whole handlers where possible, and has at most [`StoryStep::WORDS_MAX`] words.
+//! whole handlers where possible, and has at most [`StoryStep::WORDS_MAX`] words. A
+//! [silence](super::silence) begins a new step, so that the reader sees the time after it.
 
 use super::passages::Passage;
 use super::{StepWriter, StoryStep};
@@ -10,14 +11,14 @@ use crate::Run;
 use lightcone_base::format::capitalised;
 use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::{
-    Clause, Episode, EpisodeKind, EpisodeLog, Sentence, count_in_words, write_sentences,
+    Clause, Episode, EpisodeKind, EpisodeLog, PlacedClause, Sentence, count_in_words, write_placed,
 };
 use lightcone_trace::{RecordId, RecordKind, Trace};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 /// The input that a process was handling when it made a record, or else the record itself.
-fn input_of(trace: &Trace, id: RecordId) -> RecordId {
+pub(super) fn input_of(trace: &Trace, id: RecordId) -> RecordId {
     use RecordKind::{Deliver, Local, Persist, Reply, Send, State};
     let record = trace.record(id);
     match record.kind {
@@ -190,6 +191,9 @@ impl Divider<'_> {
         if self.run.is_chosen_by_hand(input) && !entry.passage.is_folded {
             return false;
         }
+        if self.follows_silence(step, entry) {
+            return false;
+        }
         let has_same_group = step
             .iter()
             .any(|told| told.passage.group == entry.passage.group);
@@ -210,24 +214,81 @@ impl Divider<'_> {
         !first.opens_group && self.kind(first) == self.kind(entry)
     }
 
+    /// Whether the reader must be shown that time has passed between a step and an entry.
+    fn follows_silence(&self, step: &[Entry<'_>], entry: &Entry<'_>) -> bool {
+        let silences = &self.writer.silences;
+        let latest = &step[step.len() - 1];
+        // A repetition is told at its end, and stands for all of its waits.
+        if entry.passage.is_folded || latest.passage.is_folded {
+            return false;
+        }
+        let Some(end) = silences.end_between(latest.clause.record, entry.clause.record) else {
+            return false;
+        };
+        let own = step.iter().filter(|told| told.is_from(entry.passage));
+        let told = Vec::from_iter(own.map(|told| told.clause.record));
+
+        // An episode is not waiting while a process works on it. After a loss, though, the timer is
+        // that of a repair, such as anti-entropy.
+        let is_loss = |&id: &RecordId| self.run.trace().record(id).kind == RecordKind::Drop;
+        let is_working = !told.is_empty()
+            && !told.iter().any(is_loss)
+            && silences.may_be_work(latest.clause.record, end);
+
+        // The first retry has shown the wait, so further ones stay in its step.
+        let timer = silences.retry_timer(entry.clause.record);
+        let is_further_retry =
+            timer.is_some() && told.iter().any(|&id| silences.retry_timer(id) == timer);
+        !is_working && !is_further_retry
+    }
+
     /// Whether `step` stays within the limit on words if `next` is added to it.
     fn fits(&self, step: &[Entry<'_>], next: &[Entry<'_>]) -> bool {
-        let sentences = self.write(&[step, next].concat());
-        sentences.iter().map(Sentence::word_count).sum::<usize>() <= StoryStep::WORDS_MAX
+        !is_too_long(&self.write(&[step, next].concat()))
     }
 
     fn write(&self, entries: &[Entry<'_>]) -> Vec<Sentence> {
+        let mut clauses = self.place(entries);
+        let write = |clauses: &[PlacedClause<'_>]| match entries.first() {
+            Some(first) if first.passage.is_folded => write_placed(clauses),
+            _ => self.with_event_names(write_placed(clauses)),
+        };
+        let mut sentences = write(&clauses);
+
+        // To keep one episode in one step, shorten as many of its clauses as necessary.
+        if let Some(Entry {
+            clause, passage, ..
+        }) = entries.first()
+            && **clause == passage.clauses[0]
+            && entries.iter().all(|entry| entry.is_from(passage))
+        {
+            for i in 0..clauses.len() {
+                if is_too_long(&sentences) && clauses[i].make_terse() {
+                    sentences = write(&clauses);
+                }
+            }
+        }
+        sentences
+    }
+
+    /// Says how each clause relates to the previous one.
+    fn place<'a>(&self, entries: &[Entry<'a>]) -> Vec<PlacedClause<'a>> {
+        let time = |entry: &Entry<'_>| self.run.trace().record(entry.clause.record).at_us;
         let mut clauses = Vec::new();
         for (i, entry) in entries.iter().enumerate() {
             let continues_passage = i > 0 && entries[i - 1].is_from(entry.passage);
-            clauses.push((entry.clause, continues_passage));
+            let mut clause = PlacedClause::new(entry.clause, continues_passage);
+            if let [.., before, previous] = &entries[..i] {
+                clause.follows_chain =
+                    self.input(before) == self.input(previous) && time(previous) < time(entry);
+            }
+            clauses.push(clause);
         }
-        let mut sentences = write_sentences(&clauses);
-        if sentences.is_empty() || entries[0].passage.is_folded {
-            return sentences;
-        }
+        clauses
+    }
 
-        // Put an event's name before the first sentence about it.
+    /// Puts an event's name before the first sentence about it.
+    fn with_event_names(&self, mut sentences: Vec<Sentence>) -> Vec<Sentence> {
         let mut previous_name = None;
         for sentence in &mut sentences {
             let mut handler = handler_of(self.run.trace(), sentence.record);
@@ -353,12 +414,18 @@ impl Divider<'_> {
     }
 }
 
+fn is_too_long(sentences: &[Sentence]) -> bool {
+    sentences.iter().map(Sentence::word_count).sum::<usize>() > StoryStep::WORDS_MAX
+}
+
 /// What is said about one record cannot be divided, so it is cut if it is too long for a step.
 fn within_limit(mut sentences: Vec<Sentence>) -> Vec<Sentence> {
+    if !is_too_long(&sentences) {
+        return sentences;
+    }
     let mut words_left = StoryStep::WORDS_MAX;
-    let is_too_long = sentences.iter().map(Sentence::word_count).sum::<usize>() > words_left;
     for i in 0..sentences.len() {
-        if is_too_long && sentences[i].word_count() >= words_left {
+        if sentences[i].word_count() >= words_left {
             let words: Vec<&str> = sentences[i]
                 .text
                 .split_whitespace()

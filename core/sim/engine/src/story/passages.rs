@@ -117,7 +117,7 @@ impl StepWriter<'_> {
         let is_action = |id: &EpisodeId| *self.log.episode(*id).kind == EpisodeKind::ACTION;
         let describe = |chunk: &[EpisodeId]| {
             let wording = if is_action(&chunk[0]) {
-                self.describe_actions(chunk, chunk.last() != episodes.last())
+                self.describe_actions(chunk, self.has_sequel(chunk, episodes))
             } else {
                 self.describe(chunk[0])
             };
@@ -127,6 +127,16 @@ impl StepWriter<'_> {
             .chunk_by(|a, b| is_action(a) && is_action(b))
             .map(describe)
             .collect()
+    }
+
+    /// Whether the next episode of their group is told in the step of some actions. After a silence
+    /// it is not, so the actions need their own sentence about their effect.
+    fn has_sequel(&self, actions: &[EpisodeId], group: &[EpisodeId]) -> bool {
+        let last = actions[actions.len() - 1];
+        let next = group.iter().skip_while(|&&id| id != last).nth(1);
+        let first_of = |id| self.log.episode(id).first;
+        let silence_before = |next| self.silences.end_between(first_of(last), first_of(next));
+        next.is_some_and(|&next| silence_before(next).is_none())
     }
 
     fn describe(&self, episode: EpisodeId) -> Wording {

@@ -1,6 +1,6 @@
 //! Clauses, and the writer that makes sentences of them.
 
-use super::wording::{join_with_and, short_list};
+use super::wording::{count_in_words, join_with_and, short_list};
 use lightcone_base::sort::sort_by_key;
 use lightcone_trace::RecordId;
 
@@ -20,6 +20,8 @@ pub struct Clause {
     verb: &'static str,
     rest: String,
     brief_rest: Option<String>,
+    /// See [`with_terse_form`].
+    terse_rest: Option<String>,
     is_shared: bool,
 }
 
@@ -49,6 +51,7 @@ impl Clause {
             verb,
             rest,
             brief_rest: None,
+            terse_rest: None,
             is_shared: false,
         }
     }
@@ -80,7 +83,57 @@ impl Clause {
 
     /// The clause as a sentence that needs no context.
     pub fn text(&self) -> String {
-        Draft::new(self, false).write().text
+        Draft::new(PlacedClause::new(self, false)).write().text
+    }
+}
+
+/// Gives a clause fewer words for after its verb, or for its whole sentence. They are used only if
+/// its episode would not otherwise fit into one step. An empty text leaves the clause out.
+///
+/// This is not a method, because those of [`Clause`] belong to the stable API.
+pub fn with_terse_form(mut clause: Clause, rest: impl Into<String>) -> Clause {
+    clause.terse_rest = Some(rest.into());
+    clause
+}
+
+/// A clause at its place in a step.
+#[derive(Clone, Copy, Debug)]
+pub struct PlacedClause<'a> {
+    clause: &'a Clause,
+    /// Whether it may be [brief](Clause::briefly).
+    is_brief: bool,
+    is_terse: bool,
+    /// Whether the previous clauses tell a cause and its effects, and this one happens later. If it
+    /// shared their verb, it would read as one more of those effects.
+    pub follows_chain: bool,
+}
+
+impl<'a> PlacedClause<'a> {
+    pub fn new(clause: &'a Clause, is_brief: bool) -> PlacedClause<'a> {
+        PlacedClause {
+            clause,
+            is_brief,
+            is_terse: false,
+            follows_chain: false,
+        }
+    }
+
+    /// Selects the clause's [terse form](with_terse_form). Returns whether it has one.
+    pub fn make_terse(&mut self) -> bool {
+        self.is_terse = self.clause.terse_rest.is_some();
+        self.is_terse
+    }
+
+    fn is_left_out(&self) -> bool {
+        self.is_terse && self.rest().is_empty()
+    }
+
+    fn rest(&self) -> &'a str {
+        match (&self.clause.terse_rest, &self.clause.brief_rest) {
+            (Some(terse), _) if self.is_terse => terse,
+            (_, Some(brief)) if self.is_brief => brief,
+            _ => &self.clause.rest,
+        }
     }
 }
 
@@ -99,10 +152,15 @@ impl Sentence {
     }
 }
 
-/// Merges neighbouring clauses into few words, and keeps their order. Each comes with whether it
-/// may be [brief](Clause::briefly).
+/// Like [`write_placed`]. Each clause comes with whether it may be [brief](Clause::briefly).
 #[doc(hidden)]
 pub fn write_sentences(clauses: &[(&Clause, bool)]) -> Vec<Sentence> {
+    let place = |&(clause, is_brief)| PlacedClause::new(clause, is_brief);
+    write_placed(&Vec::from_iter(clauses.iter().map(place)))
+}
+
+/// Merges neighbouring clauses into few words, and keeps their order.
+pub fn write_placed(clauses: &[PlacedClause<'_>]) -> Vec<Sentence> {
     // Which order of merging gives the shorter text depends on the clauses, so try both.
     let subjects_first = merge_clauses(clauses, true);
     let predicates_first = merge_clauses(clauses, false);
@@ -110,11 +168,17 @@ pub fn write_sentences(clauses: &[(&Clause, bool)]) -> Vec<Sentence> {
     std::cmp::min_by_key(subjects_first, predicates_first, word_count)
 }
 
-fn merge_clauses(clauses: &[(&Clause, bool)], merges_subjects_first: bool) -> Vec<Sentence> {
-    let mut drafts: Vec<Draft<'_>> = clauses
-        .iter()
-        .map(|&(clause, is_brief)| Draft::new(clause, is_brief))
-        .collect();
+fn merge_clauses(clauses: &[PlacedClause<'_>], merges_subjects_first: bool) -> Vec<Sentence> {
+    let mut drafts = Vec::new();
+    let mut follows_gap = false;
+    for &(mut placed) in clauses {
+        // A clause cannot continue one that is left out.
+        placed.is_brief &= !follows_gap;
+        follows_gap = placed.is_left_out();
+        if !placed.is_left_out() {
+            drafts.push(Draft::new(placed));
+        }
+    }
     if merges_subjects_first {
         drafts.dedup_by(|next, draft| draft.take_subjects(next));
     }
@@ -136,20 +200,25 @@ struct Draft<'a> {
 /// A verb with the clauses that share it.
 struct Predicate<'a> {
     clauses: Vec<&'a Clause>,
-    is_brief: bool,
+    /// The place of the first clause.
+    first: PlacedClause<'a>,
 }
 
 impl Predicate<'_> {
     fn rest(&self) -> String {
-        match &self.clauses[..] {
-            [
-                Clause {
-                    brief_rest: Some(brief),
-                    ..
-                },
-            ] if self.is_brief => brief.clone(),
-            all => short_list(&mut all.iter().map(|clause| clause.rest.clone())),
+        if self.clauses.len() == 1 {
+            return self.first.rest().into();
         }
+        let mut objects = Vec::new();
+        for equal in self.clauses.chunk_by(|a, b| a.rest == b.rest) {
+            let object = &equal[0].rest;
+            objects.push(match equal.len() {
+                1 => object.clone(),
+                2 => format!("{object} twice"),
+                count => format!("{object} {}", count_in_words(count, "", "times")),
+            });
+        }
+        short_list(&mut objects.into_iter())
     }
 
     /// Whether an "and" can follow without making the sentence ambiguous.
@@ -160,13 +229,14 @@ impl Predicate<'_> {
 }
 
 impl<'a> Draft<'a> {
-    fn new(clause: &'a Clause, is_brief: bool) -> Draft<'a> {
+    fn new(placed: PlacedClause<'a>) -> Draft<'a> {
+        let clause = placed.clause;
         Draft {
             record: clause.record,
             subjects: clause.subjects.iter().map(String::as_str).collect(),
             predicates: vec![Predicate {
                 clauses: vec![clause],
-                is_brief,
+                first: placed,
             }],
         }
     }
@@ -182,12 +252,16 @@ impl<'a> Draft<'a> {
         if self.subjects.is_empty() || self.subjects != next.subjects {
             return false;
         }
-        let is_same_episode = next.predicates[0].is_brief;
+        let placed = next.predicates[0].first;
+        let is_same_episode = placed.is_brief;
         let verb_count = self.predicates.len();
         let last = &mut self.predicates[verb_count - 1];
         let earlier = last.clauses[0];
-        let clause = next.predicates[0].clauses[0];
+        let clause = placed.clause;
         if earlier.is_shared && clause.is_shared && earlier.verb == clause.verb {
+            if placed.follows_chain {
+                return false;
+            }
             last.clauses.push(clause);
         } else if is_same_episode && verb_count < VERBS_MAX && last.is_simple() {
             self.predicates.append(&mut next.predicates);
