@@ -267,7 +267,15 @@ impl Playback {
         }
 
         // Move with the time that is left, but start a new rest at the next step on the way.
-        let target_us = self.advance_by(moving_s, course).min(limit_us);
+        let mut target_us = self.advance_by(moving_s, course).min(limit_us);
+        // A step that has not begun is still closed, and so narrow that one frame could cross it.
+        let mut starts_us = course.steps.iter().map(|step| step.start_us as f64);
+        if self.tells_story
+            && course.fitted_axis.is_some()
+            && let Some(start_us) = starts_us.find(|at_us| *at_us > now_us)
+        {
+            target_us = target_us.min(start_us);
+        }
         let next_step_us = course
             .steps
             .iter()

@@ -21,6 +21,8 @@ pub struct StoryStep {
     pub event: KeyEvent,
     /// Its text before the user's replacements.
     original_text: String,
+    /// The time of its event, at which an overview opens it.
+    pub(super) start_us: u64,
     /// The time at which playback rests.
     pub at_us: u64,
     /// The record at which playback rests.
@@ -200,6 +202,7 @@ impl StoryState {
                 event.id
             };
             steps.push(StoryStep {
+                start_us: run.trace().record(event.id).at_us,
                 at_us: run.trace().record(stop).at_us,
                 stop,
                 explained,

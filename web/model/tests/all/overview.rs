@@ -154,7 +154,7 @@ fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps()
             .all(|pair| pair[0].0 != pair[1].0 || pair[0].1 == pair[1].1)
     );
     assert!(
-        [0, 1, 2, 4]
+        [0, 2, 3, 4, 7]
             .iter()
             .all(|step| steps_with_flights.contains(step)),
         "{steps_with_flights:?}"
