@@ -142,7 +142,10 @@ impl ItemWriter<'_> {
             RecordKind::Act if self.tracker.duplications.contains(&id) => if_duplicated.into(),
             RecordKind::Heal if lagging.is_empty() => format!("No {noun} is missing anywhere."),
             RecordKind::Heal => {
-                format!("{} yet to catch up.", self.subject(lagging, "has", "have"))
+                // A process that only waits for a slow link has nothing to do with the partition.
+                let cut_off = self.tracker.cut_off.get(&action);
+                let cut_off = *cut_off.filter(|nodes| !nodes.is_empty())?;
+                format!("{} yet to catch up.", self.subject(cut_off, "has", "have"))
             }
             RecordKind::Restart | RecordKind::Resume if lagging.contains(record.node) => {
                 "It has yet to catch up.".into()

@@ -35,6 +35,8 @@ pub(super) struct ProcessState {
     pub(super) deliveries: Vec<(ItemIndex, RecordId)>,
     /// The number of items that are meant for it and have not arrived.
     lacking: usize,
+    /// Those of them that a partition or a blocked link has stopped.
+    blocked: BTreeSet<ItemIndex>,
     /// A pause that has not ended lasts until `u64::MAX`.
     pauses_us: Vec<RangeInclusive<u64>>,
     /// Its latest restart or resumption, with the time.
@@ -50,6 +52,8 @@ pub struct ItemTracker {
     pub(super) processes: Vec<ProcessState>,
     /// The processes that lack an item at the time of a repair.
     pub(super) lagging: BTreeMap<EpisodeId, NodeSet>,
+    /// Those of them that lack an item because of a partition.
+    pub(super) cut_off: BTreeMap<EpisodeId, NodeSet>,
     /// The records of the actions that duplicate a message.
     pub(super) duplications: BTreeSet<RecordId>,
     /// The new arrival times of rescheduled messages.
@@ -286,6 +290,10 @@ impl ItemTracker {
                     process.lacking > 0 || holds_items
                 });
                 self.lagging.insert(action, lagging.collect());
+                let is_cut_off =
+                    |&node: &NodeId| !self.processes[usize::from(node)].blocked.is_empty();
+                let cut_off = self.group.iter().filter(is_cut_off).collect();
+                self.cut_off.insert(action, cut_off);
 
                 let Some(process) = self.processes.get_mut(usize::from(record.node)) else {
                     return;
@@ -339,12 +347,18 @@ impl ItemTracker {
         let Some(item) = state.item else {
             return;
         };
-        if state.is_lost || state.is_received {
+        // If only a retransmission is lost, the original is still on its way, or waits at a paused
+        // process.
+        let cause = record.cause_id().map(|cause| trace.record(cause).kind);
+        if state.is_received || (!state.is_lost && cause == Some(RecordKind::Link)) {
             return;
         }
-        // The original is still on its way, or waits at a paused process.
-        let cause = record.cause_id().map(|cause| trace.record(cause).kind);
-        if cause == Some(RecordKind::Link) {
+        let message = trace.message(record.message);
+        let is_lacking = !self.items[item as usize].received.contains(message.to);
+        if is_lacking && !state.is_control && drop_reason(record) == DropReason::Partition {
+            self.processes[usize::from(message.to)].blocked.insert(item);
+        }
+        if state.is_lost {
             return;
         }
         state.is_lost = true;
@@ -352,7 +366,6 @@ impl ItemTracker {
         if state.is_out_of_order {
             return;
         }
-        let message = trace.message(record.message);
         let kind = if state.is_control {
             FactKind::ControlLost
         } else {
@@ -513,7 +526,9 @@ impl ItemTracker {
 
     fn mark_received(&mut self, item: ItemIndex, node: NodeId) -> bool {
         let is_new = self.items[item as usize].received.insert(node);
-        self.processes[usize::from(node)].lacking -= usize::from(is_new);
+        let process = &mut self.processes[usize::from(node)];
+        process.lacking -= usize::from(is_new);
+        process.blocked.remove(&item);
         is_new
     }
 
