@@ -248,9 +248,25 @@ impl Observer<'_, '_> {
         } else {
             self.log.feature(receipt);
             if !self.log.episode(episode).is_trivial {
-                self.tell(episode, Fact::MinorityAppend(new));
+                self.tell_minority_append(episode, new);
             }
         }
+    }
+
+    /// Counts the entries that a follower stores in quick succession together.
+    fn tell_minority_append(&mut self, episode: EpisodeId, mut new: u32) {
+        let trace = self.cx.history.trace;
+        let is_own = |(id, _): &(RecordId, Fact)| trace.record(*id).node == self.record.node;
+        if let Some(facts) = self.state.facts.get_mut(episode)
+            && let Some(i) = facts.iter().rposition(is_own)
+            && let (id, Fact::MinorityAppend(earlier)) = facts[i]
+            && id > self.state.last_fault
+            && self.record.at_us < trace.record(id).at_us + self.cx.ctx.setup.election_max_us
+        {
+            new += earlier;
+            facts.remove(i);
+        }
+        self.tell(episode, Fact::MinorityAppend(new));
     }
 
     fn catch_up_episode(&mut self, leader: NodeId) -> EpisodeId {
