@@ -1,12 +1,12 @@
 //! Diagram hints for labs that hold messages back: each item has a colour, and bands name the items
 //! that wait.
 
-use lightcone_base::format::shorten;
+use crate::user_text::{ShortTexts, abbreviate};
 use lightcone_trace::NodeId;
 use lightcone_trace::hints::{BandHint, Hint, Hue};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A chip has room for this many characters. A longer name is cut off.
+/// A chip has room for this many characters. A longer name is shortened.
 const CHIP_CHARS_MAX: usize = 12;
 /// A band counts more items than this instead of naming them.
 const NAMED_MAX: usize = 3;
@@ -30,25 +30,23 @@ pub struct Item {
 #[derive(Clone, Debug, Default)]
 pub struct HeldBack {
     items: BTreeMap<ItemId, Item>,
+    short_texts: ShortTexts,
     waiting: BTreeMap<NodeId, BTreeSet<ItemId>>,
     last_delivered: BTreeMap<NodeId, ItemId>,
 }
 
-/// A name that is short enough for a chip. It is cut after a word if it has several.
+/// A name that is short enough for a chip. A long one loses its middle.
 pub fn chip_text(name: &str) -> String {
-    // An ellipsis is no shorter than one more character.
-    let is_one_too_long = name.chars().count() == CHIP_CHARS_MAX + 1;
-    let short = shorten(name, CHIP_CHARS_MAX + usize::from(is_one_too_long));
+    abbreviate(name, CHIP_CHARS_MAX)
+}
 
-    // Drop the partial last word, unless that leaves only a short one such as "the".
-    if short != name
-        && let Some(cut) = short.strip_suffix('…')
-        && let Some((words, _)) = cut.rsplit_once(' ')
-        && words.len() > 3
-    {
-        return format!("{}…", words.trim_end_matches([',', ' ']));
+/// Like [`chip_text`], but different names stay different. "x=2" keeps its form.
+fn distinct_chip_text(texts: &mut ShortTexts, name: &str) -> String {
+    let mut shorten = |text| texts.shorten(text, CHIP_CHARS_MAX);
+    match name.split_once('=') {
+        Some((key, value)) => format!("{}={}", shorten(key), shorten(value)),
+        None => shorten(name),
     }
-    short
 }
 
 /// The colour of the `index`th item of a run.
@@ -91,7 +89,7 @@ impl HeldBack {
         self.items
             .entry(id)
             .or_insert_with(|| Item {
-                name: chip_text(&name()),
+                name: distinct_chip_text(&mut self.short_texts, &name()),
                 hue,
             })
             .clone()
@@ -158,7 +156,11 @@ impl HeldBack {
             (only, []) => format!("{only} waits"),
             (last, others) => format!("{} and {last} wait", others.join(", ")),
         };
-        let shortest = (count > 1).then_some(counted);
+        let shortest = match names[..] {
+            // The key alone still says which write waits.
+            [only] => only.split_once('=').map(|(key, _)| format!("{key} waits")),
+            _ => Some(counted),
+        };
         let longest = cause.map(|cause| {
             [
                 format!("{sentence} in the buffer for {cause}"),

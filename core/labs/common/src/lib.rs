@@ -38,5 +38,7 @@ pub mod lab_names;
 pub mod situations;
 #[doc(hidden)]
 pub mod traffic;
+#[doc(hidden)]
+pub mod user_text;
 
 pub use compat::{former_names, legacy_moment_names};

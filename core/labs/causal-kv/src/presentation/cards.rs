@@ -1,6 +1,6 @@
 //! Cards: each node's clock, store and buffer, and what each client has seen and asks for.
 
-use super::labels::{format_request, format_write};
+use super::labels::{format_request, format_write_with};
 use super::panels::item_hues;
 use crate::protocol::{
     CausalKv, ClientRequest, Ctx, Node, Process, State, Version, VersionId, node_state,
@@ -9,7 +9,8 @@ use lightcone_lab_common::cards::{
     SEARCHED_ITEMS_MAX, vector_width_em, waiting_for, with_vector_summary,
 };
 use lightcone_lab_common::held_back::ItemHues;
-use lightcone_lab_common::labels::{Quoting, short_name};
+use lightcone_lab_common::labels::Quoting;
+use lightcone_lab_common::user_text::{cell_name, cell_text};
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::cards::{Arrangement, Card, CardItem, CardRow, Cards, ItemStyle};
@@ -40,10 +41,10 @@ fn clock_width_em(ctx: &Ctx) -> u8 {
 }
 
 fn write_item(version: &Version, style: ItemStyle, hues: &ItemHues) -> CardItem {
-    let text = format_write(version, Quoting::Off);
+    let text = format_write_with(version, Quoting::Off, cell_text);
     let item = CardItem::new(&text, style, hues.of(version.id()));
     match version.value {
-        Some(_) => item.or_shorter(&short_name(&version.key)),
+        Some(_) => item.or_shorter(&cell_name(&version.key)),
         // The key alone would suggest that it has a value.
         None => item,
     }
@@ -99,14 +100,17 @@ fn write_wordings(ctx: &Ctx, nodes: &[View<'_>], id @ (origin, _): VersionId) ->
     let log = &nodes[usize::from(origin)].durable.log;
     let mut latest = log.iter().rev().take(SEARCHED_ITEMS_MAX);
     match latest.find(|write| write.id() == id) {
-        Some(write) => vec![format_write(write, Quoting::Off), short_name(&write.key)],
+        Some(write) => vec![
+            format_write_with(write, Quoting::Off, cell_text),
+            cell_name(&write.key),
+        ],
         None => vec![ctx.name(origin).into()],
     }
 }
 
 fn short_request(request: &ClientRequest) -> String {
     match request {
-        ClientRequest::Put { key, .. } => format!("put {}", short_name(key)),
+        ClientRequest::Put { key, .. } => format!("put {}", cell_name(key)),
         ClientRequest::GetAll { keys } if keys.len() > 1 => format!("get {} keys", keys.len()),
         _ => format_request(request),
     }

@@ -330,6 +330,10 @@ impl Narrator<CausalKv> for Episodes {
         })
     }
 
+    fn reword_violation(&self, cx: &Cx<'_>, explanation: &str) -> Option<String> {
+        Some(self.with_names_of_writes(cx, explanation))
+    }
+
     fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {
         Some(wording::purpose(&wording::parse_request(cx, request)?))
     }

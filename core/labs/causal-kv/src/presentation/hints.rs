@@ -4,41 +4,40 @@
 use super::labels;
 use crate::protocol::{CausalKv, ClientRequest, Ctx, Message, Note, Outcome, Version};
 use lightcone_lab_common::held_back::{HeldBack, Item};
-use lightcone_lab_common::labels::{Quoting, short_name};
+use lightcone_lab_common::labels::{Quoting, quote_name};
+use lightcone_lab_common::user_text::{diagram_name, diagram_text};
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
 use lightcone_trace::{NodeId, RecordKind};
-use std::collections::BTreeSet;
 
 #[derive(Clone, Default)]
 pub(crate) struct Hints {
     held: HeldBack,
-    written_keys: BTreeSet<String>,
 }
 
 type Cx<'a> = HintContext<'a, CausalKv>;
 
 fn request_hint(request: &ClientRequest, hue: Hue) -> MessageHint {
-    let full = labels::format_request(request);
-    match request {
-        ClientRequest::Put { key, .. } => {
-            MessageHint::new(hue).saying(&[&format!("put {}", short_name(key))])
-        }
-        _ => MessageHint::new(hue).saying(&[&full]),
-    }
+    let text = match request {
+        ClientRequest::Put { key, .. } => format!("put {}", diagram_name(key)),
+        ClientRequest::Get { key } => format!("get {}", diagram_name(key)),
+        ClientRequest::Delete { key } => format!("delete {}", diagram_name(key)),
+        _ => labels::format_request(request),
+    };
+    MessageHint::new(hue).saying(&[&text])
+}
+
+fn write_label(version: &Version) -> String {
+    labels::format_write_with(version, Quoting::Off, diagram_text)
 }
 
 impl Hints {
     fn introduce(&mut self, version: &Version) -> Item {
         self.held.introduce(version.id(), || {
-            // The key alone names its first write. Later writes need the value to tell them apart.
-            let is_first_write = self.written_keys.insert(version.key.to_string());
-            if is_first_write {
-                return short_name(&version.key);
-            }
+            let key = quote_name(&version.key);
             match &version.value {
-                Some(value) => format!("{}={}", short_name(&version.key), value.display_text()),
-                None => format!("{} deleted", short_name(&version.key)),
+                Some(value) => format!("{key}={}", value.display_text()),
+                None => format!("{key} deleted"),
             }
         })
     }
@@ -61,11 +60,8 @@ impl Hints {
 
     fn write_hint(&mut self, version: &Version, prefix: &str) -> MessageHint {
         let Item { name, hue } = self.introduce(version);
-        let write = format!("{prefix}{}", labels::format_write(version, Quoting::Off));
-        match self
-            .dependency(version)
-            .filter(|earlier| *earlier != short_name(&version.key))
-        {
+        let write = format!("{prefix}{}", write_label(version));
+        match self.dependency(version) {
             Some(earlier) => {
                 MessageHint::new(hue).saying(&[&format!("{write}, after {earlier}"), &write, &name])
             }
@@ -87,11 +83,13 @@ impl Hints {
                 outcome: Outcome::Found(Some(versions)),
                 ..
             } => {
-                let text = labels::format_write(&versions[0], Quoting::Off);
+                let text = write_label(&versions[0]);
                 let value = versions[0]
                     .value
                     .as_ref()
-                    .map_or("deleted".into(), |value| short_name(&value.display_text()));
+                    .map_or("deleted".into(), |value| {
+                        diagram_name(&value.display_text())
+                    });
                 MessageHint::new(self.introduce(&versions[0]).hue).saying(&[&text, &value])
             }
             Message::Answer {

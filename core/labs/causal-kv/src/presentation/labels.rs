@@ -9,7 +9,7 @@ use crate::protocol::{
 };
 use lightcone_base::clock;
 use lightcone_base::json::{JsonObject, quote};
-use lightcone_lab_common::labels::{Quoting, short_name, shorten, vector_json};
+use lightcone_lab_common::labels::{Quoting, quote_name, short_name, shorten, vector_json};
 use lightcone_trace::{NodeId, RecordKind};
 use std::sync::Arc;
 
@@ -57,13 +57,19 @@ fn missing_json(ctx: &Ctx, missing: &[u32]) -> String {
 
 /// Formats a write as `x = 1` or `x deleted`.
 pub(crate) fn format_write(version: &Version, quoting: Quoting) -> String {
+    format_write_with(version, quoting, shorten)
+}
+
+/// The same for a place other than the trace, which has its own way to `shorten` texts.
+pub(crate) fn format_write_with(
+    version: &Version,
+    quoting: Quoting,
+    shorten: fn(&str) -> String,
+) -> String {
+    let key = quote_name(&shorten(&version.key));
     match &version.value {
-        Some(value) => format!(
-            "{} = {}",
-            short_name(&version.key),
-            quoting.value(value, shorten)
-        ),
-        None => format!("{} deleted", short_name(&version.key)),
+        Some(value) => format!("{key} = {}", quoting.value(value, shorten)),
+        None => format!("{key} deleted"),
     }
 }
 

@@ -3,7 +3,7 @@
 use super::labels::{format_id, format_ids, format_missing};
 use crate::protocol::{ArrivalResult, Ctx, Note, Outcome, Reply, Version, VersionId};
 use lightcone_base::clock;
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::whole_name;
 use lightcone_trace::{NodeId, RecordKind};
 
 const CAUSAL_MEMORY_SOURCE: &str = "Ahamad et al. 1995, §3.3";
@@ -131,7 +131,7 @@ fn apply_reason(
         format!(
             "{name} now has everything that the write of {} depends on, {}, so it applies that \
              write.",
-            short_name(&version.key),
+            whole_name(&version.key),
             clock::format_vector(&version.deps)
         )
     } else {

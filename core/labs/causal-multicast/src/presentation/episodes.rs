@@ -3,6 +3,7 @@
 #[cfg(test)]
 mod tests;
 
+use super::labels::short_label;
 use crate::protocol::{
     ArrivalResult, CausalMulticast, EventKind, Message, MissingDependency, missing_dependencies,
 };
@@ -11,6 +12,7 @@ use lightcone_lab_common::episodes::{
     Blocker, Fact, FactKind, ItemTracker, ItemWriter, Vocabulary, because_of_switch,
     name_in_sentence, peer_request_purpose, sentences, short_list, vector_remark,
 };
+use lightcone_lab_common::user_text::{restore_texts, whole};
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Narrator, Wording};
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
@@ -36,6 +38,10 @@ fn message_of<'a>(cx: &Cx<'a>, record: &Record) -> Option<&'a Message> {
     }
 }
 
+fn whole_text(message: &Message) -> String {
+    whole(&message.payload.display_text())
+}
+
 fn blocker(missing: &[MissingDependency]) -> Option<Blocker> {
     Blocker::from_counts(
         missing
@@ -58,11 +64,7 @@ impl Episodes {
             cx.history.trace,
             &cx.ctx.names,
             Vocabulary::MULTICASTS,
-            |record| {
-                Some(name_in_sentence(
-                    &message_of(cx, record)?.name(&cx.ctx.names),
-                ))
-            },
+            |record| Some(name_in_sentence(&whole_text(message_of(cx, record)?))),
         )
     }
 
@@ -239,6 +241,14 @@ impl Narrator<CausalMulticast> for Episodes {
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
         Some(self.writer(cx).item(self.tracker.item_of(message)?))
+    }
+
+    fn reword_violation(&self, cx: &Cx<'_>, explanation: &str) -> Option<String> {
+        let items = self.tracker.items().iter();
+        let messages =
+            items.filter_map(|item| message_of(cx, cx.history.trace.record(item.record)));
+        let texts = messages.map(|message| (short_label(message), whole_text(message)));
+        Some(restore_texts(explanation, texts))
     }
 
     fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {

@@ -1,10 +1,10 @@
 //! Hints for the diagram: a colour for each multicast, and bands that name what is held back.
 
-use super::labels;
 use crate::protocol::{ArrivalResult, CausalMulticast, EventKind, Message};
 use lightcone_base::clock::format_vector;
 use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::held_back::{HeldBack, Item, ItemId, chip_text};
+use lightcone_lab_common::user_text::diagram_text;
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::{Hint, MessageHint};
@@ -25,7 +25,7 @@ impl LoggedItem for Message {
     }
 
     fn name(&self, _names: &[String]) -> String {
-        chip_text(&labels::short_label(self))
+        chip_text(&self.payload.display_text())
     }
 
     fn is_multicast(&self) -> bool {
@@ -36,7 +36,7 @@ impl LoggedItem for Message {
 impl Hints {
     fn introduce(&mut self, message: &Message) -> Item {
         self.held
-            .introduce(message.id(), || labels::short_label(message))
+            .introduce(message.id(), || message.payload.display_text())
     }
 }
 
@@ -45,7 +45,7 @@ impl DiagramHints<CausalMulticast> for Hints {
         let node = cx.record.node;
         for (id, message) in cx.sent() {
             let Item { name, hue } = self.introduce(message);
-            let text = labels::short_label(message);
+            let text = diagram_text(&message.payload.display_text());
             let stamped = format!("{text} {}", format_vector(&message.timestamp));
             hints.push(Hint::Message(
                 id,

@@ -1,7 +1,7 @@
 //! Small parts of sentences.
 
 use super::NodeSet;
-use crate::labels::shorten_message;
+use crate::user_text::whole;
 use lightcone_base::clock::format_vector;
 pub use lightcone_protocol::episodes::{agree, sentences, short_list};
 use lightcone_spec::Values;
@@ -64,7 +64,7 @@ pub fn peer_request_purpose(
     payload_key: &str,
 ) -> String {
     let args = Values::new(request.operation.args, &request.args);
-    let item = || name_in_sentence(&shorten_message(&args.json(payload_key).display_text()));
+    let item = || name_in_sentence(&whole(&args.json(payload_key).display_text()));
     match request.operation.name {
         "send" => format!(
             "to send {} to {}",

@@ -7,7 +7,7 @@ use crate::protocol::{Bus, CacheState, Ctx, Disk, Line, LineContent, Mesi};
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_coherence::{CacheSlot, LineState, Transaction};
 use lightcone_lab_common::display::list_names;
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::cards::{Arrangement, Card, CardItem, CardRow, Cards, ItemStyle, ROWS_MAX};
 use lightcone_trace::hints::Hue;
@@ -106,8 +106,8 @@ impl System<'_> {
 
     /// Such as "x = 1". A line with other words than its first has their values in brackets.
     fn line_text(line: &str, content: &LineContent) -> String {
-        let values = Vec::from_iter(content.display_values().map(|value| shorten(&value)));
-        let name = shorten(line);
+        let values = Vec::from_iter(content.display_values().map(|value| cell_text(&value)));
+        let name = cell_text(line);
         match values.as_slice() {
             [] => format!("{name} (no value)"),
             [value] if content.get(line).is_some() => format!("{name} = {value}"),
@@ -116,7 +116,7 @@ impl System<'_> {
     }
 
     fn line_item(line: &str, content: &LineContent) -> CardItem {
-        CardItem::text(&Self::line_text(line, content)).or_shorter(&shorten(line))
+        CardItem::text(&Self::line_text(line, content)).or_shorter(&cell_text(line))
     }
 
     fn cache_card(&self, cache: Option<&CacheState>) -> Card {
@@ -134,7 +134,7 @@ impl System<'_> {
             return self.with_request(card.with_state(Hue::Grey, &["Empty"]), cache);
         };
 
-        let name = shorten(&main.key);
+        let name = cell_text(&main.key);
         let state = capitalised(main.state.name());
         card.hue = state_hue(main.state);
         if slots.len() > 1 {
@@ -177,7 +177,7 @@ impl System<'_> {
         let mut rows = Vec::from_iter(detailed.iter().map(|slot| self.slot_row(slot)));
         if !others.is_empty() {
             let items = others.iter().map(|slot| {
-                let text = format!("{}: {}", shorten(&slot.key), slot.state.letter());
+                let text = format!("{}: {}", cell_text(&slot.key), slot.state.letter());
                 state_item(&text, slot.state)
             });
             rows.push(CardRow::list("", others.len(), items));
@@ -193,7 +193,7 @@ impl System<'_> {
                 items.push(remark("stale"));
             }
         } else {
-            items.push(CardItem::muted(&shorten(&slot.key)));
+            items.push(CardItem::muted(&cell_text(&slot.key)));
         }
         CardRow::values("", items)
     }
@@ -211,7 +211,7 @@ impl System<'_> {
         } else {
             "read"
         };
-        let line = shorten(&pending.line.name);
+        let line = cell_text(&pending.line.name);
         let waits = format!("Waits to {verb}");
         let mut card = card.with_state(Hue::Purple, &[&format!("{waits} {line}"), &waits, "Waits"]);
         let transaction = pending.transaction.name();
@@ -289,10 +289,10 @@ impl System<'_> {
         if count > row_count {
             let items = lines.map(|line| {
                 if is_stale(line) {
-                    remark(&format!("{} stale", shorten(line)))
+                    remark(&format!("{} stale", cell_text(line)))
                 } else {
                     let text = Self::line_text(line, &content(line));
-                    CardItem::new(&text, ItemStyle::Soft, Hue::Grey).or_shorter(&shorten(line))
+                    CardItem::new(&text, ItemStyle::Soft, Hue::Grey).or_shorter(&cell_text(line))
                 }
             });
             let row = CardRow::list("", count - card.rows.len(), items);

@@ -5,7 +5,7 @@ use crate::protocol::bus::{BusPhase, OpenTransaction};
 use crate::protocol::note::{ChangeCause, TransactionStart};
 use crate::protocol::{Mesi, Message, Note};
 use lightcone_coherence::{LineState, Transaction};
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::whole_name;
 use lightcone_protocol::{PastSearch, ProcessView};
 use lightcone_trace::explanation::{Explanation, Question, Topic};
 use lightcone_trace::{MessageId, NodeId, RecordKind};
@@ -30,7 +30,7 @@ pub(crate) fn explain_event(past: &PastSearch<'_, Mesi>) -> Option<Explanation> 
         };
         let name = past.ctx.name(past.record().node);
         let writer = past.ctx.name(started.requester);
-        let line = short_name(&change.line.name);
+        let line = whole_name(&change.line.name);
         let sentence = format!(
             "{name} loses its copy of {line} because {writer} writes to that line with a {}.",
             started.transaction.name()
@@ -55,7 +55,7 @@ pub(crate) fn explain_event(past: &PastSearch<'_, Mesi>) -> Option<Explanation> 
         &format!(
             "{} {}",
             started.transaction.name(),
-            short_name(&started.line.name)
+            whole_name(&started.line.name)
         ),
     ))
 }
@@ -82,7 +82,7 @@ pub(crate) fn explain_panel_item(
         );
         let in_current_step = || {
             past.explanation(
-                format!("{name} gives up {} in its current step.", short_name(key)),
+                format!("{name} gives up {} in its current step.", whole_name(key)),
                 &[past.arrow()],
             )
         };

@@ -4,7 +4,7 @@
 use crate::protocol::note::{BusNote, ChangeCause, LineChange};
 use crate::protocol::{Ctx, Line, Mesi, Message, Note, setup};
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::diagram_name;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::hints::{
     BandHint, BandKey, BandShape, Hint, Hue, MessageHint, RunHints, Stroke,
@@ -98,7 +98,7 @@ impl Hints {
     /// ` x` if the run has several lines, and otherwise nothing.
     fn suffix(&self, line: &str) -> String {
         if self.lines.len() > 1 {
-            format!(" {}", short_name(line))
+            format!(" {}", diagram_name(line))
         } else {
             String::new()
         }
@@ -129,7 +129,7 @@ impl Hints {
             Some(line) if self.lines.len() > 1 => BandHint::new(
                 hue,
                 &[
-                    &format!("{}: {}", short_name(line), state.letter()),
+                    &format!("{}: {}", diagram_name(line), state.letter()),
                     state.letter(),
                 ],
             ),
@@ -181,7 +181,7 @@ impl Hints {
         let is_named =
             key != line.name || key.chars().count() <= SHORT_KEY_CHARS || cx.ctx.setup.by_address();
         let suffix = if is_named {
-            format!(" {}", short_name(&key))
+            format!(" {}", diagram_name(&key))
         } else {
             self.suffix(&key)
         };

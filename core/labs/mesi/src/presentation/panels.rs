@@ -11,7 +11,7 @@ use crate::protocol::{self, Bus, CacheState, Ctx, Line, LineContent, Mesi, Snoop
 use lightcone_base::inline_string::InlineString;
 use lightcone_coherence::{Counters, LineState, Transaction};
 use lightcone_lab_common::display::{list_names, list_or_dash};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
@@ -63,7 +63,7 @@ pub(crate) fn transaction_label(open: &OpenTransaction) -> String {
     format!(
         "{} {}",
         open.request.transaction.name(),
-        shorten(&open.request.line.name)
+        cell_text(&open.request.line.name)
     )
 }
 
@@ -93,7 +93,7 @@ pub(crate) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Mesi>) -> 
     let Some(cache_state) = cache_state_of(process) else {
         return Vec::new();
     };
-    let line = |name: &Rc<str>, state: LineState| format!("{} {}", shorten(name), state.letter());
+    let line = |name: &Rc<str>, state: LineState| format!("{} {}", cell_text(name), state.letter());
     let lines: Vec<String> = cache_state
         .lines
         .valid_lines()
@@ -106,7 +106,7 @@ pub(crate) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Mesi>) -> 
             format!(
                 "{} {}",
                 pending.transaction.name(),
-                shorten(&pending.line.name)
+                cell_text(&pending.line.name)
             ),
         ));
     }
@@ -231,7 +231,7 @@ pub(crate) fn caches_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Pa
             });
             let newer = newer.map(|cache| ctx.names[cache].clone());
             MemoryLine {
-                line: shorten(name),
+                line: cell_text(name),
                 key: name.to_string(),
                 chosen: is_selected_line(ctx, name),
                 value: value_text(ctx, content),
@@ -286,7 +286,7 @@ fn cache_picture(ctx: &Ctx, cache: usize, process: &ProcessView<'_, Mesi>) -> Ca
     let waits = cache_state
         .pending
         .as_ref()
-        .map(|p| format!("{} {}", p.transaction.name(), shorten(&p.line.name)));
+        .map(|p| format!("{} {}", p.transaction.name(), cell_text(&p.line.name)));
 
     CachePanelData {
         name,
@@ -312,7 +312,7 @@ fn access_text(access: &protocol::Access) -> String {
     } else {
         "read"
     };
-    format!("{verb} {}", shorten(&access.key))
+    format!("{verb} {}", cell_text(&access.key))
 }
 
 fn slot_picture(ctx: &Ctx, cache_state: &CacheState, slot: usize, set: usize) -> CacheWay {
@@ -329,7 +329,7 @@ fn slot_picture(ctx: &Ctx, cache_state: &CacheState, slot: usize, set: usize) ->
         .filter(is_this_line)
         .zip(cache_state.pending.as_ref());
     CacheWay {
-        line: shorten(&way.key),
+        line: cell_text(&way.key),
         key: way.key.to_string(),
         chosen: is_selected_line(ctx, &way.key),
         state: way.state.letter().into(),
@@ -369,7 +369,7 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPanelData {
         why: Some(Topic::Waiting.about(request.requester, 0)),
         by: ctx.name(request.requester).into(),
         what: request.transaction.name().into(),
-        line: shorten(&request.line.name),
+        line: cell_text(&request.line.name),
     });
     BusPanelData {
         now: bus.open.as_ref().map(|open| active_transaction(ctx, open)),
@@ -393,7 +393,7 @@ fn active_transaction(ctx: &Ctx, open: &OpenTransaction) -> ActiveTransaction {
     ActiveTransaction {
         txn: open.txn,
         what: open.request.transaction.name().into(),
-        line: shorten(&open.request.line.name),
+        line: cell_text(&open.request.line.name),
         by: ctx.name(open.request.requester).into(),
         phase: phase_label(open.phase).into(),
         answers: if open.phase == BusPhase::Address {
@@ -430,7 +430,7 @@ fn finished_transaction(ctx: &Ctx, entry: &TransactionLogEntry) -> FinishedTrans
     FinishedTransaction {
         txn: entry.txn,
         what: entry.transaction.name().into(),
-        line: shorten(&entry.line.name),
+        line: cell_text(&entry.line.name),
         by: ctx.name(entry.requester).into(),
         data,
         at_us: entry.at_us,
@@ -451,7 +451,7 @@ pub(crate) fn states_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Pa
     }
 
     let row = |line: &Line| SelectableRow {
-        name: shorten(&line.name),
+        name: cell_text(&line.name),
         key: line.name.to_string(),
         chosen: is_selected_line(ctx, &line.name),
         cells: (0..caches.len())

@@ -11,7 +11,7 @@ use crate::protocol::{
 use lightcone_base::format::pluralize;
 use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::cards;
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::cards::{Arrangement, Card, CardItem, CardRow, Cards, ItemStyle};
@@ -76,7 +76,7 @@ fn copy(text: &str) -> CardItem {
 
 fn message_name(ctx: &Ctx, message: &StoredMessage) -> String {
     match &message.body {
-        Some(body) => shorten(&body.display_text()),
+        Some(body) => cell_text(&body.display_text()),
         None => id_text(ctx, message.id),
     }
 }
@@ -97,7 +97,7 @@ impl<'a> HeldQueue<'a> {
     ) -> HeldQueue<'a> {
         let is_kept = |message: &&StoredMessage| message.phase != MessagePhase::Acked;
         HeldQueue {
-            name: shorten(name),
+            name: cell_text(name),
             messages: items.values().filter(is_kept).collect(),
             owner,
         }
@@ -221,9 +221,9 @@ fn producer_card(ctx: &Ctx, producer: &Producer) -> Card {
             .with_summary(&["idle"])
             .with_row(idle_row());
     };
-    let body = shorten(&active.job.body.display_text());
+    let body = cell_text(&active.job.body.display_text());
     let message = CardItem::bold(&body).or_shorter(&format!("no. {}", active.request_number));
-    let queue = CardItem::text(&shorten(&active.job.queue));
+    let queue = CardItem::text(&cell_text(&active.job.queue));
     waiting_for(ctx, card, producer.broker.server)
         .with_summary(&[&format!("sends {body}"), "produce"])
         .with_row(CardRow::values("sends", vec![message]))
@@ -246,7 +246,7 @@ fn consumer_card(ctx: &Ctx, consumer: &Consumer, disk: &Disk) -> Card {
         (Some(JobPhase::Processing(message)), _) => working_on(ctx, card, message),
         (Some(JobPhase::Requesting(queue)), _) => (
             waiting_for(ctx, card, broker).with_summary(&["consume"]),
-            CardRow::values("polls", vec![CardItem::text(&shorten(queue))]),
+            CardRow::values("polls", vec![CardItem::text(&cell_text(queue))]),
         ),
         (Some(JobPhase::Acknowledging(..)), _) => (
             waiting_for(ctx, card, broker).with_summary(&["ack"]),

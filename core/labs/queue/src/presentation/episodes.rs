@@ -10,8 +10,10 @@ mod requests;
 mod summary;
 mod wording;
 
+use super::labels::quote_body;
 use crate::protocol::{Ctx, Id, Message, Note, Queue, Receipt};
 use facts::{Client, Job, JobFacts, JobId};
+use lightcone_lab_common::user_text::restore_texts;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
@@ -224,6 +226,13 @@ impl Narrator<Queue> for QueueNarrator {
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
         Some(self.transmission(cx, message))
+    }
+
+    fn reword_violation(&self, cx: &Cx<'_>, explanation: &str) -> Option<String> {
+        let producers = (0..self.jobs.len()).filter(|&job| self.operation(cx, job).0 == "produce");
+        let bodies = producers.map(|job| self.body(cx, job));
+        let texts = bodies.map(|body| (quote_body(&body), wording::quote_whole(&body)));
+        Some(restore_texts(explanation, texts))
     }
 
     fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {

@@ -7,8 +7,8 @@ use crate::protocol::{
     BrokerReply, ClientRequest, Ctx, Id, Message, MessagePhase, Note, Queue, StoredMessage,
 };
 use lightcone_base::format::{capitalised, pluralize};
-use lightcone_base::json::millis_text;
-use lightcone_lab_common::labels::{short_name, shorten};
+use lightcone_base::json::{Payload, millis_text};
+use lightcone_lab_common::user_text::{CELL_CHARS_MAX, ShortTexts, diagram_name};
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::frame::Band;
@@ -27,6 +27,7 @@ const NAMED_QUEUES_MAX: usize = 6;
 pub(crate) struct Hints {
     /// The text of each message.
     bodies: BTreeMap<Id, String>,
+    short_texts: ShortTexts,
     brokers: BTreeMap<NodeId, BrokerLane>,
     /// The tracks whose bands the current record changes.
     changed_queues: Vec<Rc<str>>,
@@ -87,12 +88,12 @@ fn queue_of<'a>(cx: &Cx<'a>) -> Option<&'a Rc<str>> {
 
 const UPDATES: &str = "later updates to replicas";
 
-fn request_hint(request: &ClientRequest) -> MessageHint {
+/// `name` is that of the message which the request produces, if it does.
+fn request_hint(request: &ClientRequest, name: &str) -> MessageHint {
     match request {
-        ClientRequest::Produce { body, .. } => MessageHint::new(Hue::Blue).saying(&[
-            &format!("produce {}", shorten(&body.display_text())),
-            "produce",
-        ]),
+        ClientRequest::Produce { .. } => {
+            MessageHint::new(Hue::Blue).saying(&[&format!("produce {name}"), "produce"])
+        }
         ClientRequest::Consume { .. } => MessageHint::new(Hue::Black).saying(&["consume"]),
         ClientRequest::Ack { .. } => MessageHint::new(Hue::Green).saying(&["ack"]),
         ClientRequest::Call { .. } => MessageHint::new(Hue::Purple),
@@ -108,18 +109,28 @@ impl Hints {
     }
 
     fn learn(&mut self, item: &StoredMessage) {
-        if let Some(body) = &item.body {
-            self.bodies
-                .entry(item.id)
-                .or_insert_with(|| shorten(&body.display_text()));
+        if let Some(body) = &item.body
+            && !self.bodies.contains_key(&item.id)
+        {
+            self.set_body(item.id, body);
         }
+    }
+
+    fn set_body(&mut self, id: Id, body: &Payload) {
+        let text = self
+            .short_texts
+            .shorten(&body.display_text(), CELL_CHARS_MAX);
+        self.bodies.insert(id, text);
     }
 
     fn message(&self, cx: &Cx<'_>, message: &Message) -> MessageHint {
         let minor = MessageHint::new(Hue::Grey).faint();
         match message {
-            Message::Ask { ask, .. } => request_hint(ask),
-            Message::Route { ask, .. } => request_hint(ask).saying(&["forward"]).faint(),
+            Message::Ask { n, ask } => {
+                let producer = cx.record.node;
+                request_hint(ask, &self.name(cx.ctx, Id { producer, n: *n }))
+            }
+            Message::Route { ask, .. } => request_hint(ask, "").saying(&["forward"]).faint(),
             Message::Answer { answer, .. } => match answer {
                 BrokerReply::Delivered { item, delivery, .. } => {
                     let name = self.name(cx.ctx, item.id);
@@ -180,7 +191,7 @@ impl Hints {
             DeliveryState::Delayed => (Hue::Grey, "delayed".into(), "Delayed"),
         };
         let sentence = format!("{name} is {state}");
-        let with_queue = format!("{}: {sentence}", short_name(&transition.queue));
+        let with_queue = format!("{}: {sentence}", diagram_name(&transition.queue));
         BandHint::new(
             hue,
             &[
@@ -318,7 +329,7 @@ impl Hints {
         let names = (count <= NAMED_QUEUES_MAX).then(|| {
             format!(
                 "Owns {}",
-                join_with_and(owned().map(|queue| short_name(queue)))
+                join_with_and(owned().map(|queue| diagram_name(queue)))
             )
         });
         let counted = [
@@ -347,14 +358,14 @@ impl Hints {
             let idle = || {
                 BandHint::new(
                     Hue::Teal,
-                    &[&format!("Owns {}", short_name(queue)), "Owner"],
+                    &[&format!("Owns {}", diagram_name(queue)), "Owner"],
                 )
             };
             return Some(track.message_band.clone().unwrap_or_else(idle));
         }
         let name = self.name(cx.ctx, *track.copies.first()?);
         // A single track has no label, so the band names its queue where there is room.
-        let with_queue = |text: &str| format!("{text} in {}", short_name(queue));
+        let with_queue = |text: &str| format!("{text} in {}", diagram_name(queue));
         Some(match track.copies.len() {
             1 => {
                 let text = format!("Has a copy of {name}");
@@ -475,24 +486,21 @@ impl DiagramHints<Queue> for Hints {
                 answer: BrokerReply::Delivered { item, .. },
                 ..
             } = message
+                && let Some(body) = &item.body
             {
-                self.bodies.extend(
-                    item.body
-                        .as_ref()
-                        .map(|body| (item.id, shorten(&body.display_text()))),
-                );
+                self.set_body(item.id, body);
             }
             if let Message::Ask {
                 n,
                 ask: ClientRequest::Produce { body, .. },
             } = message
             {
-                self.bodies.insert(
+                self.set_body(
                     Id {
                         producer: node,
                         n: *n,
                     },
-                    shorten(&body.display_text()),
+                    body,
                 );
             }
             hints.push(Hint::Message(id, self.message(cx, message)));

@@ -13,7 +13,7 @@ use crate::protocol::{
     Ctx, Id, MemberStatus, MembershipTable, MessagePhase, Process, Queue, StoredMessage, as_broker,
 };
 use lightcone_lab_common::display::{list_or_dash, names_or_dash};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Badge, BadgeStatus, Band, Field, Panel};
@@ -75,7 +75,7 @@ pub(crate) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
                 .queues
                 .values()
                 .filter(|queue_state| queue_state.owner_state.is_some())
-                .map(|queue_state| shorten(&queue_state.name));
+                .map(|queue_state| cell_text(&queue_state.name));
 
             vec![
                 Field::new("status", broker.membership.status(me).name()),
@@ -96,7 +96,7 @@ pub(crate) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
                 );
                 fields.push(Field::new(
                     "waits for",
-                    format!("{id} in {}", shorten(&active_job.job.queue)),
+                    format!("{id} in {}", cell_text(&active_job.job.queue)),
                 ));
             }
             fields.push(Field::new(
@@ -111,7 +111,9 @@ pub(crate) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
                 .active_job
                 .as_ref()
                 .map(|active_job| match &active_job.phase {
-                    consumer::JobPhase::Requesting(queue) => format!("asks for {}", shorten(queue)),
+                    consumer::JobPhase::Requesting(queue) => {
+                        format!("asks for {}", cell_text(queue))
+                    }
                     consumer::JobPhase::Processing(item) => {
                         format!("works on {}", id_text(ctx, item.id))
                     }

@@ -10,7 +10,8 @@ use crate::protocol::{
 };
 use lightcone_base::format::pluralize;
 use lightcone_base::json::millis_text;
-use lightcone_lab_common::labels::{join_names, quoted, shorten};
+use lightcone_lab_common::labels::{join_names, quoted};
+use lightcone_lab_common::user_text::whole;
 use lightcone_trace::{NodeId, RecordKind};
 
 type CitedReason = Option<(String, &'static str)>;
@@ -76,7 +77,7 @@ fn explain_note(ctx: &Ctx, kind: RecordKind, node: NodeId, note: &Note) -> Cited
                 "{name} is no longer a replica of {}, so it deletes {}. This is safe: the owner \
                  has the same view of the ring and confirms that all current replicas have the \
                  data on disk.",
-                quoted(&shorten(queue)),
+                quoted(&whole(queue)),
                 pluralize(ids.len() as u64, "message", "messages")
             ),
             REPLICAS_SOURCE,
@@ -89,7 +90,7 @@ fn explain_note(ctx: &Ctx, kind: RecordKind, node: NodeId, note: &Note) -> Cited
             in_flight,
             instead: new_owner,
         } => {
-            let queue = quoted(&shorten(queue));
+            let queue = quoted(&whole(queue));
             let text = match (from_now, new_owner) {
                 (true, _) => format!(
                     "{name} now owns {queue}: it is the first available broker clockwise from the \
@@ -138,7 +139,7 @@ fn explain_note(ctx: &Ctx, kind: RecordKind, node: NodeId, note: &Note) -> Cited
 }
 
 fn explain_request(ctx: &Ctx, name: &str, request_note: &RequestNote) -> (String, &'static str) {
-    let queue = quoted(&shorten(request_note.request.queue()));
+    let queue = quoted(&whole(request_note.request.queue()));
     let owner = request_note
         .owner
         .map_or_else(|| "no broker".into(), |owner| ctx.name(owner).to_string());
@@ -496,7 +497,7 @@ fn explain_reply(ctx: &Ctx, name: &str, reply: &ReplyNote) -> (String, &'static 
         ReplyNote::Consumed { got: None, queue } | ReplyNote::Drained { queue, .. } => (
             format!(
                 "No message in {} is ready, though some may be invisible.",
-                quoted(&shorten(queue))
+                quoted(&whole(queue))
             ),
             VISIBILITY_SOURCE,
         ),
@@ -508,7 +509,7 @@ fn explain_reply(ctx: &Ctx, name: &str, reply: &ReplyNote) -> (String, &'static 
                 "{name} must now process {} and acknowledge it with receipt {}.",
                 item.body.as_ref().map_or_else(
                     || id_text(ctx, item.id),
-                    |body| quoted(&shorten(&body.display_text()))
+                    |body| quoted(&whole(&body.display_text()))
                 ),
                 receipt_text(ctx, delivery.receipt)
             ),

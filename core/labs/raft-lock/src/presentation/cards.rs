@@ -8,7 +8,7 @@ use crate::protocol::{
     as_server, most_applied_server,
 };
 use lightcone_lab_common::cards::{Lock, LockClient, log_entry};
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::cell_name;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::cards::{Arrangement, Card, CardItem, CardRow, Cards, ItemStyle};
@@ -156,7 +156,7 @@ fn log_row(log: &Log, commit: Index) -> CardRow {
 }
 
 fn lock(name: &str, mode: Mode) -> Lock {
-    let name = short_name(name);
+    let name = cell_name(name);
     Lock {
         phrase: format!("lock {name}"),
         name,

@@ -11,7 +11,8 @@ use crate::protocol::{
     AppendResult, AppliedEntry, ClientReply, ClientRequest, Index, Message, Note, Outcome,
     RaftLock, Role, ServerReplyNote, StatusNote, Term, VoteNote, VoteReason, as_server,
 };
-use lightcone_lab_common::labels::{join_names, quoted, shorten};
+use lightcone_lab_common::labels::{join_names, quoted};
+use lightcone_lab_common::user_text::whole;
 use lightcone_protocol::{PastSearch, ProcessView};
 use lightcone_trace::explanation::{Explanation, Question, Topic};
 use lightcone_trace::{MessageId, NodeId, RecordId};
@@ -464,7 +465,7 @@ fn explain_lock_effect(
     let ctx = past.ctx;
     let me = effect.client;
     let client_name = ctx.name(me);
-    let lock_name = quoted(&shorten(&effect.resource));
+    let lock_name = quoted(&whole(&effect.resource));
     let request = last_acquire_request(past, me, Some(&effect.resource));
     let competitor = first_competitor(past, effect, until);
     let competing_request = competitor.and_then(|competitor| {

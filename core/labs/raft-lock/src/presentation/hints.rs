@@ -11,8 +11,8 @@ use crate::protocol::{
     Outcome, RaftLock, Request, Role, Term, setup,
 };
 use lightcone_base::format::capitalised;
-use lightcone_lab_common::labels::short_name;
 use lightcone_lab_common::lock_band::lock_band;
+use lightcone_lab_common::user_text::diagram_name;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint};
 use lightcone_spec::Values;
 use lightcone_trace::causality::step_input;
@@ -145,7 +145,7 @@ fn request_hint(request: &ClientRequest) -> MessageHint {
     match request {
         ClientRequest::Register => plain.saying(&["open session", "open"]),
         ClientRequest::Acquire(lock, mode) => {
-            let short = format!("acquire {}", short_name(lock));
+            let short = format!("acquire {}", diagram_name(lock));
             if *mode == Mode::Shared {
                 plain.saying(&[&format!("{short} (shared)"), &short])
             } else {
@@ -345,7 +345,7 @@ impl Hints {
             .awaited
             .get(&client)
             .filter(|wanted| !held.iter().any(|claim| claim.covers(wanted)));
-        let label = |claim: &Claim| (short_name(&claim.lock), claim.is_shared);
+        let label = |claim: &Claim| (diagram_name(&claim.lock), claim.is_shared);
         let held_labels: Vec<_> = held.iter().map(label).collect();
         let awaited_label = awaited.map(label);
         let band = lock_band(
@@ -364,7 +364,7 @@ impl Hints {
             .get(&client)?
             .iter()
             .filter(|claim| !self.locks.holds(client, &claim.lock));
-        let names: Vec<String> = lost.map(|claim| short_name(&claim.lock)).collect();
+        let names: Vec<String> = lost.map(|claim| diagram_name(&claim.lock)).collect();
         let locks = match names.len() {
             0 => return None,
             1 | 2 => names.join(" and "),

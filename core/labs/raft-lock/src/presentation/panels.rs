@@ -12,7 +12,7 @@ use crate::protocol::server::Votes;
 use crate::protocol::{Ctx, Disk, Job, RaftLock, Role, as_client, as_server};
 use lightcone_base::inline_string::InlineString;
 use lightcone_lab_common::display::{list_or_dash, mark_if, names_or_dash, table_panel};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Band, Cell, Field, Highlight, Panel};
@@ -20,15 +20,15 @@ use lightcone_trace::frame::{Band, Cell, Field, Highlight, Panel};
 /// A short description of a job.
 pub(crate) fn job_text(job: &Job) -> String {
     match job {
-        Job::Acquire(resource, mode) => format!("acquire {} {}", shorten(resource), mode.name()),
-        Job::Release(resource) => format!("release {}", shorten(resource)),
+        Job::Acquire(resource, mode) => format!("acquire {} {}", cell_text(resource), mode.name()),
+        Job::Release(resource) => format!("release {}", cell_text(resource)),
         Job::Locks => "read locks".into(),
         Job::Work { resources, .. } => {
             format!(
                 "work with {}",
                 resources
                     .iter()
-                    .map(|r| shorten(r))
+                    .map(|r| cell_text(r))
                     .collect::<Vec<_>>()
                     .join(", ")
             )
@@ -53,7 +53,7 @@ pub(crate) fn fields(ctx: &Ctx, process: &ProcessView<'_, RaftLock>) -> Vec<Fiel
             .map(|(name, HeldLock { mode, token, count })| {
                 format!(
                     "{} {} ({token}){}",
-                    shorten(name),
+                    cell_text(name),
                     mode.name(),
                     hold_count_suffix(*count)
                 )

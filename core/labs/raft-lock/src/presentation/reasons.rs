@@ -9,7 +9,8 @@ use crate::protocol::{
 };
 use lightcone_base::format::format_ms;
 use lightcone_base::json::millis_text;
-use lightcone_lab_common::labels::{join_names, quoted, shorten};
+use lightcone_lab_common::labels::{join_names, quoted};
+use lightcone_lab_common::user_text::whole;
 use lightcone_trace::NodeId;
 
 type CitedReason = Option<(String, &'static str)>;
@@ -452,7 +453,7 @@ fn apply_reason(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> CitedReason {
     }
     for effect in applied.effects.iter() {
         let client_name = ctx.name(effect.client);
-        let resource_name = quoted(&shorten(&effect.resource));
+        let resource_name = quoted(&whole(&effect.resource));
         text += &match effect.kind {
             LockEffectKind::Granted => {
                 format!(

@@ -4,16 +4,16 @@
 //! An *item* is a multicast or a plain message that the tracker follows. A *blocker* is what keeps
 //! a process from delivering an item.
 
+use super::hints::full_name;
 use super::labels::multicast_name;
 use crate::protocol::sequencer::SEQUENCER;
 use crate::protocol::{BlockedHead, Message, Multicast, Note, Order, TotalOrder, account};
 use lightcone_base::format::replace_words;
-use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::episodes::{
     Blocker, Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary,
     because_of_switch, group_nodes, name_in_sentence, peer_request_purpose, sentences, short_list,
 };
-use lightcone_lab_common::labels::shorten_message;
+use lightcone_lab_common::user_text::whole;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Narrator, Wording};
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
@@ -67,13 +67,11 @@ impl Episodes {
             words,
             |record| {
                 let name = match (cx.history.note(record)?, cx.history.message(record)) {
-                    (Note::Multicast { message, .. }, _) => message.name(&cx.ctx.names),
-                    (_, Some(Message::Plain { payload, .. })) => {
-                        shorten_message(&payload.display_text())
-                    }
+                    (Note::Multicast { message, .. }, _) => full_name(message, &cx.ctx.names),
+                    (_, Some(Message::Plain { payload, .. })) => payload.display_text(),
                     _ => return None,
                 };
-                Some(name_in_sentence(&name))
+                Some(name_in_sentence(&whole(&name)))
             },
         )
     }

@@ -3,6 +3,7 @@
 use crate::protocol::{Ctx, Message, Multicast, Note, TotalOrder, account};
 use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::held_back::{HeldBack, Item, ItemId, chip_text};
+use lightcone_lab_common::user_text::diagram_text;
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
 use lightcone_trace::{NodeId, RecordKind};
@@ -26,21 +27,26 @@ impl LoggedItem for Multicast {
     }
 
     fn name(&self, names: &[String]) -> String {
-        let text = self
-            .change
-            .map_or_else(|| self.payload.display_text(), account::format_change);
-        if text.is_empty() {
-            format!("{}#{}", names[usize::from(self.origin)], self.seq)
-        } else {
-            chip_text(&text)
-        }
+        chip_text(&full_name(self, names))
+    }
+}
+
+/// What a multicast says, or else its sender and number.
+pub(super) fn full_name(multicast: &Multicast, names: &[String]) -> String {
+    let text = multicast
+        .change
+        .map_or_else(|| multicast.payload.display_text(), account::format_change);
+    if text.is_empty() {
+        format!("{}#{}", names[usize::from(multicast.origin)], multicast.seq)
+    } else {
+        text
     }
 }
 
 impl Hints {
     fn introduce(&mut self, ctx: &Ctx, multicast: &Multicast) -> Item {
         self.held
-            .introduce(multicast.id(), || multicast.name(&ctx.names))
+            .introduce(multicast.id(), || full_name(multicast, &ctx.names))
     }
 
     fn message(&mut self, ctx: &Ctx, message: &Message) -> MessageHint {
@@ -67,7 +73,9 @@ impl Hints {
                     .saying(&[&format!("{name} is {number}"), &number])
                     .faint()
             }
-            Message::Plain { .. } => MessageHint::new(Hue::Black),
+            Message::Plain { payload, .. } => {
+                MessageHint::new(Hue::Black).saying(&[&diagram_text(&payload.display_text())])
+            }
         }
     }
 

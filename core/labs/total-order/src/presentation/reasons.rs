@@ -1,10 +1,11 @@
 //! The rule of the algorithm behind each event, with its source.
 
+use super::hints::full_name;
 use super::labels::multicast_name;
 use crate::protocol::sequencer::SEQUENCER;
 use crate::protocol::{BlockedHead, Ctx, Multicast, Note};
-use lightcone_lab_common::delivery_log::LoggedItem;
 use lightcone_lab_common::labels::{join_names, quote_name};
+use lightcone_lab_common::user_text::whole;
 use lightcone_trace::{NodeId, RecordKind};
 
 const ORDERING_SOURCE: &str = "Lamport 1978, \"Ordering the Events Totally\"";
@@ -218,7 +219,7 @@ fn delivery_reason(
     } else {
         "Links are FIFO, so no earlier message can still arrive."
     };
-    let shown = quote_name(&message.name(&ctx.names));
+    let shown = quote_name(&whole(&full_name(message, &ctx.names)));
     format!(
         "{shown} is first in {me}'s queue, with the lowest timestamp and sender, {key}. {basis}. \
          {safety_text} This is delivery {position}."

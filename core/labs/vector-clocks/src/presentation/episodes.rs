@@ -7,7 +7,7 @@ use lightcone_lab_common::episodes::{
     Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, Vocabulary, agree, because_of_switch,
     name_in_sentence, peer_request_purpose, short_list, vector_remark,
 };
-use lightcone_lab_common::labels::shorten_message;
+use lightcone_lab_common::user_text::whole;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, Narrator, Wording, count_in_words, join_with_and,
@@ -51,7 +51,7 @@ impl Episodes {
             &cx.ctx.names,
             Vocabulary::MESSAGES,
             |send| {
-                Some(name_in_sentence(&shorten_message(
+                Some(name_in_sentence(&whole(
                     &cx.history.message(send)?.payload.display_text(),
                 )))
             },

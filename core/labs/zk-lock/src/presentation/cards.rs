@@ -11,7 +11,7 @@ use crate::protocol::{Client, Ctx, File, Server, TxnLog, ZkLock, Zxid, as_client
 use lightcone_base::format::pluralize;
 use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::cards::{Lock, LockClient, holder_hue, log_entry};
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::cell_name;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::cards::{Arrangement, Card, CardItem, CardRow, Cards, ItemStyle};
@@ -134,7 +134,7 @@ fn queue_row(ctx: &Ctx, tree: &Tree) -> CardRow {
             None => format!("#{}", entry.seq),
         };
         if has_several_locks {
-            text = format!("{}: {text}", short_name(node_name(entry.lock)));
+            text = format!("{}: {text}", cell_name(node_name(entry.lock)));
         }
 
         let is_blocked = entries.iter().any(|other| {
@@ -151,7 +151,7 @@ fn queue_row(ctx: &Ctx, tree: &Tree) -> CardRow {
 }
 
 fn lock(attempt: &LockAttempt) -> Lock {
-    let name = short_name(node_name(&attempt.path));
+    let name = cell_name(node_name(&attempt.path));
     Lock {
         phrase: match &*attempt.path {
             DEFAULT_LOCK_PATH => "the lock".into(),

@@ -2,14 +2,16 @@
 
 use super::requests::Progress;
 use super::{Cx, Episodes, blocker, version_of};
-use crate::presentation::labels::format_write;
+use crate::presentation::labels::{format_id, format_write_with};
 use crate::protocol::{CausalKv, ClientRequest, Message, Note, Outcome, Reply, Version, Versions};
 use lightcone_base::clock::format_vector;
+use lightcone_base::format::replace_words;
 use lightcone_lab_common::episodes::{
-    Blocker, Fact, FactKind, ItemWriter, Vocabulary, agree, because_of_switch, group_nodes,
-    sentences, short_list,
+    Blocker, Fact, FactKind, ItemIndex, ItemWriter, Vocabulary, agree, because_of_switch,
+    group_nodes, sentences, short_list,
 };
-use lightcone_lab_common::labels::{Quoting, short_name, shorten};
+use lightcone_lab_common::labels::Quoting;
+use lightcone_lab_common::user_text::{whole, whole_name};
 use lightcone_protocol::Protocol;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, Wording, count_in_words, loss_reason,
@@ -26,17 +28,13 @@ fn verb_and_object(request: &ClientRequest) -> (&'static str, String) {
     match request {
         ClientRequest::Put { key, value } => (
             "Write",
-            format!(
-                "{} = {}",
-                short_name(key),
-                Quoting::On.value(value, shorten)
-            ),
+            format!("{} = {}", whole_name(key), Quoting::On.value(value, whole)),
         ),
-        ClientRequest::Delete { key } => ("Delete", short_name(key)),
-        ClientRequest::Get { key } => ("Read", short_name(key)),
+        ClientRequest::Delete { key } => ("Delete", whole_name(key)),
+        ClientRequest::Get { key } => ("Read", whole_name(key)),
         ClientRequest::GetAll { keys } => (
             "Read",
-            short_list(&mut keys.iter().map(|key| short_name(key))),
+            short_list(&mut keys.iter().map(|key| whole_name(key))),
         ),
         ClientRequest::Keys => ("Read", "the keys".into()),
         ClientRequest::Status => ("Read", "the status".into()),
@@ -63,7 +61,7 @@ fn describe_injection(cx: &Cx<'_>, at: RecordId) -> Option<Clause> {
     let version = version_of(cx, record)?;
     let rest = format!(
         "{} to {} with the clock {}",
-        format_write(version, Quoting::On),
+        format_write_with(version, Quoting::On, whole),
         cx.ctx.name(cx.history.trace.message(record.message).to),
         format_vector(&version.vector())
     );
@@ -106,7 +104,7 @@ fn describe_value(versions: &Versions) -> String {
         .and_then(|versions| versions.first()?.value.as_ref());
     value.map_or_else(
         || "no value".into(),
-        |value| Quoting::On.value(value, shorten),
+        |value| Quoting::On.value(value, whole),
     )
 }
 
@@ -138,11 +136,33 @@ impl Episodes {
             |record| {
                 let version = version_of(cx, record)?;
                 Some(match version.value {
-                    Some(_) => format_write(version, Quoting::On),
-                    None => format!("the deletion of {}", short_name(&version.key)),
+                    Some(_) => format_write_with(version, Quoting::On, whole),
+                    None => format!("the deletion of {}", whole_name(&version.key)),
                 })
             },
         )
+    }
+
+    /// A check names a write by its id. Replaces the ids with the names that the steps use.
+    pub(super) fn with_names_of_writes(&self, cx: &Cx<'_>, explanation: &str) -> String {
+        let writer = self.writer(cx);
+        let mut names = Vec::new();
+        for item in 0..self.tracker.items().len() as ItemIndex {
+            let Some(version) = self.version(cx, item) else {
+                continue;
+            };
+            let id = format_id(cx.ctx, version.id());
+            if !explanation.contains(&id) {
+                continue;
+            }
+            // A deletion's name has its own noun.
+            if version.value.is_none() {
+                let noun = format!("deletion of {}", whole_name(&version.key));
+                names.push((format!("write {id}"), noun));
+            }
+            names.push((id, writer.item(item)));
+        }
+        replace_words(explanation, &names)
     }
 
     pub(super) fn describe_request(
@@ -400,8 +420,8 @@ impl Episodes {
             }
         }
         let describe = |version: &Version| match version.value {
-            Some(_) => format_write(version, Quoting::On),
-            None => format!("a tombstone for {}", short_name(&version.key)),
+            Some(_) => format_write_with(version, Quoting::On, whole),
+            None => format!("a tombstone for {}", whole_name(&version.key)),
         };
         winners
             .into_values()

@@ -5,7 +5,8 @@ use crate::protocol::replica::KeyVersions;
 use lightcone_base::clock::format_vector;
 use lightcone_lab_common::chips::{ROWS_MAX, process_header};
 use lightcone_lab_common::held_back::ItemHues;
-use lightcone_lab_common::labels::{join_names, shorten};
+use lightcone_lab_common::labels::join_names;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
@@ -46,7 +47,7 @@ pub(super) fn panel(
         columns.extend(
             ["Node".into()]
                 .into_iter()
-                .chain(keys.iter().map(|key| shorten(key)))
+                .chain(keys.iter().map(|key| cell_text(key)))
                 .chain(["Clock".into()]),
         );
         for &me in &all {
@@ -80,7 +81,7 @@ pub(super) fn panel(
         rows.extend(
             keys.iter()
                 .take(limit)
-                .map(|key| row(Chip::bold(shorten(key)), &|me| cell(me, key))),
+                .map(|key| row(Chip::bold(cell_text(key)), &|me| cell(me, key))),
         );
     }
     let mut conclusion = format!(

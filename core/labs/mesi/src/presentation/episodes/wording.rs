@@ -7,9 +7,11 @@ use crate::protocol::{Access, Line, Message, Note, setup};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::Payload;
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
-use lightcone_lab_common::labels::{Quoting, short_name, shorten};
+use lightcone_lab_common::labels::Quoting;
+use lightcone_lab_common::user_text::{cell_name, whole, whole_name};
 use lightcone_protocol::episodes::{
     Clause, Wording, agree, count_in_words, join_with_and, loss_reason, sentences, short_list,
+    with_terse_form,
 };
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 
@@ -41,7 +43,7 @@ fn line_name(cx: &Cx<'_>, line: &Line) -> String {
     } else {
         ""
     };
-    format!("{noun}{}", short_name(&line.name))
+    format!("{noun}{}", whole_name(&line.name))
 }
 
 fn note_at<'a>(cx: &Cx<'a>, id: RecordId) -> Option<&'a Note> {
@@ -58,9 +60,9 @@ fn transition(change: &LineChange) -> String {
 
 /// "x = 1", or "x" without a value.
 fn with_value(key: &str, value: Option<&Payload>) -> String {
-    short_name(key)
+    whole_name(key)
         + &value
-            .map(|value| format!(" = {}", Quoting::On.value(value, shorten)))
+            .map(|value| format!(" = {}", Quoting::On.value(value, whole)))
             .unwrap_or_default()
 }
 
@@ -99,14 +101,16 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
     let trace = cx.history.trace;
     let cache = subject(cx, trace.record(first).node);
     let request = history.request(trace.record(first));
-    let (heading, task) = match request.and_then(|request| setup::requested_access(cx.ctx, request))
-    {
+    let access = request.and_then(|request| setup::requested_access(cx.ctx, request));
+    let (heading, task, terse_task) = match access {
         Some(access) => {
             let verb = access.value.as_ref().map_or("read", |_| "write");
-            let heading = format!("{cache} {verb}s {}", short_name(&access.key));
-            (heading, purpose(&access))
+            let heading = format!("{cache} {verb}s {}", cell_name(&access.key));
+            // The result repeats the value.
+            let terse_task = format!("to {verb} {}", whole_name(&access.key));
+            (heading, purpose(&access), terse_task)
         }
-        None => ("Rescue".into(), String::new()),
+        None => ("Rescue".into(), String::new(), String::new()),
     };
     let mut clauses = Vec::new();
     for &(id, fact) in &progress.facts {
@@ -114,7 +118,7 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
         let message = || name_message(cx, record.message);
         let does = |verb, rest: String| clause(cx, id, verb, rest);
         clauses.push(match fact {
-            Fact::Started => does("want", task.clone()),
+            Fact::Started => with_terse_form(does("want", task.clone()), &terse_task),
             Fact::Queued => does("want", format!("{task}, but must finish an earlier access")),
             Fact::Issued => describe_request(cx, id, id == first + 1),
             Fact::Behind(other) if other == cx.ctx.setup.bus() => {
@@ -144,13 +148,12 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
             Fact::WithheldData(_) => does("withhold", format!("its modified data {BROKEN}")),
             Fact::InvalidatedUser(other) => {
                 let other = cx.ctx.name(other);
-                Clause::sentence(id, format!("This is true sharing: {other} used that word."))
+                sharing_remark(id, "true", &format!("{other} used that word"))
             }
             Fact::InvalidatedNeighbour(other) => {
                 let other = cx.ctx.name(other);
-                let text =
-                    format!("This is false sharing: {other} used only other words of the line.");
-                Clause::sentence(id, text)
+                let reason = format!("{other} used only other words of the line");
+                sharing_remark(id, "false", &reason)
             }
             Fact::Noted => {
                 clauses.extend(describe_note(cx, id));
@@ -159,6 +162,12 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
         });
     }
     Wording::of(heading, clauses)
+}
+
+/// `kind` is "true" or "false".
+fn sharing_remark(id: RecordId, kind: &str, reason: &str) -> Clause {
+    let remark = Clause::sentence(id, format!("This is {kind} sharing: {reason}."));
+    with_terse_form(remark, format!("This is {kind} sharing."))
 }
 
 fn describe_request(cx: &Cx<'_>, id: RecordId, follows_access: bool) -> Clause {
@@ -172,9 +181,15 @@ fn describe_request(cx: &Cx<'_>, id: RecordId, follows_access: bool) -> Clause {
     let name = transaction.name();
     let line = line_name(cx, line);
     match transaction {
-        Transaction::WriteBack => clause(cx, id, "must", format!("write {line} back to make room")),
+        Transaction::WriteBack => {
+            let must = clause(cx, id, "must", format!("write {line} back to make room"));
+            with_terse_form(must, format!("write {line} back"))
+        }
         _ if follows_access => clause(cx, id, "issue", format!("a {name}")),
-        _ => clause(cx, id, "issue", format!("a {name} for {line}")),
+        _ => {
+            let issue = clause(cx, id, "issue", format!("a {name} for {line}"));
+            with_terse_form(issue, format!("a {name}"))
+        }
     }
 }
 
@@ -190,21 +205,19 @@ fn describe_note(cx: &Cx<'_>, id: RecordId) -> Vec<Clause> {
         }
         _ => unreachable!("no other note is told"),
     };
-    let remark = remark.map(|text| Clause::sentence(id, text));
     [main].into_iter().chain(remark).collect()
 }
 
 /// A change of state, and a sentence about any race.
-fn describe_change(cx: &Cx<'_>, id: RecordId, change: &LineChange) -> (Clause, Option<String>) {
+fn describe_change(cx: &Cx<'_>, id: RecordId, change: &LineChange) -> (Clause, Option<Clause>) {
     let line = line_name(cx, &change.line);
     let transition = transition(change);
     let main = if is_eviction(change) {
         let state = change.transaction.map_or("clean", |_| "dirty");
-        clause(
-            cx,
-            id,
-            "evict",
-            format!("its {state} copy of {line} ({transition})"),
+        let rest = format!("its {state} copy of {line} ({transition})");
+        with_terse_form(
+            clause(cx, id, "evict", rest),
+            format!("{line} ({transition})"),
         )
     } else if change.from == change.to {
         clause(cx, id, "update", format!("its copy of {line}")).shared()
@@ -225,11 +238,11 @@ fn describe_change(cx: &Cx<'_>, id: RecordId, change: &LineChange) -> (Clause, O
         let is_stale = change.transaction == Some(Transaction::BusUpgr) && !change.from.is_valid();
         is_stale.then(|| format!("{cache} upgrades an invalid copy {BROKEN}."))
     };
-    (main, remark)
+    (main, remark.map(|text| Clause::sentence(id, text)))
 }
 
 /// The answer to the processor, and a sentence about anything unusual.
-fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause, Option<String>) {
+fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause, Option<Clause>) {
     let verb = if served.is_write { "write" } else { "read" };
     let result = if served.hit { "hit" } else { "miss" };
     let word = with_value(&served.key, served.value.as_ref());
@@ -240,20 +253,21 @@ fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause,
     let remark = match &served.coherence_miss {
         Some(miss) if miss.is_false_sharing() => {
             let writes = labels::format_writes(cx.ctx, &miss.written_words);
-            Some(format!(
-                "This is false sharing: {writes}, in the same line."
+            Some(sharing_remark(
+                id,
+                "false",
+                &format!("{writes}, in the same line"),
             ))
         }
         // Without addresses, each line has one word.
         Some(miss) if miss.sharing == Some(SharingKind::True) && cx.ctx.setup.by_address() => {
             let mut written = miss.written_words.clone();
             written.retain(|(word, _)| *word == served.key);
-            Some(format!(
-                "This is true sharing: {}.",
-                labels::format_writes(cx.ctx, &written)
-            ))
+            let writes = labels::format_writes(cx.ctx, &written);
+            Some(sharing_remark(id, "true", &writes))
         }
-        _ => ignores_sharers.then(|| format!("It ignores the other copies {BROKEN}.")),
+        _ => ignores_sharers
+            .then(|| Clause::sentence(id, format!("It ignores the other copies {BROKEN}."))),
     };
     (
         clause(cx, id, verb, format!("{word}{empty}: a {result}")),
@@ -281,7 +295,18 @@ fn describe_commit(cx: &Cx<'_>, id: RecordId, commit: &CommitNote) -> Clause {
             return Clause::sentence(id, text);
         }
     };
-    Clause::sentence(id, format!("{}'s {text}", cx.ctx.name(commit.requester)))
+    let clause = Clause::sentence(id, format!("{}'s {text}", cx.ctx.name(commit.requester)));
+    match commit.transaction {
+        // The previous clause announces the write-back, and the eviction shows that it is done.
+        Transaction::WriteBack => with_terse_form(clause, ""),
+        Transaction::BusRd | Transaction::BusRdX
+            if commit.flushed_by.is_none() || commit.flushed_by == commit.supplier =>
+        {
+            let supplier = commit.supplier.map_or("Memory", |cache| cx.ctx.name(cache));
+            with_terse_form(clause, format!("{supplier} supplies {line}{flush}."))
+        }
+        _ => clause,
+    }
 }
 
 /// What comes of a message that changes no line.
@@ -360,7 +385,7 @@ pub(super) fn describe_crash(cx: &Cx<'_>, crash: RecordId, losses: &CrashLosses)
             continue;
         };
         let name = &change.line.name;
-        lines.push(format!("{} ({})", short_name(name), transition(change)));
+        lines.push(format!("{} ({})", whole_name(name), transition(change)));
         if change.from == LineState::M {
             let value = if cx.ctx.setup.by_address() {
                 None
@@ -415,7 +440,7 @@ impl Episodes {
                     .iter()
                     .filter(|((_, node), _)| *node == request.node);
                 let lines = own.map(|((line, _), state)| {
-                    format!("{} in {}", short_name(line), state.letter())
+                    format!("{} in {}", whole_name(line), state.letter())
                 });
                 format!("that it holds {}", list_lines(lines.collect()))
             }
@@ -450,7 +475,7 @@ impl Episodes {
             });
             format!(
                 "{} is {}",
-                short_name(line[0].0),
+                whole_name(line[0].0),
                 states.collect::<Vec<_>>().join(", ")
             )
         });

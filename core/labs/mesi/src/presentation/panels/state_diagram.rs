@@ -7,7 +7,7 @@ use crate::protocol::stats::LineTransition;
 use crate::protocol::{Ctx, Mesi, Note};
 use lightcone_coherence::{CacheEvent, LineState, Transaction, lookup_transition};
 use lightcone_lab_common::display::{list_names, mark_if};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{GraphEdge, GraphNode, Highlight, Panel, state_tone};
@@ -158,7 +158,7 @@ pub(crate) fn describe_transitions(ctx: &Ctx, latest: &LatestTransitions<'_>) ->
         .collect();
     format!(
         "Latest transitions of line {}: {}.",
-        shorten(&transition.line.name),
+        cell_text(&transition.line.name),
         all.join("; ")
     )
 }

@@ -10,7 +10,7 @@ use accesses::Accesses;
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_coherence::{CacheAction, CacheEvent, LineState, Transaction, supplies_line};
 use lightcone_lab_common::display::list_names;
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::cell_name;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Highlight, MachineState, MachineTransition, StateMachine};
@@ -126,7 +126,7 @@ fn note(ctx: &Ctx, line: Option<&Line>, accesses: &Accesses) -> String {
     if let Some(line) = line {
         note += &format!(
             " Each cache is named in its current state for line {}.",
-            short_name(&line.name)
+            cell_name(&line.name)
         );
     }
     if accesses.omits_earlier {

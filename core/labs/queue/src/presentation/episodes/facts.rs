@@ -101,6 +101,8 @@ pub(super) enum Fact {
     /// The client resends the request with this number, for the first time or a later one.
     Retried(u32),
     KeepsRetrying(u32),
+    /// The producer has to retry, because only this many brokers store its message.
+    TooFewCopies(usize),
     /// A message is lost. Holds the name of its kind and its receiver.
     Lost(&'static str, NodeId),
     /// A message is sent to a paused process. Holds the name of its kind and its receiver.
@@ -149,10 +151,15 @@ pub(super) enum Fact {
 impl Fact {
     /// Whether it is about a transmission that has not simply arrived.
     pub(super) fn is_setback(self) -> bool {
-        use Fact::{Duplicate, KeepsRetrying, Lost, Retried, SentToPaused};
+        use Fact::{Duplicate, KeepsRetrying, Lost, Retried, SentToPaused, TooFewCopies};
         matches!(
             self,
-            Retried(_) | KeepsRetrying(_) | Lost(..) | SentToPaused(..) | Duplicate { .. }
+            Retried(_)
+                | KeepsRetrying(_)
+                | Lost(..)
+                | SentToPaused(..)
+                | Duplicate { .. }
+                | TooFewCopies(_)
         )
     }
 }

@@ -10,7 +10,7 @@ use crate::protocol::note::{
 };
 use crate::protocol::{
     BrokerReply, ClientRequest, ControlKind, Delivery, Id, Message, MessagePhase, Note, Receipt,
-    RefusalReason, StoredMessage,
+    RefusalReason, Setup, StoredMessage,
 };
 use crate::spec::script::message_name;
 use lightcone_protocol::episodes::EpisodeKind;
@@ -217,6 +217,10 @@ impl QueueNarrator {
 
     fn observe_ask(&mut self, event: &mut Event<'_>, number: u32, ask: &ClientRequest) {
         if let Some(job) = self.job_of_request(event.record.node, number) {
+            if self.lacks_copies(event, job) {
+                let copies = self.jobs[job].message.holders.len();
+                self.tell(event, job, Fact::TooFewCopies(copies));
+            }
             if !self.tell(event, job, Fact::Retried(number)) {
                 self.tell(event, job, Fact::KeepsRetrying(number));
             }
@@ -256,6 +260,16 @@ impl QueueNarrator {
             let has_waited = !self.entries(job).is_empty();
             self.tell(event, job, Fact::Sent { has_waited });
         }
+    }
+
+    /// Whether a job's message is stored, but on fewer disks than its confirmation needs.
+    fn lacks_copies(&self, event: &Event<'_>, job: JobId) -> bool {
+        let setup = &event.cx.ctx.setup;
+        let message = &self.jobs[job].message;
+        awaits_replicas(setup)
+            && !skips_replicas(setup)
+            && !message.is_confirmed
+            && (1..setup.min_replicas).contains(&message.holders.len())
     }
 
     fn observe_answer(
@@ -715,18 +729,25 @@ impl QueueNarrator {
     }
 }
 
+/// Whether the owner is meant to confirm a message only once other brokers have it too.
+fn awaits_replicas(setup: &Setup) -> bool {
+    setup.replicas > 1 && setup.acks_all && !setup.shared_storage
+}
+
+/// Whether a switch lets the owner confirm a message with too few copies.
+fn skips_replicas(setup: &Setup) -> bool {
+    let broken = setup.broken;
+    broken.no_replication || broken.no_min_replicas || broken.points_not_brokers
+}
+
 /// What a switch makes the owner skip when it confirms a message with this many copies.
 fn skipped_safeguard(event: &Event<'_>, copies: usize) -> Option<&'static str> {
     let setup = &event.cx.ctx.setup;
-    let broken = event.cx.ctx.setup.broken;
-    let lacks_replica =
-        copies == 1 && setup.replicas > 1 && setup.acks_all && !setup.shared_storage;
-    let skips_replica =
-        broken.no_replication || broken.no_min_replicas || broken.points_not_brokers;
-    if broken.ack_before_disk && copies == 0 {
+    if setup.broken.ack_before_disk && copies == 0 {
         return Some("before it is on disk");
     }
-    (lacks_replica && skips_replica).then_some("without a replica")
+    let lacks_replica = copies == 1 && awaits_replicas(setup);
+    (lacks_replica && skips_replicas(setup)).then_some("without a replica")
 }
 
 /// The broker records only that a delivery is over. Its latest transition of the message shows why.

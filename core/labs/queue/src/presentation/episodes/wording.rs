@@ -2,12 +2,12 @@
 
 use super::facts::{Entry, Fact, JobFacts, JobId, Progress, RedeliveryCause};
 use super::{Cx, QueueNarrator};
-use crate::presentation::labels::{body_text, quote_body};
+use crate::presentation::labels::body_text;
 use crate::protocol::note::{MoveReason, ReplyNote, RequestResult};
 use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Id, Message, Note};
-use lightcone_base::format::{self, capitalised, identifier_to_words};
+use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_base::json::{Payload, millis_text};
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::{abbreviate, whole, whole_name};
 use lightcone_protocol::episodes::{
     Clause, Episode, Wording, count_in_words, join_with_and, loss_reason,
 };
@@ -31,8 +31,12 @@ pub(super) fn list_names(cx: &Cx<'_>, nodes: impl IntoIterator<Item = NodeId>) -
     join_with_and(nodes.into_iter().map(|node| cx.ctx.name(node)))
 }
 
+pub(super) fn quote_whole(body: &Payload) -> String {
+    format!("“{}”", whole(&body_text(body)))
+}
+
 fn queue_text(cx: &Cx<'_>, queue: &str) -> String {
-    short_name(queue) + &cx.ctx.setup.position_suffix(queue)
+    whole_name(queue) + &cx.ctx.setup.position_suffix(queue)
 }
 
 pub(super) fn list_queues<'a>(
@@ -98,7 +102,7 @@ impl QueueNarrator {
         if jobs.len() > LISTED_MAX {
             return count_in_words(jobs.len(), "", "messages");
         }
-        join_with_and(jobs.iter().map(|&job| quote_body(&self.body(cx, job))))
+        join_with_and(jobs.iter().map(|&job| quote_whole(&self.body(cx, job))))
     }
 
     pub(super) fn body(&self, cx: &Cx<'_>, producer: JobId) -> Payload {
@@ -106,7 +110,7 @@ impl QueueNarrator {
     }
 
     fn quote(&self, cx: &Cx<'_>, producer: Option<JobId>) -> String {
-        producer.map_or("a message".into(), |job| quote_body(&self.body(cx, job)))
+        producer.map_or("a message".into(), |job| quote_whole(&self.body(cx, job)))
     }
 
     /// A message of the network, such as "the ack for “tea”".
@@ -115,7 +119,7 @@ impl QueueNarrator {
         let noun = match cx.history.messages.at(message as usize) {
             Message::Ask { ask, .. } | Message::Route { ask, .. } => match ask {
                 ClientRequest::Produce { body, .. } => {
-                    &format!("request with {}", quote_body(body))
+                    &format!("request with {}", quote_whole(body))
                 }
                 ClientRequest::Ack { id, .. } => &format!("ack for {}", quote(*id)),
                 ClientRequest::Consume { .. } => "poll",
@@ -211,7 +215,7 @@ pub(super) fn request_purpose(cx: &Cx<'_>, request: &RequestAction) -> Option<St
     match request.operation.name {
         "produce" => Some(format!(
             "to send {} to {}",
-            quote_body(&args.json("message")),
+            quote_whole(&args.json("message")),
             queue()
         )),
         "consume" | "drain" => Some(format!("to poll {}", queue())),
@@ -270,7 +274,9 @@ impl JobWriter<'_> {
             (Fact::Abandoned, _) => return "Failure".into(),
             (Fact::Lost(..), _) => return "Loss".into(),
             (Fact::Answered { .. }, _) => return "Answer".into(),
-            (Fact::Retried(_) | Fact::KeepsRetrying(_), _) => return "Retry".into(),
+            (Fact::Retried(_) | Fact::KeepsRetrying(_) | Fact::TooFewCopies(_), _) => {
+                return "Retry".into();
+            }
             (Fact::Queued, _) => return "Request waits".into(),
             (Fact::Duplicate { .. }, _) => return "Duplicate".into(),
             (Fact::Stored, _) => "store",
@@ -288,7 +294,7 @@ impl JobWriter<'_> {
             return verb;
         };
         let body = body_text(&self.narrator.body(self.cx, producer));
-        format!("{verb} {}", format::shorten(&body, HEADING_BODY_CHARS_MAX))
+        format!("{verb} {}", abbreviate(&body, HEADING_BODY_CHARS_MAX))
     }
 
     /// The clause for an entry. `is_named` means that the previous clause has named the entry's
@@ -304,6 +310,7 @@ impl JobWriter<'_> {
         };
         let subject = match entry.fact {
             Fact::Stored if cx.ctx.setup.shared_storage => "The shared disk".into(),
+            Fact::TooFewCopies(_) => "The owner".into(),
             Fact::Expired(_) => format!("The visibility timeout of {message}"),
             Fact::Lost(_, to) => format!("{} to {}", transmission(), cx.ctx.name(to)),
             Fact::SentToPaused(..) => transmission(),
@@ -366,6 +373,14 @@ impl JobWriter<'_> {
             },
             Fact::Retried(_) => ("resend", transmission()),
             Fact::KeepsRetrying(_) => ("keep", "retrying".into()),
+            Fact::TooFewCopies(count) => {
+                let needed = count_in_words(cx.ctx.setup.min_replicas, "", "copies");
+                let stored = count_in_words(count, "of", "of");
+                (
+                    "cannot",
+                    format!("confirm {message} with only {stored} {needed}"),
+                )
+            }
             Fact::Lost(..) => (
                 "be",
                 format!("lost {}", loss_reason(trace, &cx.ctx.names, record)),

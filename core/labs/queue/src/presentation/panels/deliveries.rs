@@ -8,7 +8,7 @@ use crate::protocol::{Ctx, Delivery, Id, MessagePhase, Note, Queue};
 use lightcone_base::format::pluralize;
 use lightcone_base::json::Payload;
 use lightcone_lab_common::chips::{ROWS_MAX, dash, omission_note};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::frame::{Chip, ChipRow, ChipStyle, Panel};
 use lightcone_trace::hints::Hue;
@@ -201,11 +201,11 @@ pub(super) fn panel(
     for message in &messages[messages.len().saturating_sub(prefix.row_limit(ROWS_MAX))..] {
         let name = message.body.map_or_else(
             || id_text(ctx, message.id),
-            |body| shorten(&body.display_text()),
+            |body| cell_text(&body.display_text()),
         );
         let mut header = vec![Chip::bold(name)];
         if has_several_queues {
-            header.push(Chip::muted(format!("in {}", shorten(message.queue))));
+            header.push(Chip::muted(format!("in {}", cell_text(message.queue))));
         }
 
         let last = message.attempts.len().saturating_sub(1);

@@ -8,7 +8,8 @@ use crate::protocol::{Ctx, Id, MessagePhase, Queue, StoredMessage, as_broker, as
 use lightcone_base::format::format_ms;
 use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::display::{mark_if, names_or_dash};
-use lightcone_lab_common::labels::{join_names, quoted, shorten};
+use lightcone_lab_common::labels::{join_names, quoted};
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::{Question, Topic};
@@ -146,7 +147,7 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
         String::new()
     };
     Some(Panel::Matrix {
-        title: format!("Queue {}", shorten(queue)),
+        title: format!("Queue {}", cell_text(queue)),
         says: format!(
             "The messages on each disk. Filled: ready. Outlined: invisible until the time shown. \
              Hatched: acknowledged. Struck through: dead letter.{omitted_text}"
@@ -213,7 +214,7 @@ fn message_cell(
     let text = item
         .body
         .as_ref()
-        .map_or_else(String::new, |body| shorten(&body.display_text()));
+        .map_or_else(String::new, |body| cell_text(&body.display_text()));
     let priority = match item.schedule.priority {
         0 => String::new(),
         n => format!(", priority {n}"),
@@ -337,7 +338,7 @@ fn lag_row(
             .with_question(dead_letter.map(|item| why_held_question(item.id))),
         Cell::plain(names_or_dash(ctx, consumers)),
     ];
-    (shorten(queue), cells)
+    (cell_text(queue), cells)
 }
 
 /// A sentence for each message that cannot be confirmed because a replica is down, suspected or
@@ -356,7 +357,7 @@ fn describe_unconfirmed(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Stri
             text += &format!(
                 " {} refuses new messages for {}: fewer than {} replicas are in sync.",
                 ctx.name(owner),
-                quoted(&shorten(&queue_state.name)),
+                quoted(&cell_text(&queue_state.name)),
                 ctx.setup.min_replicas
             );
         }

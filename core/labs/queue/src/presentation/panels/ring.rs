@@ -7,7 +7,7 @@ use crate::protocol::positions::{Positions, QUEUES_MAX};
 use crate::protocol::{Ctx, MemberStatus, MembershipTable, MessagePhase, Queue, Ring, as_broker};
 use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
@@ -194,7 +194,7 @@ fn moved_queues(
         {
             moved.push(MovedQueue {
                 index,
-                name: shorten(queue),
+                name: cell_text(queue),
                 owners: [former, owner].map(|broker| ctx.name(broker).to_string()),
             });
         }
@@ -361,7 +361,7 @@ fn queue_marker(
         names_or_dash(ctx, servers)
     );
     RingKey {
-        label: shorten(queue) + &ctx.setup.position_suffix(queue),
+        label: cell_text(queue) + &ctx.setup.position_suffix(queue),
         at: drawing_position(position),
         walk,
         says: description,
@@ -520,5 +520,5 @@ fn position_row(
         Cell::marked(names_or_dash(ctx, owners.iter().copied()), mark),
         Cell::plain(names_or_dash(ctx, replicas)),
     ];
-    (shorten(queue), cells)
+    (cell_text(queue), cells)
 }

@@ -14,7 +14,7 @@ use crate::protocol::locks::{Resource, deadlock};
 use crate::protocol::log::config::servers_in;
 use crate::protocol::{AppliedEntry, Command, LockTable, Mode, Note, Request, setup};
 use lightcone_base::format::capitalised;
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::whole_name;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, Wording, agree, count_in_words, join_with_and, short_list,
 };
@@ -37,7 +37,7 @@ pub(super) fn parse_request(cx: &Cx<'_>, request: &RequestAction) -> Option<Requ
 
 /// "lock a", "locks a and b".
 fn lock_names(locks: &[&str]) -> String {
-    let mut names = locks.iter().map(|lock| short_name(lock));
+    let mut names = locks.iter().map(|lock| whole_name(lock));
     format!(
         "{} {}",
         agree(locks.len(), "lock", "locks"),

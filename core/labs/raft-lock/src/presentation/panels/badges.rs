@@ -2,7 +2,7 @@
 
 use crate::protocol::log::config;
 use crate::protocol::{Ctx, RaftLock, Role, Server, as_server, most_applied_server};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Badge, BadgeStatus};
@@ -92,7 +92,7 @@ fn queue_position_badges(servers: &[ProcessView<'_, RaftLock>]) -> BTreeMap<Node
     {
         for (i, waiter) in resource.queue.iter().enumerate() {
             let name = (i + 1).to_string();
-            let tooltip = format!("position {name} in the queue for {}", shorten(lock));
+            let tooltip = format!("position {name} in the queue for {}", cell_text(lock));
             all.entry(waiter.client).or_default().push(Badge {
                 sign: BadgeStatus::Open,
                 name,

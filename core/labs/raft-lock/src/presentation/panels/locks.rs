@@ -5,7 +5,7 @@ use crate::protocol::locks::deadlock::{self, WaitEdge};
 use crate::protocol::locks::{Age, Deadlock, Holder, LockEffect, LockEffectKind, Resource, Waiter};
 use crate::protocol::{AppliedEntry, Ctx, Index, Note, RaftLock, most_applied_server};
 use lightcone_lab_common::display::{mark_if, table_panel};
-use lightcone_lab_common::labels::shorten;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
@@ -26,7 +26,7 @@ pub(crate) fn lock_table_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>])
         .flat_map(|server| server.machine.resources.iter())
         .take(LOCKS_MAX);
     let rows: Vec<_> = locks
-        .map(|(name, lock)| (shorten(name), lock_cells(ctx, lock)))
+        .map(|(name, lock)| (cell_text(name), lock_cells(ctx, lock)))
         .collect();
     if rows.is_empty() {
         return table_panel("Locks", "Nobody holds a lock.", &[], rows);
@@ -153,7 +153,7 @@ pub(super) fn last_holder_panel(
             effect.mode.name(),
             effect.token
         );
-        (shorten(&effect.resource), vec![Cell::plain(holder)])
+        (cell_text(&effect.resource), vec![Cell::plain(holder)])
     };
     applied.effects.iter().all(ends_grant).then(|| {
         table_panel(
@@ -294,7 +294,7 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
         Some(GraphEdge {
             from: from as u16,
             to: to as u16,
-            label: shorten(&wait.lock),
+            label: cell_text(&wait.lock),
             mark,
         })
     };

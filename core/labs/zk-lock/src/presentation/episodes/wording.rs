@@ -11,7 +11,7 @@ use crate::protocol::setup::{self, DEFAULT_LOCK_PATH, LockMode};
 use crate::protocol::tree::{Op, TreeChange, WatchEvent};
 use crate::protocol::{Job, Message, Note, OpResult, Push, ToClient, ToServer, Zab};
 use lightcone_base::format::{capitalised, quoted};
-use lightcone_lab_common::labels::{short_name, shorten, shorten_message};
+use lightcone_lab_common::user_text::{whole, whole_name};
 use lightcone_protocol::episodes::{
     Clause, EpisodeKind, Wording, count_in_words, loss_reason, short_list,
 };
@@ -22,7 +22,7 @@ pub(super) fn lock_name(path: &str) -> String {
     if path == DEFAULT_LOCK_PATH {
         "the lock".into()
     } else {
-        format!("lock {}", short_name(path))
+        format!("lock {}", whole_name(path))
     }
 }
 
@@ -41,7 +41,7 @@ pub(super) fn subject_of(cx: &Cx<'_>, id: RecordId, fact: &Fact) -> NodeId {
 }
 
 fn quote(text: &str) -> String {
-    quoted(&shorten(text))
+    quoted(&whole(text))
 }
 
 pub(super) fn message_noun(message: &Message) -> &'static str {
@@ -122,20 +122,20 @@ pub(super) fn describe_job(job: &Job) -> String {
         Job::Append { text, .. } => format!("to append {}", quote(text)),
         Job::Write { text, .. } => format!("to write {}", quote(text)),
         Job::Read { .. } => "to read the file".into(),
-        Job::Tree(Op::Create { path, .. }) => format!("to create {}", short_name(path)),
-        Job::Tree(Op::Delete { path, .. }) => format!("to delete {}", short_name(path)),
+        Job::Tree(Op::Create { path, .. }) => format!("to create {}", whole_name(path)),
+        Job::Tree(Op::Delete { path, .. }) => format!("to delete {}", whole_name(path)),
         Job::Tree(Op::Set { path, data, .. }) => {
-            format!("to set {} to {}", short_name(path), quote(data))
+            format!("to set {} to {}", whole_name(path), quote(data))
         }
         Job::Tree(Op::List { path, watch }) => {
-            format!("to list {}{}", short_name(path), watching(*watch))
+            format!("to list {}{}", whole_name(path), watching(*watch))
         }
         Job::Tree(Op::Exists { path, watch }) => {
-            format!("to check {}{}", short_name(path), watching(*watch))
+            format!("to check {}{}", whole_name(path), watching(*watch))
         }
-        Job::Tree(Op::Get { path }) => format!("to read {}", short_name(path)),
+        Job::Tree(Op::Get { path }) => format!("to read {}", whole_name(path)),
         Job::Tree(Op::GetAndWatch { path }) => {
-            format!("to read {}{}", short_name(path), watching(true))
+            format!("to read {}{}", whole_name(path), watching(true))
         }
         Job::Tree(Op::Sync) => "to sync with the leader".into(),
         Job::Tree(Op::Close) => "to close its session".into(),
@@ -293,7 +293,7 @@ impl Writer<'_, '_> {
             (Fact::Behind(path), _) => self.sentence(format!(
                 "{from} answers {to} from its own copy, which is behind: it lacks a \
                  committed change to {}.",
-                short_name(path)
+                whole_name(path)
             )),
             (
                 Fact::Notified,
@@ -307,7 +307,7 @@ impl Writer<'_, '_> {
                     WatchEvent::Changed => "has changed",
                     WatchEvent::Children => "has different children",
                 };
-                let path = short_name(&watch.path);
+                let path = whole_name(&watch.path);
                 self.says("be", format!("notified that {path} {change}"))
                     .shared()
             }
@@ -371,11 +371,11 @@ impl Writer<'_, '_> {
             (Fact::Committed | Fact::CaughtUp, Note::Applied(entry)) => {
                 let change = match &entry.txn.change {
                     TreeChange::Create { path, .. } => {
-                        format!("the creation of {}", shorten_message(path))
+                        format!("the creation of {}", whole_name(path))
                     }
-                    TreeChange::Delete { path } => format!("the deletion of {}", short_name(path)),
+                    TreeChange::Delete { path } => format!("the deletion of {}", whole_name(path)),
                     TreeChange::Set { path, data } => {
-                        format!("{} = {}", short_name(path), quote(data))
+                        format!("{} = {}", whole_name(path), quote(data))
                     }
                     TreeChange::Close { client, .. } => {
                         format!("the end of {}'s session", self.name(*client))
@@ -493,7 +493,7 @@ impl Writer<'_, '_> {
 fn queue_name(node: &QueueNode) -> String {
     match &*node.lock {
         DEFAULT_LOCK_PATH => "the queue".into(),
-        path => format!("the queue for {}", short_name(path)),
+        path => format!("the queue for {}", whole_name(path)),
     }
 }
 

@@ -9,7 +9,8 @@ use crate::protocol::tree::{
 };
 use crate::protocol::{Ctx, Note, ZkLock, Zxid};
 use lightcone_lab_common::chips::{ROWS_MAX, dash, omission_note};
-use lightcone_lab_common::labels::{join_names, shorten};
+use lightcone_lab_common::labels::join_names;
+use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{Chip, ChipRow, ChipStyle, Panel};
@@ -161,7 +162,7 @@ pub(super) fn panel(
         };
 
         let lock = if has_several_locks {
-            parent(node.path).map(|lock| Chip::muted(shorten(lock)))
+            parent(node.path).map(|lock| Chip::muted(cell_text(lock)))
         } else {
             None
         };

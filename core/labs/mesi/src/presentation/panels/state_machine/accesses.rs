@@ -4,7 +4,7 @@ use super::Edge;
 use crate::protocol::note::{BusNote, ChangeCause, LineChange, ServedAccess, TransactionStart};
 use crate::protocol::{Ctx, Line, Mesi, Message, Note, SnoopResponse, Txn};
 use lightcone_coherence::{CacheAction, CacheEvent, LineState, Transaction};
-use lightcone_lab_common::labels::short_name;
+use lightcone_lab_common::user_text::cell_name;
 use lightcone_protocol::TracePrefix;
 use lightcone_trace::{NodeId, RecordKind};
 use std::collections::{BTreeMap, VecDeque};
@@ -88,7 +88,7 @@ impl<'a> Accesses<'a> {
             } else {
                 "reads"
             };
-            let key = short_name(&access.served.key);
+            let key = cell_name(&access.served.key);
             format!("{} {verb} {key}", self.ctx.name(access.cache))
         };
         self.completed.iter().map(describe).collect()
