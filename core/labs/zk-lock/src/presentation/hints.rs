@@ -1,6 +1,8 @@
 //! Hints for the diagram: the servers as one lane with a track for each lock, and the recipe's
 //! words for messages.
 
+mod file;
+
 use super::labels;
 use super::queues::{QueueNode, Queues};
 use crate::protocol::file::{AccessResult, FileOp};
@@ -10,10 +12,12 @@ use crate::protocol::tree::{self, Op};
 use crate::protocol::{
     Ctx, Entry, Message, Note, OpError, OpResult, Push, ToClient, ToServer, Zab, ZkLock,
 };
+use file::FileHints;
 use lightcone_base::format::capitalised;
 use lightcone_base::json::JsonObject;
-use lightcone_lab_common::labels::{Quoting, short_name};
+use lightcone_lab_common::labels::Quoting;
 use lightcone_lab_common::lock_band::lock_band;
+use lightcone_lab_common::user_text::{diagram_name, diagram_text};
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
@@ -28,6 +32,7 @@ const UPKEEP: &str = "session upkeep";
 #[derive(Clone, Default)]
 pub(crate) struct Hints {
     queues: Queues,
+    file: FileHints,
     /// The nodes that the current record creates or deletes.
     changed: Vec<QueueNode>,
     /// The client whose node each waiting client watches.
@@ -191,8 +196,12 @@ impl Hints {
                 _ => hide_first_connection(to, minor),
             },
             Message::Access(request) => {
-                let text =
-                    labels::describe_file_op(&request.op, &mut JsonObject::new(), Quoting::Off);
+                let text = match &request.op {
+                    FileOp::Append(line) | FileOp::Replace(line) => {
+                        format!("{} {}", request.op.name(), diagram_text(line))
+                    }
+                    op => labels::describe_file_op(op, &mut JsonObject::new(), Quoting::Off),
+                };
                 let with_token = format!("{text}, token {}", request.token);
                 MessageHint::new(Hue::Green).saying(&[&with_token, &text])
             }
@@ -201,14 +210,14 @@ impl Hints {
                 ..
             } => MessageHint::new(Hue::Red).saying(&["rejected: old token", "rejected"]),
             Message::Accessed {
-                verdict: AccessResult::Accepted { counter, .. },
+                verdict: AccessResult::Accepted { counter, lines },
                 ..
             } => match cx.trigger() {
                 Some((_, Message::Access(request))) if matches!(request.op, FileOp::Read) => {
-                    MessageHint::new(Hue::Green)
-                        .saying(&[&counter.to_string()])
-                        .faint()
+                    self.file.read_reply(*counter, lines)
                 }
+                // The label in the trace names the counter, even after a change to the text.
+                _ if !self.file.is_counter => minor.saying(&["ok"]).hidden_as("other replies"),
                 _ => minor.hidden_as("other replies"),
             },
         }
@@ -227,7 +236,7 @@ impl Hints {
             || claims.iter().any(|claim| claim.path != claims[0].path);
         let describe = |claim: &LockNote| {
             let name = if has_several_locks {
-                short_name(tree::node_name(&claim.path))
+                diagram_name(tree::node_name(&claim.path))
             } else {
                 "the lock".into()
             };
@@ -280,18 +289,7 @@ impl Hints {
                 BandHint::new(Hue::Grey, &["Disconnected"])
             }
             "away" | "releases" | "gives up" => return None,
-            "counter" => {
-                let counter = band.number?;
-                let hue = if u64::from(counter) == cx.ctx.setup.initial_counter {
-                    Hue::Grey
-                } else {
-                    Hue::Blue
-                };
-                BandHint::new(
-                    hue,
-                    &[&format!("Counter = {counter}"), &counter.to_string()],
-                )
-            }
+            "counter" => self.file.band(cx.ctx)?,
             "looking" => BandHint::new(Hue::Amber, &[&word]),
             _ if !self.serving.contains(&cx.record.node) => BandHint::new(Hue::Amber, &["Syncing"]),
             role => {
@@ -394,6 +392,7 @@ impl DiagramHints<ZkLock> for Hints {
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
+        self.file.observe(cx, hints);
         for (id, message) in cx.sent() {
             let to = cx.history.trace.message(id).to;
             let mut hint = self.message(cx, to, message);

@@ -2,9 +2,12 @@
 
 use super::as_file;
 use crate::protocol::file::{AccessLogEntry, FileOp};
+use crate::protocol::note::AccessNote;
 use crate::protocol::{Ctx, File, Note, ZkLock};
+use lightcone_base::format::pluralize;
 use lightcone_lab_common::chips::{ROWS_MAX, omission_note};
-use lightcone_lab_common::labels::{quoted, shorten, shorten_message};
+use lightcone_lab_common::labels::quoted;
+use lightcone_lab_common::user_text::{cell_text, diagram_text};
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{Cell, Chip, ChipRow, ChipStyle, Highlight, Panel};
@@ -23,6 +26,11 @@ pub(crate) fn find_file<'a>(
 /// Whether the file has seen an access with an outdated token.
 pub(crate) fn has_stale_access(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> bool {
     find_file(ctx, processes).is_some_and(|file| file.access_log.iter_from(0).any(is_stale))
+}
+
+/// Whether the file has lines, and nobody has changed its counter.
+fn is_text(ctx: &Ctx, counter: u64, line_count: u64) -> bool {
+    line_count > 0 && counter == ctx.setup.initial_counter
 }
 
 pub(crate) fn is_stale(entry: &AccessLogEntry) -> bool {
@@ -47,15 +55,15 @@ pub(super) fn access_log_panel(
             .recent()
             .rev()
             .filter_map(|(id, _, note)| match note? {
-                Note::Accessed(access) => Some((id, access.counter)),
+                Note::Accessed(access) => Some((id, access)),
                 _ => None,
             });
-        for (i, (id, counter)) in (0..file.access_log.len())
+        for (i, (id, access)) in (0..file.access_log.len())
             .rev()
             .zip(records)
             .take(prefix.row_limit(ROWS_MAX))
         {
-            let cells = access_cells(prefix, i, file.access_log.at(i), counter);
+            let cells = access_cells(prefix, i, file.access_log.at(i), access);
             rows.push(ChipRow {
                 cells,
                 is_current: rows.is_empty(),
@@ -64,9 +72,15 @@ pub(super) fn access_log_panel(
         }
         rows.reverse();
         let omission = omission_note(rows.len() < file.access_log.len());
+        let line_count = file.lines.len() as u64;
+        let contents = if is_text(ctx, file.counter, line_count) {
+            format!("The file has {}", pluralize(line_count, "line", "lines"))
+        } else {
+            format!("The counter is {}", file.counter)
+        };
         conclusion = format!(
-            "The counter is {}, and the highest token is {}.{omission}",
-            file.counter, file.fence
+            "{contents}, and the highest token is {}.{omission}",
+            file.fence
         );
     }
     let caption = "Fencing: the file rejects any token lower than the highest it has seen.";
@@ -83,15 +97,19 @@ fn access_cells(
     prefix: &TracePrefix<'_, ZkLock>,
     index: usize,
     entry: &AccessLogEntry,
-    counter: u64,
+    note: &AccessNote,
 ) -> Vec<Vec<Chip>> {
     let ctx = prefix.ctx;
+    let line_count = u64::from(note.line_count);
     let access = match &entry.access.op {
-        FileOp::Read if entry.accepted => format!("reads {counter}"),
+        FileOp::Read if entry.accepted && is_text(ctx, note.counter, line_count) => {
+            format!("reads {}", pluralize(line_count, "line", "lines"))
+        }
+        FileOp::Read if entry.accepted => format!("reads {}", note.counter),
         FileOp::Read => "reads".into(),
         FileOp::SetCounter(value) => format!("writes {value}"),
-        FileOp::Append(text) => format!("appends {}", quoted(&shorten(text))),
-        FileOp::Replace(text) => format!("writes {}", quoted(&shorten(text))),
+        FileOp::Append(text) => format!("appends {}", quoted(&cell_text(text))),
+        FileOp::Replace(text) => format!("writes {}", quoted(&cell_text(text))),
     };
     let result = match entry.accepted {
         true if entry.stale => Chip::new("Accepted, but stale", ChipStyle::Soft, Hue::Red),
@@ -118,7 +136,7 @@ pub(crate) fn contents_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -
         lines.extend(
             file.lines
                 .iter_from(skip)
-                .map(|line| Cell::plain(shorten_message(line))),
+                .map(|line| Cell::plain(diagram_text(line))),
         );
     }
     Panel::Lists {

@@ -1,0 +1,132 @@
+//! Hints for the shared file. It has a counter and lines of text, but most runs use only one of
+//! them. The diagram shows each from the first request that needs it.
+
+use super::Cx;
+use crate::protocol::file::FileOp;
+use crate::protocol::note::AccessNote;
+use crate::protocol::{Ctx, Job, Note, setup};
+use lightcone_base::format::{capitalised, pluralize};
+use lightcone_lab_common::user_text::diagram_text;
+use lightcone_spec::Values;
+use lightcone_trace::RecordKind;
+use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint};
+use std::rc::Rc;
+
+/// More lines than this are only counted.
+const LINES_NAMED_MAX: usize = 3;
+
+#[derive(Clone, Default)]
+pub(super) struct FileHints {
+    pub(super) is_counter: bool,
+    is_text: bool,
+    is_up: bool,
+    counter: u64,
+    lines: Vec<Rc<str>>,
+}
+
+/// The lines if they are few, and their number. The longer wording comes first.
+fn text_wordings(lines: &[Rc<str>]) -> Vec<String> {
+    let count = pluralize(lines.len() as u64, "line", "lines");
+    match lines.len() {
+        0 => vec!["empty".into()],
+        1..=LINES_NAMED_MAX => {
+            let quoted = lines.iter().map(|line| format!("“{}”", diagram_text(line)));
+            vec![Vec::from_iter(quoted).join(", "), count]
+        }
+        _ => vec![count],
+    }
+}
+
+impl FileHints {
+    pub(super) fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let setup = &cx.ctx.setup;
+        let file = setup.file_node();
+        if cx.record.node == file {
+            self.is_up = cx.band.is_some();
+        }
+        let has_changed = match cx.note() {
+            Some(Note::Accessed(access)) => self.apply(access),
+            _ if cx.record.node == file && cx.record.kind == RecordKind::Boot => {
+                self.counter = setup.initial_counter;
+                self.lines = setup.initial_lines.to_vec();
+                self.is_counter = self.counter != 0;
+                self.is_text = !self.lines.is_empty();
+                false
+            }
+            _ => self.observe_request(cx),
+        };
+        if has_changed && self.is_up {
+            hints.push(Hint::Band(file, self.band(cx.ctx)));
+        }
+    }
+
+    /// Returns whether the record is the first request for the counter, or for the text.
+    fn observe_request(&mut self, cx: &Cx<'_>) -> bool {
+        let Some(request) = cx
+            .request()
+            .filter(|_| cx.record.kind == RecordKind::Request)
+        else {
+            return false;
+        };
+        let args = Values::new(request.operation.args, &request.args);
+        let is_used = match setup::parse_request(request.operation.name, args) {
+            Ok(Job::Increment { .. }) => &mut self.is_counter,
+            Ok(Job::Append { .. } | Job::Write { .. }) => &mut self.is_text,
+            _ => return false,
+        };
+        !std::mem::replace(is_used, true)
+    }
+
+    /// Returns whether the access writes to the file.
+    fn apply(&mut self, access: &AccessNote) -> bool {
+        match &access.request.op {
+            _ if !access.accepted => return false,
+            FileOp::Read => return false,
+            FileOp::SetCounter(value) => self.counter = *value,
+            FileOp::Append(line) => self.lines.push(Rc::clone(line)),
+            FileOp::Replace(line) => self.lines = vec![Rc::clone(line)],
+        }
+        true
+    }
+
+    pub(super) fn band(&self, ctx: &Ctx) -> Option<BandHint> {
+        let counter = self.counter;
+        let mut wordings = match (self.is_counter, self.is_text) {
+            (false, false) => return None,
+            (false, true) => text_wordings(&self.lines),
+            (true, false) => vec![format!("counter = {counter}"), counter.to_string()],
+            (true, true) => mixed_wordings(counter, &self.lines),
+        };
+        wordings[0] = capitalised(&wordings[0]);
+        let setup = &ctx.setup;
+        let is_initial =
+            counter == setup.initial_counter && self.lines[..] == setup.initial_lines[..];
+        Some(BandHint {
+            wordings,
+            hue: if is_initial { Hue::Grey } else { Hue::Blue },
+            ..BandHint::default()
+        })
+    }
+
+    /// The reply to a read.
+    pub(super) fn read_reply(&self, counter: u64, lines: &[Rc<str>]) -> MessageHint {
+        let wordings = match (self.is_counter, self.is_text) {
+            (false, _) => text_wordings(lines),
+            (true, false) => vec![counter.to_string()],
+            (true, true) => mixed_wordings(counter, lines),
+        };
+        MessageHint {
+            wordings: Some(wordings),
+            ..MessageHint::new(Hue::Green).faint()
+        }
+    }
+}
+
+/// The wordings for a file that is both a counter and a text.
+fn mixed_wordings(counter: u64, lines: &[Rc<str>]) -> Vec<String> {
+    let count = pluralize(lines.len() as u64, "line", "lines");
+    vec![
+        format!("counter = {counter}, {count}"),
+        format!("{counter}, {count}"),
+    ]
+}
