@@ -362,8 +362,8 @@ fn a_candidate_counts_its_votes_and_a_crashed_leader_has_only_its_disk() {
         "raft-lock",
         "intro-crash",
         &[
-            "S1 term: 1 voted for S1 | log: <1>",
-            "S5 Candidate | term: 2 ○ ● ○ ○ ● | log: [1]",
+            "S1 term: <1> voted for S1 | log: <1>",
+            "S5 Candidate | term: <2> ○ ● ○ ○ ● | log: [1]",
         ],
     );
 }

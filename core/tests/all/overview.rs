@@ -88,7 +88,7 @@ fn bars(scene: &Scene) -> Vec<(RecordId, Vec<u16>)> {
 fn the_default_figure_of_a_changed_run_tells_its_story() {
     let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 10_000);
     let (view, scene) = preset_figure(&run, &index, FigurePreset::Page);
-    assert!(view.is_overview() && view.excerpt.events.len() == 9);
+    assert!(view.is_overview() && view.excerpt.events.len() == 13);
     let plot = scene.plot.expect("a diagram has a plot");
     assert!(
         scene
@@ -387,7 +387,7 @@ fn overlapping_episodes_are_told_without_contradiction() {
         ),
         (
             include_str!("../fixtures/stories/resent-dependency.json"),
-            "Retransmission brings C to P4. P4 delivers C and D.",
+            "Retransmission brings C to P4. P4 delivers C. P4 delivers D.",
         ),
         (
             include_str!("../fixtures/stories/lost-delivery.json"),

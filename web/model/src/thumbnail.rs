@@ -8,9 +8,12 @@ use lightcone_diagram::{DiagramView, lay_out};
 use lightcone_figures::system::{PaintOptions, Painter, System};
 use lightcone_scenario::Labs;
 use lightcone_spec::LabSummary;
+use lightcone_trace::frame::InFlightFrame;
 
-/// The height that a lane needs. If the lanes do not fit, the System view shows the lab instead.
-const LANE_PX: f32 = 33.0;
+/// With more lanes or arrows, a diagram of this size is not understood at a glance. The System view
+/// then shows the lab instead.
+const LANES_MAX: usize = 3;
+const ARROWS_MAX: usize = 6;
 /// More messages would crowd a small System view.
 const IN_FLIGHT_MAX: usize = 4;
 /// The run is spaced for this width, so that it is not crowded, and the picture shows a part of it.
@@ -63,7 +66,7 @@ pub fn lay_out_first_scenario(
     }
     let draft = lay_out(session.run(), session.index(), &view, session.frame());
     let message_count = session.run().trace().message_count();
-    if LANE_PX * draft.names.len() as f32 > height as f32 {
+    if draft.names.len() > LANES_MAX || draft.arrows.len() > ARROWS_MAX {
         let scene = draw_system(&mut session, (width as f32, height as f32));
         return Some((scene, message_count));
     }
@@ -73,18 +76,27 @@ pub fn lay_out_first_scenario(
     Some((scene, message_count))
 }
 
-/// The processes at the end of the last step that has few messages on their way, but some.
+/// The processes just after one of the steps: the one with the most messages on their way, as long as
+/// they are few and none is bookkeeping.
 fn draw_system(session: &mut Session, size: Point) -> Scene {
-    let times_us = Vec::from_iter(session.story.steps().iter().map(|step| step.at_us));
     let delay_us = session.run().scenario().network.delay.mean_us();
-    let is_calm = |us: &u64| {
-        session.seek_time(*us as f64);
-        (1..=IN_FLIGHT_MAX).contains(&session.frame().in_flight.len())
-    };
-    let mut moments_us = times_us.iter().map(|us| us + delay_us / 2);
-    let now_us = moments_us
-        .rfind(is_calm)
-        .map_or(session.end_us(), |us| us as f64);
+    let steps = session.story.steps().iter();
+    let moments_us = Vec::from_iter(steps.map(|step| (step.at_us + delay_us / 2) as f64));
+    let mut best = (0, session.end_us());
+    for us in moments_us {
+        session.seek_time(us);
+        let flights = &session.frame().in_flight;
+        let is_minor = |flight: &InFlightFrame| {
+            session
+                .index()
+                .is_bookkeeping(session.run().trace(), flight.origin)
+        };
+        if (best.0.max(1)..=IN_FLIGHT_MAX).contains(&flights.len()) && !flights.iter().any(is_minor)
+        {
+            best = (flights.len(), us);
+        }
+    }
+    let (_, now_us) = best;
     session.seek_time(now_us);
     let system = System::new(session.view_source(), session.frame(), &[]);
     Painter::default().paint_within(&system, &PaintOptions::new(size, now_us))

@@ -105,7 +105,7 @@ fn overlapping_runs_fit_a_page_with_straight_arrows() {
     // Arrows and straight ones, in all labs and in those with chips.
     let mut totals = [[0, 0]; 2];
     for lab in LAB_IDS {
-        for seed in 0..scaled_cases(25).max(3) {
+        for seed in 0..scaled_cases(25).max(5) {
             let name = format!("{lab}, seed {seed}");
             let (run, index) = run_with_index(&overlapping_scenario_json(lab, seed));
             let figure = figure(&run, &index, PAGE);
@@ -284,7 +284,7 @@ fn half_a_page_gives_up_the_sentences_last() {
     assert!(height_mm(&scene) <= 120.0);
     assert!(words(&scene).contains("sets its clock"));
 
-    let (run, index) = run_with_index(&overlapping_scenario_json("causal-multicast", 1));
+    let (run, index) = run_with_index(&overlapping_scenario_json("causal-multicast", 2));
     let sentence = &Story::of(&run).steps[0].sentences[0].text;
     assert!(words(&figure(&run, &index, PAGE).scene).contains(sentence));
     let scene = figure(&run, &index, half).scene;

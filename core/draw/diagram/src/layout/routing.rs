@@ -7,7 +7,7 @@ use crate::scene::Point;
 /// The free room between an arrow and a foreign mark.
 pub(crate) const CLEARANCE: f32 = 3.0;
 /// The price of touching a mark, in the pixels along the axis that avoiding it is worth.
-pub(crate) const COLLISION_COST: f32 = 300.0;
+pub(crate) const COLLISION_COST: f32 = 500.0;
 /// How far the control point of a curve lies from the middle of its arrow, as a share of the arrow's
 /// width and height. Below a half, the arrow never turns back.
 const BULGES: [f32; 6] = [0.14, -0.14, 0.24, -0.24, 0.36, -0.36];

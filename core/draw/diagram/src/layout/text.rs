@@ -18,7 +18,21 @@ pub struct Font {
     pub(crate) halo: bool,
 }
 
+/// A name that is cut keeps this many of its last characters.
+const KEPT_CHARS: usize = 3;
+
 impl Font {
+    /// Cuts the middle out of a name that is too wide, since similar names differ at their ends.
+    pub(crate) fn abbreviate(self, name: &str, width: f32) -> String {
+        let split = name.char_indices().nth_back(KEPT_CHARS - 1);
+        match split.map(|(at, _)| name.split_at(at)) {
+            Some((_, end)) if self.width(name) > width && 3.0 * self.width(end) <= width => {
+                self.truncate(name, width - self.width(end)) + end
+            }
+            _ => self.truncate(name, width),
+        }
+    }
+
     pub const PLAIN: Self = Self {
         size: LABEL_FONT,
         bold: false,

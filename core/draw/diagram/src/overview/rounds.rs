@@ -16,14 +16,19 @@ use std::collections::{BTreeMap, BTreeSet};
 const SILENCE_DELAYS: f64 = 5.0;
 /// Fewer messages are as clear as arrows, except in a step that is closed altogether.
 const MESSAGES_MIN: usize = 3;
-/// The number of labels in the name of a bar.
+/// A message may continue any of this many latest rounds.
+const OPEN_ROUNDS_MAX: usize = 3;
+/// The number of labels in the name of a bar, and the length above which one is shortened.
 const LABELS_MAX: usize = 2;
+const LABEL_CHARS_MAX: usize = 12;
 
 /// The messages of an episode, by their receives and in the order of their sends.
 struct Round {
     /// `None` for background traffic.
     episode: Option<EpisodeId>,
     receives: Vec<RecordId>,
+    /// The processes that its messages connect.
+    members: BTreeSet<NodeId>,
     last_receive: RecordId,
     /// The first effect that may depend on one of them, other than further messages of the episode.
     first_effect: RecordId,
@@ -122,20 +127,29 @@ impl<'a> Selection<'a> {
 
         let mut rounds: Vec<Round> = Vec::new();
         for (episode, send, receive) in closable {
+            let ends = [send, receive].map(|id| self.trace.record(id).node);
             let continues = |round: &Round| {
                 let is_in_time = |trigger: RecordId| {
                     trigger < round.first_effect || round.receives.contains(&trigger)
                 };
                 round.episode == episode
+                    && ends.iter().any(|node| round.members.contains(node))
                     && trigger_of(self.trace, send).is_none_or(is_in_time)
                     && !self.is_interrupted(round.last_receive.min(send), send)
             };
-            let mut round = rounds.pop_if(|round| continues(round)).unwrap_or(Round {
-                episode,
-                receives: Vec::new(),
-                last_receive: receive,
-                first_effect: RecordId::MAX,
-            });
+            // The two sides of a partition may each have a round of the same episode.
+            let recent = rounds.len().saturating_sub(OPEN_ROUNDS_MAX);
+            let mut round = match rounds[recent..].iter().rposition(continues) {
+                Some(position) => rounds.remove(recent + position),
+                None => Round {
+                    episode,
+                    receives: Vec::new(),
+                    members: BTreeSet::new(),
+                    last_receive: receive,
+                    first_effect: RecordId::MAX,
+                },
+            };
+            round.members.extend(ends);
             round.receives.push(receive);
             round.last_receive = round.last_receive.max(receive);
             let is_inner = |end| self.episode_of(end) == episode && self.may_close(end);
@@ -196,17 +210,10 @@ impl<'a> Selection<'a> {
         sent.flat_map(move |message| index.ends_of(trace, message))
     }
 
-    fn has_chip(&self, id: RecordId) -> bool {
-        let hints = self.index.hints.record(id);
-        hints.is_some_and(|hints| hints.chip.is_some())
-    }
-
     fn bar(&self, round: &Round) -> Bar {
         let episode = round.episode.map(|id| self.plan.story.log.episode(id));
         let ids = round.receives.iter();
         let messages = Vec::from_iter(ids.map(|&id| self.trace.record(id).message));
-        let ends = messages.iter().map(|&id| self.trace.message(id));
-        let members = BTreeSet::from_iter(ends.flat_map(|message| [message.from, message.to]));
 
         let main = self.main_messages(&messages);
         let hint = self.index.hints.message(main[0]);
@@ -225,7 +232,7 @@ impl<'a> Selection<'a> {
             }
         };
         Bar {
-            members: Vec::from_iter(members),
+            members: round.members.iter().copied().collect(),
             hue: hue.unwrap_or(Hue::Grey),
             name,
             episode: round.episode,
@@ -259,9 +266,16 @@ impl<'a> Selection<'a> {
 
     fn label_of(&self, id: MessageId) -> String {
         let hint = self.index.hints.message(id);
-        let shortest =
-            hint.and_then(|hint| label_wordings(self.run, self.index, id, 1, hint).pop());
-        shortest.unwrap_or_else(|| self.run.display_message_label(id))
+        let mut wordings = hint.map_or(Vec::new(), |hint| {
+            label_wordings(self.run, self.index, id, 1, hint)
+        });
+        let shortest = wordings.pop();
+        let short = wordings
+            .into_iter()
+            .find(|text| text.chars().count() <= LABEL_CHARS_MAX);
+        short
+            .or(shortest)
+            .unwrap_or_else(|| self.run.display_message_label(id))
     }
 
     /// Removes a round's messages, and a request that only starts it.

@@ -96,6 +96,12 @@ impl<'a> Selection<'a> {
         self.plan.compression == Compression::Folds || section.is_some_and(|step| step.is_open)
     }
 
+    pub(super) fn has_chip(&self, id: RecordId) -> bool {
+        let hints = self.index.hints.record(id);
+        hints.is_some_and(|hints| hints.chip.is_some())
+            && !self.index.is_bookkeeping(self.trace, id)
+    }
+
     fn is_cited(&self, id: RecordId) -> bool {
         let story = &self.plan.story;
         story
@@ -137,7 +143,11 @@ impl<'a> Selection<'a> {
         match prominence {
             Prominence::Featured if detail == StepDetail::Outline => Some(Form::Arrow),
             Prominence::Featured | Prominence::Cited => Some(Form::ArrowOrBar),
-            _ => (self.is_cited(id) || self.opens_episode(id)).then_some(Form::ArrowOrBar),
+            _ => {
+                // Without its chip, a message would seem to be held back.
+                let is_told = self.is_cited(id) || self.opens_episode(id) || self.has_chip(id);
+                is_told.then_some(Form::ArrowOrBar)
+            }
         }
     }
 

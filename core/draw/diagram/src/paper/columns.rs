@@ -176,12 +176,13 @@ impl Columns {
         let rows = rows_needed(texts, font);
         let x_of = |position: usize| texts.get(position).map(|(_, x, _)| *x);
         for (position, &(named_lane, x, text)) in texts.iter().enumerate() {
-            let mut text = font.truncate(text, 2.0 * x.min(self.lanes_right + 20.0 - x));
+            let mut room = 2.0 * x.min(self.lanes_right + 20.0 - x);
             if rows == NAME_ROWS_MAX {
                 let neighbours = [position.wrapping_sub(rows), position + rows].map(x_of);
                 let distances = neighbours.into_iter().flatten().map(|at| (at - x).abs());
-                text = font.truncate(&text, distances.fold(f32::MAX, f32::min) - NAME_GAP);
+                room = room.min(distances.fold(f32::MAX, f32::min) - NAME_GAP);
             }
+            let text = font.abbreviate(text, room);
             let baseline = self.top + NAME_ROW_PX * (position % rows + 1) as f32;
             self.headings.push(Heading {
                 named_lane,

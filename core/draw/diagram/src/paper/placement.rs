@@ -35,7 +35,7 @@ const SHIFTS: [f32; 13] = [
     0.0, 3.0, 6.0, 9.0, 13.0, 17.0, 22.0, 28.0, 35.0, 43.0, 52.0, 62.0, 74.0,
 ];
 /// The height that a straight arrow is worth, at the usual spacing.
-const CURVE_PRICE: f32 = 80.0;
+const CURVE_PRICE: f32 = 200.0;
 /// The factor on the shift of a chip, which would seem to belong to a later event.
 const CHIP_SHIFT_PRICE: f32 = 3.0;
 /// The room for flat arrows between their tail and a chip below it.
@@ -423,10 +423,15 @@ impl<'a> Placer<'a> {
             let line = [self.point_of(link.tail), (node.x, y)];
             movers.extend(self.blockers(&self.poses_near(link, &line)));
         }
-        // A chip stays with its event.
-        let movers = movers.into_iter().chain([position]);
-        let mut movers = Vec::from_iter(movers.map(|node| self.host_of(node).unwrap_or(node)));
-        movers.extend(links.map(|link| link.tail));
+        // A chip moves with its event, unless that is where the arrow starts.
+        let tails = Vec::from_iter(links.map(|link| link.tail));
+        movers.push(position);
+        for mover in &mut movers {
+            if let Some(host) = self.host_of(*mover).filter(|host| !tails.contains(host)) {
+                *mover = host;
+            }
+        }
+        movers.extend(tails);
         self.placement.faults.push(Fault { cost, movers });
     }
 

@@ -7,11 +7,13 @@
 //! keeps those that helped their row. The work is then linear in the length of the figure.
 
 use super::VerticalLayout;
-use super::graph::NodeKey;
+use super::graph::{NodeKey, NodeKind};
 use super::labels::Fault;
 use std::collections::BTreeMap;
 
 const ROUNDS_MAX: usize = 18;
+/// Without labels, a small figure gets more rounds: as many as place this many nodes in all.
+const PLACEMENTS_MAX: usize = 3_000;
 /// A fault that costs less is not worth another round.
 const FAULT_COST_MIN: f32 = 12.0;
 /// The cost of a pixel of height.
@@ -19,6 +21,8 @@ const HEIGHT_COST: f32 = 0.6;
 /// The pushes to try, in order: about one line of text, two lines, half a line, and enough to pass
 /// a bundle of arrows.
 const PUSHES: [f32; 4] = [13.0, 26.0, 6.0, 45.0];
+/// A chip that is further from its event would seem to belong to none.
+const CHIP_PUSH_MAX: f32 = 45.0;
 
 /// The total push of each node.
 type Pushes = BTreeMap<NodeKey, f32>;
@@ -54,8 +58,12 @@ impl VerticalLayout<'_> {
         let height_max = height_max.max(current.height);
         // How many pushes have failed in each row since one last helped.
         let mut attempts = vec![0; self.rows.len()];
-        for _ in 0..ROUNDS_MAX {
-            let moves = self.next_moves(&current, &attempts, height_max - current.height);
+        let rounds = match has_labels {
+            true => ROUNDS_MAX,
+            false => ROUNDS_MAX.max(PLACEMENTS_MAX / self.graph.nodes.len().max(1)),
+        };
+        for _ in 0..rounds {
+            let moves = self.next_moves(&current, &pushes, &attempts, height_max - current.height);
             if moves.is_empty() {
                 break;
             }
@@ -114,8 +122,21 @@ impl VerticalLayout<'_> {
         trial
     }
 
+    fn may_push(&self, node: usize, push: f32, pushes: &Pushes) -> bool {
+        let node = &self.graph.nodes[node];
+        let is_attached =
+            matches!(node.kind, NodeKind::Mark(mark) if self.content.marks[mark].is_attached);
+        !is_attached || pushes.get(&node.key).unwrap_or(&0.0) + push <= CHIP_PUSH_MAX
+    }
+
     /// For each faulty row, the first push that it has not tried, as far as `room` allows.
-    fn next_moves(&self, trial: &Trial, attempts: &[usize], mut room: f32) -> Vec<Move> {
+    fn next_moves(
+        &self,
+        trial: &Trial,
+        pushes: &Pushes,
+        attempts: &[usize],
+        mut room: f32,
+    ) -> Vec<Move> {
         let mut rows = Vec::from_iter(0..self.rows.len());
         rows.retain(|&row| !trial.faults[row].is_empty());
         rows.sort_by(|&a, &b| trial.faults[b][0].cost.total_cmp(&trial.faults[a][0].cost));
@@ -124,7 +145,11 @@ impl VerticalLayout<'_> {
             let mut options = Vec::new();
             for fault in &trial.faults[row] {
                 for push in PUSHES {
-                    options.extend(fault.movers.iter().map(|&node| (node, push)));
+                    let movers = fault
+                        .movers
+                        .iter()
+                        .filter(|&&node| self.may_push(node, push, pushes));
+                    options.extend(movers.map(|&node| (node, push)));
                 }
             }
             let mut untried = options.into_iter().skip(attempts[row]);

@@ -12,7 +12,7 @@ use crate::figure::RunFigure;
 use crate::overview::{Compression, StepDetail};
 use crate::paper::{Paper, Style, VerticalLayout};
 use crate::preset::FigurePreset;
-use crate::{DiagramView, Mode, Orientation, visible_records};
+use crate::{DiagramView, Mode, Orientation};
 use lightcone_engine::story::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,8 +38,8 @@ const STYLES: [(Style, f32); 9] = [
 ];
 /// A figure with more defects is too crowded, although it fits.
 const PASSABLE_DEFECTS_MAX: usize = 2;
-/// A summary with more hidden messages among peers as causes is calmer with bars for them.
-const HIDDEN_CAUSES_MAX: usize = 12;
+/// A figure with fewer arrows for each curve looks bent.
+const ARROWS_PER_CURVE: usize = 20;
 /// If defects remain, a figure is tried in at most this many of them.
 const STYLES_TRIED_MAX: usize = 3;
 /// The share of the page that is left for repairs when the detail is chosen.
@@ -55,6 +55,7 @@ struct Candidate {
     /// Whether a defect is worse than a word without room.
     misleads: bool,
     lacks_clocks: bool,
+    arrows: usize,
     curves: usize,
 }
 
@@ -70,6 +71,10 @@ impl Candidate {
     /// Whether it has few steps and straight arrows, like a textbook's figure.
     fn is_plain(&self) -> bool {
         self.view.excerpt.events.len() <= PLAIN_STEPS_MAX && self.curves <= PLAIN_CURVES_MAX
+    }
+
+    fn is_tidy(&self) -> bool {
+        self.is_clean() && self.curves * ARROWS_PER_CURVE <= self.arrows
     }
 
     /// Whether it has so few defects that fewer arrows would not make it better.
@@ -150,6 +155,7 @@ impl Planner<'_> {
             defects: defects.total(),
             misleads: defects.misleading() > 0,
             lacks_clocks: figure.scene.clockless > 0,
+            arrows: figure.scene.arrows.len(),
             curves: figure.scene.curved_arrows().count(),
             view,
         }
@@ -200,31 +206,14 @@ impl Planner<'_> {
         if level == DetailLevel::Summary || prefers_summary {
             let summary = self.finish(self.with_range(base.clone()));
             // An author's steps speak of the arrows, so these matter more than a word.
-            let is_good = |summary: &Candidate| {
-                summary.is_passable()
-                    && !summary.misleads
-                    && !self.has_many_hidden_causes(&summary.view)
-            };
-            if level == DetailLevel::Summary || summary.as_ref().is_some_and(is_good) {
+            if level == DetailLevel::Summary || summary.as_ref().is_some_and(Candidate::is_passable)
+            {
                 return summary;
             }
             let closed = self.with_least_compression(&base);
             return [closed, summary].into_iter().flatten().min_by_key(rank);
         }
         self.with_least_compression(&base)
-    }
-
-    fn has_many_hidden_causes(&self, view: &DiagramView) -> bool {
-        let Planner { run, index, .. } = self;
-        let (first, end) = visible_records(run.trace(), index, view);
-        let content = Content::select(run, index, view, first..end, MARKS_MAX);
-        let causes = content.arrows.iter().filter(|drawn| {
-            let [from, to] = drawn
-                .lanes
-                .map(|lane| run.role(content.lanes.all[lane].node));
-            from == to && index.hidden_causes.contains(&drawn.arrow.message)
-        });
-        causes.count() > HIDDEN_CAUSES_MAX
     }
 
     /// Gives up as little detail as it takes to fit: first rounds close into bars, and then the
@@ -267,7 +256,7 @@ impl Planner<'_> {
             for (attempt, count) in counts.into_iter().enumerate() {
                 let is_new = attempt == 0 || count > counts[attempt - 1];
                 let is_good =
-                    |best: &Candidate| best.is_clean() || (attempt != 1 && best.is_passable());
+                    |best: &Candidate| best.is_tidy() || (attempt != 1 && best.is_passable());
                 if is_new && !best.as_ref().is_some_and(is_good) {
                     let next = self.finish(view(base, count));
                     best = best.into_iter().chain(next).min_by_key(rank);
@@ -397,10 +386,7 @@ impl Planner<'_> {
         for (style, _) in styles.take(STYLES_TRIED_MAX) {
             let next = self.repaired(with_style(&view, style), room);
             best = best.into_iter().chain(next).min_by_key(rank);
-            if best
-                .as_ref()
-                .is_some_and(|best| best.is_clean() && best.curves == 0)
-            {
+            if best.as_ref().is_some_and(Candidate::is_tidy) {
                 break;
             }
         }

@@ -83,7 +83,7 @@ impl RunRow<'_> {
         } else {
             None
         };
-        let text = Font::SMALL.truncate(subject, across.unwrap_or(SUBJECT_PX_MAX));
+        let text = Font::SMALL.abbreviate(subject, across.unwrap_or(SUBJECT_PX_MAX));
         let Size { w, h } = self.painter.text_size(&text, Font::MUTED);
         let gap = if self.painter.is_vertical() {
             1.0
