@@ -286,10 +286,11 @@ fn a_run_without_steps_is_told_in_the_words_of_its_protocol() {
             "zk-lock",
             &[
                 "ZooKeeper",
-                "Holds the lock",
+                "Holds",
                 "Crashed",
                 "Waits for c1",
                 "watch fires",
+                "getChildren",
             ],
         ),
         ("queue", &["owner", "tea is ready", "Crashed", "tea again"]),

@@ -308,8 +308,13 @@ fn start_pictures_have_only_whole_arrows_and_labels() {
         for width in [288, 450] {
             let (mut scene, _) = lay_out_first_scenario(BUILT_IN, id, width, height).unwrap();
             scene.height = height as f32;
+            // A System view has no plot, and is never cropped.
+            let Some(plot) = scene.plot else {
+                assert!(scene.width <= width as f32 + 0.5, "{id}");
+                assert_eq!(find_overlaps(&scene), [""; 0], "{id}");
+                continue;
+            };
             flaws.check(&format!("card {id}"), &scene);
-            let plot = scene.plot.unwrap();
             let picture = Rect {
                 y: 0.0,
                 h: scene.height,

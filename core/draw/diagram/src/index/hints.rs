@@ -154,10 +154,7 @@ impl HintTable {
         };
         self.update_process(record, is_routine);
         self.reveal_causes_of_timeouts(run, record);
-        let has_new_band = self.update_band(id, node);
-        if has_new_band {
-            self.reveal_cause_of_new_band(node, is_routine);
-        }
+        self.update_band(id, node);
 
         if super::changes_status(record.kind) {
             let status = self.processes[usize::from(node)].status;
@@ -436,39 +433,17 @@ impl HintTable {
     }
 
     /// Starts a band at record `id` if the process's running band or status calls for a different
-    /// one. Returns whether it did.
-    fn update_band(&mut self, id: RecordId, node: NodeId) -> bool {
+    /// one.
+    fn update_band(&mut self, id: RecordId, node: NodeId) {
         let process = &self.processes[usize::from(node)];
         let starts = &mut self.bands[usize::from(node)];
         let running = process.running_band.as_ref();
 
         // Most records change nothing. Detect that without cloning the band.
         let current = starts.last().and_then(|start| start.band.as_deref());
-        if process.status == Status::Up && current == running {
-            return false;
+        if process.status != Status::Up || current != running {
+            push_band(starts, id, band_with_status(running, process.status));
         }
-        push_band(starts, id, band_with_status(running, process.status))
-    }
-
-    /// If a routine message has just changed the hue of a process's band, reveals that message, so
-    /// that the change of state has a visible cause.
-    fn reveal_cause_of_new_band(&mut self, node: NodeId, is_routine: &dyn Fn(MessageId) -> bool) {
-        let lane = usize::from(node);
-        if let Some(input) = self.processes[lane].input
-            && is_routine(input)
-            && self.has_new_hue(lane)
-        {
-            self.reveal(input);
-        }
-    }
-
-    /// Whether a lane's latest change ends a band, and no band of the same hue follows it.
-    fn has_new_hue(&self, lane: usize) -> bool {
-        let [.., before, after] = &self.bands[lane][..] else {
-            return false;
-        };
-        let hue = |start: &BandStart| start.band.as_ref().map(|band| band.hue);
-        before.band.is_some() && hue(before) != hue(after)
     }
 
     pub(crate) fn message(&self, id: MessageId) -> Option<&Rc<MessageHint>> {

@@ -165,11 +165,6 @@ impl DiagramHints<CausalKv> for Hints {
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         for (id, message) in cx.sent() {
             hints.push(Hint::Message(id, self.message(message)));
-            if let (Message::Repair { versions, .. }, Some((digest, _))) = (message, cx.trigger())
-                && !versions.is_empty()
-            {
-                hints.push(Hint::Reveal(digest));
-            }
         }
         let cause = self.track_buffer(cx, hints);
         if cx.changes_band || cx.record.kind == RecordKind::Deliver {

@@ -577,13 +577,6 @@ impl DiagramHints<RaftLock> for Hints {
                 hint = hint.faint().hidden_as("repeated requests");
             }
             hints.push(Hint::Message(id, hint));
-
-            // A rejection makes no sense without the heartbeat that it rejects.
-            if let (Message::AppendReply { result: Err(_), .. }, Some((heartbeat, _))) =
-                (message, cx.trigger())
-            {
-                hints.push(Hint::Reveal(heartbeat));
-            }
         }
 
         if let Some(&Message::Answer {
