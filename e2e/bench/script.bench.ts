@@ -1,9 +1,10 @@
-// Measures the time from a change in a script of thirty commands to the next painted frame.
+// Measures the time from a change in a script of thirty commands to the next painted frame, and the time for a figure.
 import { expect, test } from '../fixtures.ts';
 import { scriptText, start } from '../helpers.ts';
 import { choose } from '../screen.ts';
 
 const LINES = 30;
+const STEPS = 20;
 const ROUNDS = 7;
 const COMMANDS: Record<string, string[]> = {
   'vector-clocks': ['P1 send P2', 'P2 local', 'P3 multicast'],
@@ -21,6 +22,14 @@ async function millisecondsToFrame(area: HTMLTextAreaElement, text: string): Pro
   area.value = text;
   area.dispatchEvent(new InputEvent('input', { bubbles: true, data: ' ' }));
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  return performance.now() - before;
+}
+
+/** The time until the page has rendered what a click on a button shows. */
+async function millisecondsOfClick(button: HTMLElement): Promise<number> {
+  const before = performance.now();
+  button.click();
+  await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
   return performance.now() - before;
 }
 
@@ -49,4 +58,21 @@ test("Raft's first experiment", async ({ page }) => {
   await choose(page, 'Tools', 'Experiment');
   await page.waitForFunction(() => document.body.textContent.includes('Finished 300 of 300 runs.'));
   console.log(`300 runs in ${((performance.now() - before) / 1000).toFixed(1)} s   (aim: at most 10)`);
+});
+
+test('a figure of twenty steps', async ({ page }) => {
+  await start(page);
+  await page.keyboard.press('`');
+  for (const [lab, commands] of Object.entries(COMMANDS)) {
+    const body = Array.from({ length: STEPS }, (_, i) => commands[i % commands.length]).join('\n');
+    await scriptText(page).evaluate(millisecondsToFrame, `lab ${lab}\n${body}`);
+    const times: number[] = [];
+    for (let round = 0; round < ROUNDS; round++) {
+      times.push(await page.getByRole('button', { name: 'Export…' }).evaluate(millisecondsOfClick));
+      await expect(page.getByRole('img', { name: 'Export preview' })).toBeVisible();
+      await page.keyboard.press('Escape');
+    }
+    const median = times.sort((a, b) => a - b)[ROUNDS >> 1] ?? NaN;
+    console.log(`${lab.padEnd(20)} ${median.toFixed(0).padStart(4)} ms   (aim: at most 100)`);
+  }
 });

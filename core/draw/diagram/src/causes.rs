@@ -44,16 +44,24 @@ impl HintTable {
             .is_some_and(|hint| hint.bookkeeping.is_some())
     }
 
-    /// Whether a box on a lane stands for a message, as that of a bus transaction does for its
-    /// snoops.
-    pub(crate) fn is_in_box(&self, trace: &Trace, id: MessageId) -> bool {
-        let message = trace.message(id);
-        let has_box = |node| {
-            let starts = self.bands(usize::from(node), &(0..message.send + 1));
-            let first = starts.iter().find_map(|start| start.band.as_ref());
-            first.is_some_and(|band| band.shape == BandShape::Solid)
-        };
-        self.is_hidden(id) && (has_box(message.from) || has_box(message.to))
+    /// Whether a message is a hidden reply to a bus. The box of the transaction stands for it, and
+    /// for the snoop that it answers.
+    fn is_in_box(&self, trace: &Trace, receive: RecordId) -> bool {
+        let record = trace.record(receive);
+        let starts = self.bands(record.node.into(), &(0..receive + 1));
+        let first = starts.iter().find_map(|start| start.band.as_ref());
+        self.is_hidden(record.message) && first.is_some_and(|band| band.shape == BandShape::Solid)
+    }
+
+    /// Like [`trigger_of`], but the end of a disk write leads on to the message that began it.
+    fn cause_of(&self, trace: &Trace, effect: RecordId) -> Option<RecordId> {
+        trigger_of(trace, effect).or_else(|| {
+            let timer = step_input(trace, effect)?;
+            let is_write =
+                timer + 1 < trace.len() && trace.record(timer + 1).kind == RecordKind::Persist;
+            let receive = self.receives_before_timers.get(&timer)?;
+            is_write.then_some(*receive)
+        })
     }
 
     /// Calls `add` with each receive that has led to a record. It returns whether the receive is
@@ -67,13 +75,20 @@ impl HintTable {
         let mut pending = Vec::new();
         let mut next = Some(effect);
         while let Some(effect) = next {
-            if let Some(trigger) = trigger_of(trace, effect) {
-                let others = self.hidden_replies_before(trace, trigger, effect);
-                for receive in others.into_iter().chain([trigger]) {
-                    if add(receive) {
-                        pending.push(send_of(trace, receive));
+            match self.cause_of(trace, effect) {
+                Some(reply) if self.is_in_box(trace, reply) => {
+                    let answered = trigger_of(trace, send_of(trace, reply));
+                    pending.extend(answered.map(|snoop| send_of(trace, snoop)));
+                }
+                Some(trigger) => {
+                    let others = self.hidden_replies_before(trace, trigger, effect);
+                    for receive in others.into_iter().chain([trigger]) {
+                        if add(receive) {
+                            pending.push(send_of(trace, receive));
+                        }
                     }
                 }
+                None => {}
             }
             next = pending.pop();
         }

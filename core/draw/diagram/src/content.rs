@@ -416,7 +416,7 @@ fn causes_of_pinned(
                 Some(plan) => plan.representative(receive).is_none() && !plan.shows(receive),
                 None => index.hints.is_hidden(message) && !index.hidden_causes.contains(&message),
             };
-            index.hints.is_in_box(trace, message) || (is_missing && causes.insert(message))
+            is_missing && causes.insert(message)
         });
     }
     causes

@@ -89,6 +89,7 @@ pub(crate) struct Bar {
 pub struct OverviewPlan {
     pub(crate) story: Arc<Story>,
     pub(crate) compression: Compression,
+    has_clocks: bool,
     /// One for each of the story's steps.
     pub(crate) sections: Vec<Section>,
     /// What may be drawn, sorted. A frame then costs nothing for the rest.
@@ -117,6 +118,7 @@ pub(crate) struct PlanRequest<'a> {
     pub(crate) open: &'a [usize],
     /// How a step is drawn that is neither open nor a repetition.
     pub(crate) closed_detail: &'a dyn Fn(usize) -> StepDetail,
+    pub(crate) has_clocks: bool,
     /// Records that are drawn in any case.
     pub(crate) pinned: &'a [RecordId],
 }
@@ -128,6 +130,7 @@ impl OverviewPlan {
             compression,
             open,
             closed_detail,
+            has_clocks,
             pinned,
         } = *request;
         let section = |(i, step): (usize, &StoryStep)| {
@@ -142,6 +145,7 @@ impl OverviewPlan {
         let mut plan = OverviewPlan {
             story: Arc::clone(story),
             compression,
+            has_clocks,
             sections: story.steps.iter().enumerate().map(section).collect(),
             records: Vec::new(),
             messages: Vec::new(),

@@ -141,8 +141,11 @@ impl<'a> CauseCheck<'a> {
                 && self.episode_of(*id) == self.episode_of(receive)
                 && step_input(trace, *id) <= Some(shown_at)
         };
+        // The box of a transaction stands for the snoops that nothing else shows an effect of.
         let is_snoop = self.run.scenario().lab.spec().id == "mesi"
-            && self.index.is_bookkeeping(trace, receive);
+            && self.index.is_bookkeeping(trace, receive)
+            && (self.run.names()[usize::from(message.to)] == "bus"
+                || self.trigger(shown_at.min(trace.len() - 1)) != Some(receive));
         self.heads.contains(&receive)
             || receive < self.records.start
             || (from == to && message.from != message.to)

@@ -128,6 +128,7 @@ fn overlapping_runs_fit_a_page_with_straight_arrows() {
             }
         }
     }
+    println!("arrows and straight ones: {totals:?}; of {judged} runs: {faulty:#?}");
     for [arrows, straight] in totals {
         assert!(
             100 * straight >= STRAIGHT_PERCENT_MIN * arrows,

@@ -66,9 +66,6 @@ impl DiagramIndex {
         let mut revealed = Vec::new();
         self.hints.trace_back(trace, effect, &mut |receive| {
             let message = trace.record(receive).message;
-            if self.hints.is_in_box(trace, message) {
-                return true;
-            }
             let is_new = self.hints.is_hidden(message) && self.hidden_causes.insert(message);
             if is_new {
                 revealed.push(message);

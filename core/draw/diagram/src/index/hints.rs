@@ -68,6 +68,8 @@ struct ProcessHints {
     role: &'static str,
     /// The message that started the process's current step, if a message did.
     input: Option<MessageId>,
+    /// The latest one that is not routine.
+    last_receive: Option<RecordId>,
     /// The messages of the process's last multicast that answered no message. Empty unless that
     /// multicast was routine or bookkeeping.
     last_heartbeat: Range<MessageId>,
@@ -89,6 +91,9 @@ pub(crate) struct HintTable {
     pub(crate) named: Vec<RecordId>,
     /// The messages that the latest record has shown to be more than bookkeeping.
     pub(super) revealed: Vec<MessageId>,
+    /// For each timer that is neither routine nor a timeout, the latest receive at its process that
+    /// is not routine either.
+    pub(crate) receives_before_timers: BTreeMap<RecordId, RecordId>,
     processes: Vec<ProcessHints>,
     /// The current hint of each message, by message id.
     messages: Vec<Rc<MessageHint>>,
@@ -153,6 +158,7 @@ impl HintTable {
             return;
         };
         self.update_process(record, is_routine);
+        self.note_receive_before_timer(run, id, is_routine);
         self.reveal_causes_of_timeouts(run, record);
         self.update_band(id, node);
 
@@ -247,6 +253,7 @@ impl HintTable {
             status: Status::Up,
             role: "",
             input: None,
+            last_receive: None,
             last_heartbeat: 0..0,
             first_loss: None,
         };
@@ -408,6 +415,28 @@ impl HintTable {
             RecordKind::Pause => process.status = Status::Paused,
             RecordKind::Restart | RecordKind::Resume => process.status = Status::Up,
             _ => {}
+        }
+    }
+
+    fn note_receive_before_timer(
+        &mut self,
+        run: &Run,
+        id: RecordId,
+        is_routine: &dyn Fn(MessageId) -> bool,
+    ) {
+        let record = run.trace().record(id);
+        let last_receive = &mut self.processes[usize::from(record.node)].last_receive;
+        let routine_timers = run.scenario().lab.spec().diagram.routine_timers;
+        if record.kind == RecordKind::Receive && !is_routine(record.message) {
+            *last_receive = Some(id);
+        } else if record.kind == RecordKind::Timeout
+            && run.is_plain_timer(record)
+            && run
+                .timer_of(record)
+                .is_some_and(|timer| !routine_timers.contains(&timer))
+            && let Some(receive) = last_receive.take()
+        {
+            self.receives_before_timers.insert(id, receive);
         }
     }
 

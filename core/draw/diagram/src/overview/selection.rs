@@ -93,7 +93,10 @@ impl<'a> Selection<'a> {
     /// Whether a record's step is drawn as a summary would draw it.
     fn is_in_full(&self, id: RecordId) -> bool {
         let section = self.plan.section_of(id);
-        self.plan.compression == Compression::Folds || section.is_some_and(|step| step.is_open)
+        // Each receive explains a change of the clocks.
+        self.plan.has_clocks
+            || self.plan.compression == Compression::Folds
+            || section.is_some_and(|step| step.is_open)
     }
 
     pub(super) fn has_chip(&self, id: RecordId) -> bool {
@@ -269,11 +272,9 @@ impl<'a> Selection<'a> {
             }
             let mut causes = self.claim_awaited(effect);
             index.hints.trace_back(trace, effect, &mut |receive| {
-                let is_in_box = index.hints.is_in_box(trace, trace.record(receive).message);
-                if !is_in_box {
-                    causes.push(receive);
-                }
-                is_in_box
+                // Its own causes follow in a later turn of this loop.
+                causes.push(receive);
+                false
             });
             for receive in causes {
                 if !self.ends.contains_key(&receive) {

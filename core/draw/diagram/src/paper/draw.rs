@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 
 /// At this distance between lanes, the painter draws marks at their full size.
 const FULL_SIZE_SPACING: f32 = 100.0;
+const BAR_DOT_RADIUS: f32 = 3.0;
 /// From the middle of a line of text to its baseline, as a share of the font's size.
 const BASELINE: f32 = 0.3;
 
@@ -335,7 +336,7 @@ impl<'a> Artist<'a> {
         }
     }
 
-    /// A closed round, with a dot for each process that took part. The large one decided it.
+    /// A closed round, with a dot for each process that took part.
     fn draw_bar(&mut self, mark: &Mark, y: f32) {
         let Some(MarkBar {
             lanes: members,
@@ -364,11 +365,10 @@ impl<'a> Artist<'a> {
             1.0,
         );
         for &lane in members {
-            let r = if lane == mark.lane { 3.7 } else { 2.2 };
             self.painter.add(
                 Shape::Disc {
                     at: (xs[lane], y),
-                    r,
+                    r: BAR_DOT_RADIUS,
                 },
                 ColourRole::ink(*hue),
                 1.0,

@@ -298,6 +298,8 @@ impl GraphBuilder<'_> {
         let xs = &self.columns.xs;
         let (side, room) = match mark.lane {
             _ if marks[first].chip.is_some() || marks[first].bar.is_some() => return None,
+            // The clocks need that room.
+            _ if mark.clock.is_some() => return None,
             0 => (-1.0, xs[0]),
             lane if lane + 1 == xs.len() => (1.0, self.columns.lanes_right - xs[lane]),
             _ => return None,

@@ -9,6 +9,7 @@ use crate::scale::LabelRoom;
 use crate::{DiagramIndex, DiagramView, Mode};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
+use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -224,6 +225,7 @@ impl DetailChooser<'_> {
             compression,
             open: &self.open_steps(),
             closed_detail,
+            has_clocks: view.labels != ClockLabels::None,
             pinned: &pinned,
         };
         let plan = Some(Arc::new(OverviewPlan::new(self.run, self.index, &request)));

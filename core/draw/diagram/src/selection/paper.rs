@@ -41,7 +41,7 @@ const PASSABLE_DEFECTS_MAX: usize = 2;
 /// A figure with fewer arrows for each curve looks bent.
 const ARROWS_PER_CURVE: usize = 20;
 /// If defects remain, a figure is tried in at most this many of them.
-const STYLES_TRIED_MAX: usize = 3;
+const STYLES_TRIED_MAX: usize = 4;
 /// The share of the page that is left for repairs when the detail is chosen.
 const REPAIR_SHARE: f32 = 0.06;
 /// The size of the smallest text in a vertical figure, and the least in any figure.

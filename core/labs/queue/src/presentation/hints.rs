@@ -125,6 +125,15 @@ impl Hints {
 
     fn message(&self, cx: &Cx<'_>, message: &Message) -> MessageHint {
         let minor = MessageHint::new(Hue::Grey).faint();
+        // Their labels in the trace name messages by ids, which no step explains.
+        let update = |wordings: &[&str]| minor.clone().saying(wordings).hidden_as(UPDATES);
+        let answer_to_offer = |lacks: &[Id]| {
+            if lacks.is_empty() {
+                "stored"
+            } else {
+                "lacks some"
+            }
+        };
         match message {
             Message::Ask { n, ask } => {
                 let producer = cx.record.node;
@@ -147,26 +156,30 @@ impl Hints {
             {
                 MessageHint::new(Hue::Blue).saying(&["copy"])
             }
-            Message::Stored { has: stored, .. }
-                if stored
-                    .iter()
-                    .any(|(_, stage)| stage.phase == MessagePhase::Live) =>
+            Message::Stored {
+                has: stored, lacks, ..
+            } if stored
+                .iter()
+                .any(|(_, stage)| stage.phase == MessagePhase::Live) =>
             {
                 let answers_offer = matches!(cx.trigger(), Some((_, Message::Offer { .. })));
                 if answers_offer {
-                    minor.hidden_as(UPDATES)
+                    update(&[answer_to_offer(lacks)])
                 } else {
                     minor.saying(&["stored"])
                 }
             }
 
             Message::Fetch { .. } => MessageHint::new(Hue::Teal).faint(),
-            Message::Copy { .. }
-            | Message::Stored { .. }
-            | Message::Offer { .. }
-            | Message::Mark { .. }
-            | Message::Marked { .. }
-            | Message::Commit { .. } => minor.hidden_as(UPDATES),
+            Message::Copy { .. } => update(&["update"]),
+            Message::Stored { lacks, .. } => update(&[answer_to_offer(lacks)]),
+            Message::Offer { .. } => update(&["which do you lack?", "offer"]),
+            Message::Mark { id, .. } => {
+                let name = self.name(cx.ctx, *id);
+                update(&[&format!("{name} delivered"), "delivered"])
+            }
+            Message::Marked { .. } => update(&["noted"]),
+            Message::Commit { .. } => update(&["committed"]),
         }
     }
 

@@ -60,7 +60,8 @@ impl FileHints {
         }
     }
 
-    /// Returns whether the record is the first request for the counter, or for the text.
+    /// Notes whether a request is for the counter or the text. Returns whether it is the first of
+    /// either kind. A band that is there already changes only with an access.
     fn observe_request(&mut self, cx: &Cx<'_>) -> bool {
         let Some(request) = cx
             .request()
@@ -69,12 +70,14 @@ impl FileHints {
             return false;
         };
         let args = Values::new(request.operation.args, &request.args);
+        let is_first = !self.is_counter && !self.is_text;
         let is_used = match setup::parse_request(request.operation.name, args) {
             Ok(Job::Increment { .. }) => &mut self.is_counter,
             Ok(Job::Append { .. } | Job::Write { .. }) => &mut self.is_text,
             _ => return false,
         };
-        !std::mem::replace(is_used, true)
+        *is_used = true;
+        is_first
     }
 
     /// Returns whether the access writes to the file.
