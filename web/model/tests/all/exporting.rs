@@ -95,7 +95,7 @@ fn whole_run_on_and_off_leaves_the_export_as_it_was() {
         format: ExportFormat::Svg,
         ..ExportOptions::figure()
     };
-    let before = export(&mut tab, options.clone());
+    let before = export(&mut tab, options);
     for is_overview in [true, false] {
         tab.run(ViewCommand::ToggleOverview.into());
         assert_eq!(tab.session().viewport.is_overview(), is_overview);
