@@ -331,7 +331,7 @@ fn an_image_that_is_too_tall_stays_whole_and_a_pdf_gets_more_pages() {
     let [image, pdf] = ["svg", "pdf"].map(|format| lightcone(&[&args[..], &[format]].concat()));
     let warning = String::from_utf8_lossy(&image.stderr);
     assert!(
-        warning.contains("mm tall, which is more than 120 mm; step 1 alone would fit"),
+        warning.contains("mm tall, which is more than 120 mm; steps 1 to 2 would fit"),
         "{warning}"
     );
     assert_eq!(String::from_utf8_lossy(&pdf.stderr), "");
@@ -368,7 +368,7 @@ fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
         assert!(closed.contains(text.as_str().expect("a text")), "{text}");
     }
     assert_eq!(
-        [closed, open].map(|svg| svg.matches(">read, token").count()),
+        [closed, open].map(|svg| svg.matches(">watch</text>").count()),
         [0, 2]
     );
     assert_rejected(
@@ -547,12 +547,12 @@ fn figure_of_script(name: &str, script: &str, options: &[&str]) -> String {
 }
 
 #[test]
-fn a_round_of_a_program_is_not_both_arrows_and_a_nameless_bar() {
+fn a_round_of_a_program_has_no_nameless_bar() {
     let script = "lab program/paxos\nat 0: partition P1\nat 5: P1 propose tea\n\
                   at 10: P3 propose coffee\nat 100: heal";
     let svg = figure_of_script("phases.lightcone", script, &["--preset", "half"]);
     assert!(svg.contains(">prepare(n=4)</text>"));
-    assert!(!svg.contains(">phase</text>") && !svg.contains("Bar: "));
+    assert!(!svg.contains(">phase</text>"));
 }
 
 #[test]

@@ -242,7 +242,8 @@ impl Planner<'_> {
         };
 
         let mut bases = vec![base.clone()];
-        if !base.expanded.is_empty() {
+        // An author's steps speak of the single servers.
+        if !base.expanded.is_empty() && !base.excerpt.is_authored(self.run) {
             bases.push(DiagramView {
                 expanded: Vec::new(),
                 ..base.clone()
