@@ -1,7 +1,8 @@
 //! Closes rounds of messages into bars, where a bar is true.
 //!
-//! A *round* is a series of messages of one episode that nothing interrupts: no fault of
-//! those who take part, no silence, and no foreign message. Its bar stands after all its causes and before all its effects.
+//! A *round* is a connected series of messages of one episode that nothing interrupts: no fault of
+//! those who take part, no silence, and no foreign message. Its bar stands after all its causes and
+//! before all its effects.
 
 use super::selection::{Form, Selection};
 use super::{Bar, StepDetail};

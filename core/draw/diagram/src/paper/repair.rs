@@ -12,6 +12,9 @@ use super::labels::Fault;
 use std::collections::BTreeMap;
 
 const ROUNDS_MAX: usize = 18;
+/// Words that only have a poor place, or that the figure can do without, get fewer rounds.
+const POLISHING_ROUNDS_MAX: usize = 5;
+const SERIOUS_COST_MIN: f32 = 50.0;
 /// Without labels, a small figure gets more rounds: as many as place this many nodes in all.
 const PLACEMENTS_MAX: usize = 3_000;
 /// A fault that costs less is not worth another round.
@@ -62,7 +65,11 @@ impl VerticalLayout<'_> {
             true => ROUNDS_MAX,
             false => ROUNDS_MAX.max(PLACEMENTS_MAX / self.graph.nodes.len().max(1)),
         };
-        for _ in 0..rounds {
+        for round in 0..rounds {
+            let mut worst = current.faults.iter().filter_map(|row| row.first());
+            if round >= POLISHING_ROUNDS_MAX && worst.all(|fault| fault.cost < SERIOUS_COST_MIN) {
+                break;
+            }
             let moves = self.next_moves(&current, &pushes, &attempts, height_max - current.height);
             if moves.is_empty() {
                 break;
