@@ -221,6 +221,13 @@ impl DiagramHints<Mesi> for Hints {
         match cx.record.kind {
             RecordKind::Request => self.on_request(cx, hints),
             RecordKind::Crash => self.states.retain(|(cache, _), _| *cache != node),
+            // The bus learns of a crash without a message, so its mark has to say what it is.
+            RecordKind::Local if node == bus => {
+                let cause = cx.record.cause_id().map(|id| cx.history.trace.record(id));
+                if let Some(crash) = cause.filter(|cause| cause.kind == RecordKind::Crash) {
+                    hints.push(Hint::Note(format!("{} is down", cx.ctx.name(crash.node))));
+                }
+            }
             _ => {}
         }
         match cx.note() {
