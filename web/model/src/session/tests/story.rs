@@ -147,10 +147,11 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     let sentences = texts(&session);
     let cause = format!("{old_leader} is cut off from the others.");
     let tells_win = |text: &str| text.contains(new_leader) && text.contains("for term 2 and wins");
+    // The followers' wait for their timeout starts a new step.
     assert!(
         sentences
-            .iter()
-            .any(|text| text.starts_with(&cause) && tells_win(text)),
+            .windows(2)
+            .any(|pair| pair[0].starts_with(&cause) && tells_win(pair[1])),
         "{sentences:?}"
     );
     let reason = session
