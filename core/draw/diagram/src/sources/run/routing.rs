@@ -6,10 +6,23 @@ use crate::Orientation;
 use crate::layout::ArrowLine;
 use crate::layout::footprint::{Footprint, FootprintIndex};
 use crate::layout::routing::{CLEARANCE, route};
-use crate::scene::{ArrowHitbox, Point};
+use crate::scene::{ArrowHitbox, Point, Rect};
 
-/// How far a chip that gives way still reaches over its lane.
-const CHIP_OVERLAP: f32 = 2.0;
+/// The places that a chip tries, nearest first: pixels along its lane, and shares of its height
+/// across it. At 0.4 it still touches the lane.
+const CHIP_SHIFTS: [(f32, f32); 11] = [
+    (8.0, 0.0),
+    (0.0, 0.4),
+    (16.0, 0.0),
+    (8.0, 0.4),
+    (0.0, 0.7),
+    (24.0, 0.0),
+    (16.0, 0.4),
+    (8.0, 0.7),
+    (24.0, 0.4),
+    (16.0, 0.7),
+    (24.0, 0.7),
+];
 
 impl RunRow<'_> {
     pub(super) fn keep_arrows_off_marks(&mut self, lines: &mut [ArrowLine]) {
@@ -27,23 +40,41 @@ impl RunRow<'_> {
         for ArrowLine { hitbox, .. } in lines {
             arrows.insert(Footprint::of_segment(hitbox.from, hitbox.to, CLEARANCE), ());
         }
-        for (mark, spot) in self.content.marks.iter().zip(&mut self.spots) {
-            if spot.chip.is_none() || mark.bar.is_some() {
+        let mut areas = Vec::from_iter(self.spots.iter().map(|spot| self.painter.spot_rect(spot)));
+        for (i, mark) in self.content.marks.iter().enumerate() {
+            if self.spots[i].chip.is_none() || mark.bar.is_some() {
                 continue;
             }
-            let area = self.painter.spot_rect(spot);
-            let reach = area.h / 2.0 - CHIP_OVERLAP;
-            let moved = |shift: f32| {
-                let mut area = area;
-                area.y += shift;
-                area
+            let area = areas[i];
+            let is_crossed =
+                |place: &Rect| arrows.any_overlapping(&Footprint::of_rect(*place), |_, ()| true);
+            if !is_crossed(&area) {
+                continue;
+            }
+            let is_free = |place: &Rect| {
+                let mut others = areas.iter().enumerate().filter(|(other, _)| *other != i);
+                (self.plot.x..=self.painter.placer.bounds.right() - place.w).contains(&place.x)
+                    && !is_crossed(place)
+                    && others.all(|(_, other)| !other.overlaps(place))
             };
-            let is_free = |&shift: &f32| {
-                !arrows.any_overlapping(&Footprint::of_rect(moved(shift)), |_, ()| true)
-            };
-            if let Some(shift) = [0.0, -reach, reach].into_iter().find(is_free) {
-                spot.at.1 += shift;
-                self.painter.placer.reserve(moved(shift));
+            let shifted = CHIP_SHIFTS.iter().flat_map(|&(along, across)| {
+                [-across, across].map(|share| Rect {
+                    x: area.x + along,
+                    y: area.y + share * area.h,
+                    ..area
+                })
+            });
+            // Last, a chip that directly follows its event goes to that event's other side.
+            let gap = area.x - self.spots[i].x;
+            let mirrored = (0.0..area.h).contains(&gap).then(|| Rect {
+                x: self.spots[i].x - gap - area.w,
+                ..area
+            });
+            if let Some(place) = shifted.chain(mirrored).find(is_free) {
+                self.spots[i].at.0 += place.x - area.x;
+                self.spots[i].at.1 += place.y - area.y;
+                self.painter.placer.reserve(place);
+                areas[i] = place;
             }
         }
     }
