@@ -1,19 +1,49 @@
-// Saving when the tab goes away, which only a real browser can show.
+// What only a browser can do to the user's work: double clicks, sudden reloads and leaving.
+import { clean } from '../axe.ts';
+import { code, open } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
-import { start } from '../helpers.ts';
-import { region } from '../screen.ts';
+import { ready, scriptText, start } from '../helpers.ts';
+import { button } from '../screen.ts';
 
-test('what was typed just before a reload or leaving is still there', async ({ page }) => {
-  await start(page, '#script=P1%20local');
-  const editor = region(page, 'Script').locator('textarea');
-  await editor.fill('P1 local\nP2 local');
+test('a double click deletes one item, and an earlier version opens from its card', async ({ page }) => {
+  const items = page.getByRole('list', { name: 'Your work' }).getByRole('listitem');
+  for (const titles of [['First'], ['Draft', 'Final']]) {
+    await start(page, `#script=title%20${titles[0]}&edition=2`);
+    for (const title of titles) {
+      await scriptText(page).fill(`title ${title}\nP1 local`);
+      await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).toContain(title);
+    }
+  }
+  await button(page, 'Lightcone').click();
+  await expect(items).toHaveCount(2);
+  await button(page, 'Delete Final').dblclick();
+  await expect(items).toHaveText([/First/]);
+
+  await page.getByText('Deleted work (1)').click();
+  await page.getByText('Earlier versions (1)').click();
+  await clean(page, 'deleted work');
+  await button(page, /“Draft”/).click();
+  await expect(scriptText(page)).toHaveValue('title Draft\nP1 local');
+});
+
+test('Python survives a reload right after a keystroke, and leaving unsaved work asks first', async ({ page }) => {
+  await open(page);
+  await code(page).click();
+  await page.keyboard.press('Control+Home');
+  await page.keyboard.type('# mine ');
   await page.reload();
-  await expect(editor).toHaveValue('P1 local\nP2 local');
+  await ready(page);
+  await expect(code(page)).toContainText('# mine');
 
-  const faulty = 'P1 local\nP2 lokal\nP3 local';
-  await editor.fill(faulty);
-  await page.goto('about:blank');
-  await page.goto('./');
-  await page.getByRole('list', { name: 'Your work' }).getByRole('link').click();
-  await expect(editor).toHaveValue(faulty);
+  await page.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException('full', 'QuotaExceededError');
+    };
+  });
+  await code(page).click();
+  await page.keyboard.type('#');
+  await expect(page.locator('.notice')).toContainText('your work is not saved');
+  const [question] = await Promise.all([page.waitForEvent('dialog'), page.close({ runBeforeUnload: true })]);
+  expect(question.type()).toBe('beforeunload');
+  await question.dismiss();
 });

@@ -59,14 +59,21 @@ const hangingIndent = cm.EditorView.decorations.compute(['doc'], ({ doc }) => {
   return cm.Decoration.set(lines.filter(({ text }) => text.startsWith(' ')).map(hang));
 });
 
-export function createEditor(parent, text, stub, onEdit, onLine, onGoTo) {
+export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo) {
   const [[errorField, setError], [eventField, setEvent]] = [decorations(), decorations()];
   const comparison = new cm.Compartment();
   // The text that the page knows.
   let known = text;
+  // The text that the page has saved. It may not have run it yet.
+  let saved = text;
   let timer;
   // The first and last line that are waiting to be scrolled to.
   let wanted;
+
+  function save() {
+    const now = view.state.doc.toString();
+    if (now !== saved) onType((saved = now));
+  }
 
   function flush() {
     clearTimeout(timer);
@@ -80,6 +87,7 @@ export function createEditor(parent, text, stub, onEdit, onLine, onGoTo) {
       if (update.transactions.some((change) => change.isUserEvent('input') || change.isUserEvent('delete'))) {
         queueMicrotask(() => view.dispatch({ effects: setEvent([]) }));
       }
+      queueMicrotask(save);
       clearTimeout(timer);
       timer = setTimeout(flush, IDLE_MS);
     } else if (update.transactions.some((change) => change.isUserEvent('select'))) {
@@ -149,7 +157,7 @@ export function createEditor(parent, text, stub, onEdit, onLine, onGoTo) {
       let from = 0;
       while (from < old.length && old[from] === text[from]) from++;
       view.dispatch({ changes: { from, to: old.length, insert: text.slice(from) } });
-      known = view.state.doc.toString();
+      saved = known = view.state.doc.toString();
       reveal(view.state.doc.lineAt(from).number);
     },
     goTo(number) {
@@ -180,7 +188,7 @@ export function createEditor(parent, text, stub, onEdit, onLine, onGoTo) {
       view.dispatch({ effects: comparison.reconfigure(cm.unifiedMergeView({ original, mergeControls: false, collapseUnchanged: {} })) });
     },
     destroy() {
-      onEdit = onLine = onGoTo = () => {};
+      onType = onEdit = onLine = onGoTo = () => {};
       removeEventListener('lightcone-leaving', flush);
       view.destroy();
     },

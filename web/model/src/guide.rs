@@ -8,6 +8,7 @@ mod source;
 pub use player::{AnswerStatus, GuidePlayer, PlaybackTarget, SharedGuidePlayer, StepProgress};
 pub use programs::TaskProgram;
 pub use results::{GuideResults, StepOutcome};
+pub(crate) use source::absolute_path;
 pub use source::{GuideSource, require_same_origin};
 
 use lightcone_scenario::Labs;

@@ -19,7 +19,9 @@ pub enum ProgramCommand {
     OpenGuide,
     /// Shows or hides the editor.
     ToggleCode,
-    /// The editor's text has changed.
+    /// The editor's text after a keystroke. It is saved, but not run.
+    Type(String),
+    /// The editor's text after a pause in typing.
     Edit(String),
     /// Sets `setup.processes` to this JSON.
     SetProcesses(String),

@@ -40,6 +40,8 @@ pub enum ReportEdit {
     /// Swaps a section with the next one.
     MoveDown(usize),
     Remove(usize),
+    /// Brings back the section that was removed last.
+    UndoRemove,
     AddCurrent,
     /// Keeps the section's heading, caption and questions.
     ReplaceWithCurrent,
@@ -60,6 +62,8 @@ pub struct ReportEditor {
     pub warning: Option<&'static str>,
     /// The run or experiment from which the dialog was opened.
     current: Option<Section>,
+    /// The removed sections with their places, latest last.
+    removed: Vec<(usize, Section)>,
     work: Rc<WorkStore>,
     /// The revision that the draft continues.
     seen: Option<Version>,
@@ -85,6 +89,7 @@ impl ReportEditor {
             selected: 0,
             warning: None,
             current: None,
+            removed: Vec::new(),
             work,
             seen,
         }
@@ -215,9 +220,15 @@ impl ReportEditor {
                 }
             }
             (ReportEdit::Remove(index), _) if index < count => {
-                sections.remove(index);
+                self.removed.push((index, sections.remove(index)));
                 if self.selected >= index {
                     self.selected = self.selected.saturating_sub(1);
+                }
+            }
+            (ReportEdit::UndoRemove, _) => {
+                if let Some((index, section)) = self.removed.pop() {
+                    self.selected = index.min(count);
+                    sections.insert(self.selected, section);
                 }
             }
             (ReportEdit::AddCurrent, _) => {
@@ -230,6 +241,7 @@ impl ReportEditor {
                 }
                 *sections = Vec::from_iter(self.current.clone());
                 self.seen = None;
+                self.removed.clear();
                 self.draft.title = String::new();
                 self.selected = 0;
             }
@@ -261,6 +273,10 @@ impl ReportEditor {
         let current = self.current.as_ref()?;
         let is_current = |section| current.has_same_content(section);
         self.draft.sections.iter().position(is_current)
+    }
+
+    pub fn has_removed_section(&self) -> bool {
+        !self.removed.is_empty()
     }
 
     /// Whether the dialog was opened from something that is not in the report.

@@ -5,14 +5,19 @@
 //! and an interrupted save loses nothing. Local storage is used because it answers at once, even
 //! while the tab is closing.
 //!
+//! What a save or Delete replaces becomes an [`EarlierVersion`], so no edit has to be judged for
+//! whether it starts new work.
+//!
 //! An *item* is one piece of work, such as a run. Its id stays the same through all edits, and its
 //! *revision* is a hash of its content. A [`Version`] names one revision of one item.
 
 mod backup;
+mod earlier;
 mod item;
 mod released;
 
 pub(crate) use backup::is_backup;
+pub use earlier::{EarlierVersion, Replacement};
 pub use item::{Item, Kind, Version};
 pub(crate) use item::{hash, text_field};
 
@@ -34,6 +39,10 @@ pub enum WorkCommand {
     Rename(Version, String),
     Delete(Version),
     UndoDelete(Box<Item>),
+    /// Brings an earlier version back beside the current one, and opens it.
+    OpenEarlier(EarlierVersion),
+    /// Removes the earlier versions of the item that has this version.
+    EraseEarlier(Version),
     SaveBackup,
     RestoreBackup(String),
 }
@@ -52,6 +61,7 @@ pub struct WorkStore {
     pending: RefCell<Vec<PendingSave>>,
     /// An embedded page stores nothing.
     is_read_only: Cell<bool>,
+    has_saved_work: Cell<bool>,
     has_requested_persistence: Cell<bool>,
 }
 
@@ -68,6 +78,7 @@ impl WorkStore {
             platform,
             pending: RefCell::default(),
             is_read_only: Cell::new(false),
+            has_saved_work: Cell::new(false),
             has_requested_persistence: Cell::new(false),
         }
     }
@@ -162,22 +173,13 @@ impl WorkStore {
         version
     }
 
-    /// Saves a text that was `before` until now. If most of that is gone, as after pasting, both
-    /// texts stay. `last` is what the previous call returned.
+    /// Saves a text that was `before` until now. `last` is what the previous call returned.
     pub(crate) fn save_text_edit(
         &self,
         item: Item,
         before: &str,
         last: Option<Version>,
     ) -> Version {
-        let after = item.body();
-        let removed = before.lines().filter(|line| !after.contains(line)).count();
-        let line_count = before.lines().count();
-        let is_rewrite = removed > (line_count / 4).max(2) || (removed == 2 && line_count == 2);
-        if is_rewrite {
-            // Save a new item, so that the old text stays.
-            return self.save(item, None);
-        }
         let seen = match last {
             Some(last) if last.revision == hash(before) => Some(last),
             _ => self.find_revision(item.version.kind, hash(before)),
@@ -224,20 +226,37 @@ impl WorkStore {
         let storage = self.platform.storage();
         let key = save.item.version.key();
         let value = save.item.to_value();
-        // If storage is full, make room by compressing the runs of released versions, one by one.
+        let now_ms = self.platform.unix_time_ms();
+        // If storage is full, make room. Compressing the runs of released versions loses nothing.
         while !storage.write(Local, &key, &value) {
-            if !released::compress_one_run(storage) {
+            if !released::compress_one_run(storage) && !earlier::drop_one(storage, now_ms) {
                 return false;
             }
         }
         for version in &save.replaces {
-            self.remove_stored(*version);
+            if let Some(mut old) = self.take_stored(*version) {
+                // Answers may have come from another id.
+                old.version.id = save.item.version.id;
+                self.keep_earlier(&old, Replacement::between(&old, &save.item));
+            }
         }
-        if save.item.is_listed() && !self.has_requested_persistence.get() {
-            self.has_requested_persistence.set(true);
-            storage.request_persistence();
+        // After an undo, an earlier version is the current one again.
+        for earlier in earlier::list(storage) {
+            if earlier.version == save.item.version {
+                earlier.remove(storage);
+            }
+        }
+        if save.item.is_listed() {
+            self.has_saved_work.set(true);
         }
         true
+    }
+
+    /// Asks the browser to keep the site's data, once this tab has saved some work.
+    pub(crate) fn request_persistence(&self) {
+        if self.has_saved_work.get() && !self.has_requested_persistence.replace(true) {
+            self.platform.storage().request_persistence();
+        }
     }
 
     pub(crate) fn delete(&self, version: Version) {
@@ -249,15 +268,69 @@ impl WorkStore {
             save.item.version != version
         });
         for version in versions {
-            self.remove_stored(version);
+            if let Some(old) = self.take_stored(version) {
+                self.keep_earlier(&old, Replacement::Deletion);
+            }
         }
-        // Deleting may have made room for the pending saves.
+        // The pending saves may now take the room of what was deleted.
         self.retry();
     }
 
-    fn remove_stored(&self, version: Version) {
-        released::remove(self.platform.storage(), version);
-        self.platform.storage().remove(Local, &version.key());
+    /// The earlier versions of all items, newest first.
+    pub fn earlier_versions(&self) -> Vec<(EarlierVersion, Item)> {
+        let storage = self.platform.storage();
+        let read = |earlier: EarlierVersion| Some((earlier, earlier.read(storage)?));
+        earlier::list(storage)
+            .into_iter()
+            .filter_map(read)
+            .collect()
+    }
+
+    /// Makes an earlier version current work again. Unless its item has been deleted, it becomes a
+    /// new item, so that both stay. `None` if it has been dropped meanwhile.
+    pub(crate) fn restore(&self, earlier: EarlierVersion) -> Option<Item> {
+        let storage = self.platform.storage();
+        let mut item = earlier.read(storage)?;
+        let Version { kind, id, .. } = item.version;
+        let version = if self.revisions(kind, id).is_empty() {
+            self.save_as(id, item, &[])
+        } else {
+            // Its address and its assignment lead to the current version.
+            item.alias = 0;
+            if item.assignment().is_some() {
+                item.guide.clear();
+            }
+            self.save(item, None)
+        };
+        if self.is_saved(version) {
+            earlier.remove(storage);
+        }
+        self.get(version)
+    }
+
+    pub(crate) fn erase_earlier(&self, version: Version) {
+        let storage = self.platform.storage();
+        for earlier in earlier::list(storage) {
+            if earlier.belongs_to(version) {
+                earlier.remove(storage);
+            }
+        }
+    }
+
+    /// What the start screen does not list only grows, such as the progress in a guide.
+    fn keep_earlier(&self, item: &Item, replacement: Replacement) {
+        if item.is_listed() {
+            let now_ms = self.platform.unix_time_ms();
+            earlier::keep(self.platform.storage(), item, replacement, now_ms);
+        }
+    }
+
+    /// Removes a revision from storage, and returns it if it was there.
+    fn take_stored(&self, version: Version) -> Option<Item> {
+        let storage = self.platform.storage();
+        let released = released::take(storage, version);
+        let value = storage.take(Local, &version.key());
+        value.as_deref().and_then(Item::parse).or(released)
     }
 }
 

@@ -13,6 +13,7 @@ extern "C" {
         parent: &Element,
         text: &str,
         stub: &str,
+        on_type: JsValue,
         on_edit: JsValue,
         on_line: JsValue,
         on_go_to: JsValue,
@@ -46,21 +47,26 @@ extern "C" {
 }
 
 impl Editor {
-    /// Downloads and opens an editor. `on_edit` is called after a pause in typing, `on_line` when
-    /// the cursor moves, and `on_go_to` when the user asks for the next event on a line.
+    /// Downloads and opens an editor. `on_type` is called after each keystroke, `on_edit` after a
+    /// pause in typing, `on_line` when the cursor moves, and `on_go_to` when the user asks for the
+    /// next event on a line.
     pub(crate) async fn open(
         parent: &Element,
         text: &str,
+        on_type: impl Fn(String) + 'static,
         on_edit: impl Fn(String) + 'static,
         on_line: impl Fn(u32) + 'static,
         on_go_to: impl Fn(u32) + 'static,
     ) -> Option<Editor> {
+        let on_type = Closure::<dyn Fn(String)>::new(on_type).into_js_value();
         let on_edit = Closure::<dyn Fn(String)>::new(on_edit).into_js_value();
         let on_line = Closure::<dyn Fn(u32)>::new(on_line).into_js_value();
         let on_go_to = Closure::<dyn Fn(u32)>::new(on_go_to).into_js_value();
-        JsFuture::from(editor(parent, text, STUB_FILE, on_edit, on_line, on_go_to))
-            .await
-            .ok()
-            .map(JsCast::unchecked_into)
+        JsFuture::from(editor(
+            parent, text, STUB_FILE, on_type, on_edit, on_line, on_go_to,
+        ))
+        .await
+        .ok()
+        .map(JsCast::unchecked_into)
     }
 }

@@ -57,6 +57,11 @@ pub(crate) fn prompt(label: &str, default: &str) -> Option<String> {
         .ok()?
 }
 
+/// Asks the user to confirm something.
+pub(crate) fn confirm(question: &str) -> bool {
+    window().confirm_with_message(question) == Ok(true)
+}
+
 pub(crate) fn has_open_menu() -> bool {
     matches!(document().query_selector(".drop:popover-open"), Ok(Some(_)))
 }

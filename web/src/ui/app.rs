@@ -190,6 +190,7 @@ impl App {
                 <StartScreen
                     work={page.work.clone()}
                     items={page.work.items(None)}
+                    earlier={page.work.earlier_versions()}
                     theme={page.theme}
                     {on_command}
                 />

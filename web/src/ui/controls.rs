@@ -120,6 +120,21 @@ pub(crate) fn send<C: Clone + 'static, E>(
     on_command.reform(move |_| command.clone())
 }
 
+/// Like [`send`], for a button that removes its row. The second half of a double click would hit
+/// the button of the next row.
+pub(crate) fn send_once<C: Clone + 'static>(
+    on_command: &Callback<C>,
+    command: impl Into<C>,
+) -> Callback<MouseEvent> {
+    let command = command.into();
+    let on_command = on_command.clone();
+    Callback::from(move |e: MouseEvent| {
+        if e.detail() <= 1 {
+            on_command.emit(command.clone());
+        }
+    })
+}
+
 /// An event handler that replaces a component's state.
 pub(crate) fn set_state<T: 'static, E>(
     state: &UseStateHandle<T>,

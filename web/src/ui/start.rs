@@ -17,7 +17,7 @@ use lightcone_model::command::Command;
 use lightcone_model::guide::{GuideResults, GuideSource, TOUR};
 use lightcone_model::program::ProgramCommand;
 use lightcone_model::thumbnail::card_link;
-use lightcone_model::work::{Item, Kind, WorkStore};
+use lightcone_model::work::{EarlierVersion, Item, Kind, WorkStore};
 use lightcone_spec::LabSummary;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -28,6 +28,7 @@ pub(crate) struct Props {
     pub work: Rc<WorkStore>,
     /// All that the store has, newest first.
     pub items: Vec<Item>,
+    pub earlier: Vec<(EarlierVersion, Item)>,
     pub theme: Theme,
     pub on_command: Callback<Command>,
 }
@@ -37,6 +38,7 @@ pub(crate) fn StartScreen(
     Props {
         work,
         items,
+        earlier,
         theme,
         on_command,
     }: &Props,
@@ -84,8 +86,8 @@ pub(crate) fn StartScreen(
                         </a>
                     </nav>
                 </div>
-                if !listed.is_empty() {
-                    { work::render_work(work, &listed, on_command) }
+                if !listed.is_empty() || !earlier.is_empty() {
+                    { work::render_work(work, &listed, earlier, on_command) }
                 }
                 <ul
                     class="labs"

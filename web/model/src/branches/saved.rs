@@ -35,6 +35,8 @@ pub(crate) struct WorkLink {
     pub version: Cell<Option<Version>>,
     /// The text in the Script panel, while it has an error.
     pub faulty_script: RefCell<Option<String>>,
+    /// The revision of the link that the run came from, until the user changes the run.
+    pub viewed_revision: Cell<Option<u64>>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -101,6 +103,9 @@ impl SavedSession {
         if let Some(text) = &*self.tree.work.faulty_script.borrow() {
             o.text("faulty_script", text);
         }
+        if let Some(revision) = self.tree.work.viewed_revision.get() {
+            o.int("viewed", revision);
+        }
         if let Some(builtin) = self.tree.builtin_id {
             o.text("builtin", builtin);
         }
@@ -154,7 +159,9 @@ impl SavedSession {
             .transpose()?;
         let [version, faulty_script] =
             ["work", "faulty_script"].map(|key| o.take(key)?.string().ok());
+        let viewed = o.take("viewed").and_then(|doc| doc.int(0, u64::MAX).ok());
         let work = WorkLink {
+            viewed_revision: viewed.into(),
             version: version.as_deref().and_then(Version::parse).into(),
             faulty_script: faulty_script.into(),
         };

@@ -23,7 +23,7 @@ use lightcone_spec::ProgramError;
 use lightcone_split::split_point;
 use std::rc::Rc;
 
-/// The text in this tab's editor while it does not load. The URL has the last version that did.
+/// The text in this tab's editor until it has loaded. The URL has the last version that did.
 const REJECTED_EDIT_STORAGE_KEY: &str = "lightcone.editor";
 const CODE_CHOICE_STORAGE_KEY: &str = "lightcone.code";
 
@@ -42,6 +42,8 @@ pub struct RejectedEdit {
 #[derive(Default)]
 pub struct ProgramState {
     rejected_edit: Option<Rc<RejectedEdit>>,
+    /// The editor's text, if it has not been run yet.
+    typed: Option<String>,
     /// The editor's text as it was last saved.
     saved: Option<Version>,
     /// Whether the user has opened or closed the editor for this program.
@@ -81,6 +83,7 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
         }
         ProgramCommand::OpenGuide => open_program(page, guide::initial_program()),
         ProgramCommand::ToggleCode => toggle_code(page),
+        ProgramCommand::Type(text) => keep_typed_text(page, text),
         ProgramCommand::Edit(text) => edit_program(page, text),
         ProgramCommand::Resume => resume_program(page),
         ProgramCommand::RunUnfinished => {
@@ -213,17 +216,38 @@ fn open_program(page: &mut Page, text: String) {
     }
 }
 
-fn edit_program(page: &mut Page, text: String) {
+/// Saves the editor's text as work, and for a reload.
+fn keep_typed_text(page: &mut Page, text: String) {
     let Some(program) = page.store.read().program() else {
         return;
     };
-    page.url.awaits_program = false;
+    let typed = page.program.typed.take();
     if examples::ALL.iter().all(|example| example.source != text) {
-        let before = current_rejected_edit(page).map_or(program.source, |rejected| &rejected.text);
+        let shown = current_rejected_edit(page).map_or(program.source, |rejected| &rejected.text);
+        let before = typed.as_deref().unwrap_or(shown);
         let saved = page
             .work
             .save_text_edit(Item::program(&text), before, page.program.saved);
         page.program.saved = Some(saved);
+    }
+    keep_for_reload(page, (text != program.source).then_some(&text));
+    page.program.typed = Some(text);
+}
+
+fn keep_for_reload(page: &Page, text: Option<&str>) {
+    if !page.mode.is_embedded() {
+        let storage = page.platform.storage();
+        storage.replace(StorageArea::Session, REJECTED_EDIT_STORAGE_KEY, text);
+    }
+}
+
+fn edit_program(page: &mut Page, text: String) {
+    if page.store.read().program().is_none() {
+        return;
+    }
+    page.url.awaits_program = false;
+    if page.program.typed.as_ref() != Some(&text) {
+        keep_typed_text(page, text.clone());
     }
     apply_program_source(page, text);
     // An edit may restore an algorithm's original text.
@@ -265,13 +289,8 @@ pub(crate) fn apply_program_source(page: &mut Page, text: String) {
 }
 
 fn set_rejected_edit(page: &mut Page, rejected: Option<RejectedEdit>) {
-    if !page.mode.is_embedded() {
-        page.platform.storage().replace(
-            StorageArea::Session,
-            REJECTED_EDIT_STORAGE_KEY,
-            rejected.as_ref().map(|rejected| rejected.text.as_str()),
-        );
-    }
+    keep_for_reload(page, rejected.as_ref().map(|rejected| &*rejected.text));
+    page.program.typed = None;
     page.program.rejected_edit = rejected.map(Rc::new);
 }
 

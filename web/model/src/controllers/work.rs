@@ -28,14 +28,13 @@ fn execute(page: &mut Page, command: WorkCommand) -> Result<(), String> {
                 .into_iter()
                 .next();
             let item = find(page, version).or_else(|problem| newest.ok_or(problem))?;
-            if item.is_damaged() {
-                return Err(format!(
-                    "“{}” is damaged in the browser's storage.",
-                    item.name()
-                ));
-            }
-            open(page, &item);
+            open(page, &item)?;
         }
+        WorkCommand::OpenEarlier(earlier) => {
+            let item = page.work.restore(earlier);
+            open(page, &item.ok_or("This version is no longer stored.")?)?;
+        }
+        WorkCommand::EraseEarlier(version) => page.work.erase_earlier(version),
         WorkCommand::Rename(version, name) => {
             let mut item = find(page, version)?;
             item.name = name.trim().into();
@@ -71,7 +70,16 @@ fn find(page: &Page, version: Version) -> Result<Item, String> {
     })
 }
 
-fn open(page: &mut Page, item: &Item) {
+fn open(page: &mut Page, item: &Item) -> Result<(), String> {
+    if item.is_damaged() {
+        let name = item.name();
+        return Err(format!("“{name}” is damaged in the browser's storage."));
+    }
+    open_intact(page, item);
+    Ok(())
+}
+
+fn open_intact(page: &mut Page, item: &Item) {
     let command = match item.version.kind {
         Kind::Run => return page.platform.navigate_to_fragment(&run_link(item)),
         Kind::Answers => return guide::open_saved(page, item),

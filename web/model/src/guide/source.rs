@@ -55,7 +55,7 @@ impl GuideSource {
         }
     }
 
-    /// The id of the answers to this guide.
+    /// The id of the answers to this guide. For a file, it is the id that releases used.
     pub fn work_id(&self) -> u64 {
         crate::work::hash(&match self {
             GuideSource::Packed(packed) => hash(packed),
@@ -87,6 +87,24 @@ pub fn require_same_origin(path: &str) -> Result<&str, String> {
     Ok(path)
 }
 
+/// The path from the server's root of a file that the page at `base_url` refers to.
+pub(crate) fn absolute_path(base_url: &str, path: &str) -> String {
+    // The address starts with a scheme, an empty part and a host, and ends with the page's name.
+    let mut parts: Vec<&str> = base_url.split('/').skip(3).collect();
+    parts.pop();
+    if path.starts_with('/') {
+        parts.clear();
+    }
+    for part in path.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => _ = parts.pop(),
+            _ => parts.push(part),
+        }
+    }
+    format!("/{}", parts.join("/"))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -115,6 +133,18 @@ mod tests {
             );
         }
         assert_eq!(GuideSource::parse("nothing.3"), None);
+    }
+
+    #[test]
+    fn a_path_is_resolved_as_a_browser_does() {
+        for (page, path, expected) in [
+            ("https://x.org/a/lab/", "../homework.md", "/a/homework.md"),
+            ("https://x.org/a/index.html", "./b/c.md", "/a/b/c.md"),
+            ("http://x.org:8080/a/", "/b.md", "/b.md"),
+            ("https://x.org/", "../../b.md", "/b.md"),
+        ] {
+            assert_eq!(absolute_path(page, path), expected);
+        }
     }
 
     #[test]

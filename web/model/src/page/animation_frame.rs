@@ -1,5 +1,6 @@
 //! The work of each animation frame: playback, time-sliced tasks and painting.
 
+use super::saving::mark_as_viewed;
 use super::{Message, Page, PageMode, SAVE_FILE_BUTTON};
 use crate::branches::{BranchCommand, CompareTarget};
 use crate::command::Command;
@@ -118,6 +119,10 @@ impl Page {
         self.store.change(|s| s.tick(seconds));
         // A generated request has to be saved like one of the user's.
         if self.store.read().scenario_cache_key() != before {
+            // But those of a live link do not make it the user's work.
+            if self.is_only_viewed() {
+                self.store.change(mark_as_viewed);
+            }
             self.schedule_url_write();
         }
     }

@@ -129,6 +129,12 @@ impl Page {
             // Open no menu for a lane or event that is gone. The keyboard's focus can outlive it.
             Message::Command(Command::Menu(Some(menu)))
                 if !menu.target.exists_in(self.store.read().run()) => {}
+            // Nothing on the page changes until the typing pauses.
+            Message::Command(command @ Command::Program(ProgramCommand::Type(_))) => {
+                self.handle_command(command);
+                guide::save_results(self);
+                return self.report_unsaved_work();
+            }
             Message::Command(command) if command.is_frequent_view_change() => {
                 // The diagram updates immediately; the panels are throttled.
                 self.handle_command(command);
@@ -162,13 +168,7 @@ impl Page {
             Message::NoticeExpired => self.notices.dismiss(),
             Message::GlossaryLoaded(glossary) => self.glossary = Some(Rc::new(glossary)),
             Message::WorkerReport(from, report) => return self.route_worker_report(from, report),
-            Message::WriteUrl => {
-                self.url.is_leaving = false;
-                self.work.retry();
-                self.write_url_and_save();
-                guide::save_results(self);
-                return self.report_unsaved_work();
-            }
+            Message::WriteUrl => return self.on_url_write_due(),
             Message::Leaving => {
                 self.url.is_leaving = true;
                 self.save_before_leaving();
@@ -195,6 +195,7 @@ impl Page {
         }
         script::after_change(self);
         self.leave_failed_link_if_changed();
+        self.end_viewing_if_changed();
         guide::check_progress(self);
 
         // Update the framing now and not in the next frame, because the list of steps is rendered

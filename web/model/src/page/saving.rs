@@ -123,10 +123,31 @@ pub(super) fn resolve_address(platform: &dyn Platform, runs: &[Item]) -> Address
     Address::Link(fragment[..end].into())
 }
 
+/// Notes that the run is a link's, and not the user's work, as long as it stays as it is now.
+pub(super) fn mark_as_viewed(session: &mut Session) {
+    let revision = session.snapshot_for_storage(String::new()).revision();
+    session.tree().work.viewed_revision.set(Some(revision));
+}
+
 impl Page {
+    /// Whether the open run comes from a link, and the user has not changed it.
+    pub(super) fn is_only_viewed(&self) -> bool {
+        let session = self.store.read();
+        session.tree().work.viewed_revision.get().is_some()
+    }
+
+    pub(super) fn end_viewing_if_changed(&self) {
+        if self.is_only_viewed() {
+            let saved = self.store.change(|s| s.snapshot_for_storage(String::new()));
+            let viewed = &saved.tree.work.viewed_revision;
+            viewed.set(viewed.get().filter(|old| *old == saved.revision()));
+        }
+    }
+
     /// Saves the open run in the place of its earlier revision. `link` is its address.
     pub(super) fn save_run(&self, link: &str) -> Version {
         let saved = self.store.change(|s| s.snapshot_for_storage(String::new()));
+        saved.tree.work.viewed_revision.set(None);
         let revision = saved.revision();
         let seen = saved.tree.work.version.get();
         // Opening the same link twice makes one item. This tab gets its own with its first edit.

@@ -8,14 +8,14 @@
 //! or the run behind the start screen or behind a guide or program that is still loading.
 
 use super::notices::SAVE_FILE_BUTTON;
-use super::saving::{Address, resolve_address, stored_run_fragment};
-use super::{Message, Page};
+use super::saving::{Address, mark_as_viewed, resolve_address, stored_run_fragment};
+use super::{Message, Page, PageMode};
 use crate::branches::SavedSession;
 use crate::controllers::{documents, experiment, export, guide, program, script as script_panel};
 use crate::log_viewer::to_sentence;
 use crate::outgoing::{Channel, copy_notice, outgoing};
 use crate::parts::Part;
-use crate::platform::{Guard, HistoryEntryId, Platform};
+use crate::platform::{Callback, Guard, HistoryEntryId, Platform};
 use crate::session::{ScenarioCacheKey, Session, UndoHistory, default_scenario, landing_session};
 use crate::share_link::{self, Link, LinkTarget, join_sentences};
 use crate::work::{Kind, WorkStore};
@@ -27,6 +27,8 @@ use std::cell::RefCell;
 
 /// Debounce time for writing the URL.
 const URL_DEBOUNCE_MS: u32 = 350;
+/// Changes that never pause are saved this often. With a slow frame, that is still within 2 s.
+const SAVE_DELAY_MS_MAX: u32 = 1_500;
 /// Number of history entries whose runs stay in memory. Browsers keep about as many entries.
 const ENTRIES_MAX: usize = 50;
 
@@ -40,6 +42,8 @@ pub(crate) struct UrlState {
     previous_entries: Vec<PreviousEntry>,
     /// The timer for the next write of the URL.
     write_timer: Option<Guard>,
+    /// Like `write_timer`, but later changes do not postpone it.
+    deadline_timer: Option<Guard>,
     /// Whether the user has been told that a save has failed.
     pub(super) has_storage_warning: bool,
     /// Whether the tab may be about to close. Changes are then saved at once, because a timer may
@@ -68,6 +72,7 @@ impl UrlState {
             entry,
             previous_entries: Vec::new(),
             write_timer: None,
+            deadline_timer: None,
             has_storage_warning: false,
             is_leaving: false,
             awaits_program: false,
@@ -248,10 +253,25 @@ impl Page {
         if self.url.is_leaving {
             self.save_before_leaving();
         }
-        self.url.write_timer = Some(
-            self.platform
-                .set_timeout(URL_DEBOUNCE_MS, Message::WriteUrl),
-        );
+        let timer = |delay_ms| self.platform.set_timeout(delay_ms, Message::WriteUrl);
+        self.url.write_timer = Some(timer(URL_DEBOUNCE_MS));
+        let deadline = &mut self.url.deadline_timer;
+        deadline.get_or_insert_with(|| timer(SAVE_DELAY_MS_MAX));
+    }
+
+    /// Does what [`Page::schedule_url_write`] has postponed. Returns whether the page must render.
+    pub(super) fn on_url_write_due(&mut self) -> bool {
+        self.url.write_timer = None;
+        self.url.deadline_timer = None;
+        self.url.is_leaving = false;
+        self.work.retry();
+        self.write_url_and_save();
+        guide::save_results(self);
+        // Firefox asks the user, and its question must not cover a slide.
+        if self.mode == PageMode::Normal {
+            self.work.request_persistence();
+        }
+        self.report_unsaved_work()
     }
 
     /// Whether the open run is not what the user asked for, and so gets no address.
@@ -363,6 +383,7 @@ impl Page {
     /// Saves the run if it is the user's work, or if its address cannot hold it. Returns the
     /// fragment for the address.
     fn save_and_choose_address(&self) -> String {
+        self.end_viewing_if_changed();
         let is_guide_run = self.shows_guide_run();
         // An embed, an assignment and a feedback link have published their tests already.
         let is_public = self.mode.is_embedded()
@@ -378,7 +399,7 @@ impl Page {
                 // A guide's run or an example is not the user's work. Detach it from any item that
                 // was saved earlier, so that this item stays as it is.
                 self.store.read().tree().work.version.set(None);
-            } else {
+            } else if !self.is_only_viewed() {
                 self.save_run(&link);
             }
             return link;
@@ -407,9 +428,14 @@ impl Page {
     }
 
     pub(crate) fn copy_with_notice(&self, text: &str, notice: Message) {
+        self.platform
+            .copy_to_clipboard(text, self.on_copied(text, notice));
+    }
+
+    /// Shows the notice if copying has worked, and otherwise the text to copy by hand.
+    pub(crate) fn on_copied(&self, text: &str, notice: Message) -> Callback<bool> {
         let refusal = Message::CopyRefused(text.into());
-        let on_done = self.callback(move |succeeded| if succeeded { notice } else { refusal });
-        self.platform.copy_to_clipboard(text, on_done);
+        self.callback(move |succeeded| if succeeded { notice } else { refusal })
     }
 
     pub(crate) fn copy_link(&mut self) {
@@ -476,12 +502,20 @@ fn session_from_url(platform: &dyn Platform, work: &WorkStore) -> Option<LinkRes
         Address::Stored(session) => return Some(Ok((*session, None))),
         Address::Link(hash) => hash,
     };
-    let link = Link::parse(platform.labs(), &hash);
+    let mut opened = session_from_link(platform, &hash);
+    if let Ok((session, _)) = &mut opened {
+        mark_as_viewed(session);
+    }
+    Some(opened)
+}
+
+fn session_from_link(platform: &dyn Platform, hash: &str) -> LinkResult {
+    let link = Link::parse(platform.labs(), hash);
     let compile = |text: &str| match link.value("edition").as_deref() {
         None | Some("1") => script::compile_first_edition(platform.labs(), text),
         Some(_) => script::compile(platform.labs(), text, None),
     };
-    Some(match &link.target {
+    match &link.target {
         // The lab's first scenario waits behind the experiment's screen.
         LinkTarget::Script(text) if script::experiment::is_experiment(text) => {
             let lab = script::lab_id(text).and_then(|id| platform.labs().find(id));
@@ -517,7 +551,7 @@ fn session_from_url(platform: &dyn Platform, work: &WorkStore) -> Option<LinkRes
             &format!("The link cannot be opened. {message}"),
         ),
         LinkTarget::Builtin(lab, id) => open_linked_builtin(platform, lab, id.as_deref(), &link),
-        LinkTarget::Guide(guide_name) => match guide::guide_from_hash(platform.labs(), &hash) {
+        LinkTarget::Guide(guide_name) => match guide::guide_from_hash(platform.labs(), hash) {
             Some((name, _)) => session_from_builtin(
                 platform.labs(),
                 &guide::initial_lab(platform.labs(), name).spec().scenarios[0],
@@ -532,7 +566,7 @@ fn session_from_url(platform: &dyn Platform, work: &WorkStore) -> Option<LinkRes
                 ))
             }
         },
-    })
+    }
 }
 
 fn open_linked_run(

@@ -143,6 +143,12 @@ impl Item {
         }
     }
 
+    /// The text of the assignment, if these are the answers to one.
+    pub(crate) fn assignment(&self) -> Option<String> {
+        let body = (self.version.kind == Kind::Answers).then(|| self.body())?;
+        text_field(body.lines().nth(1)?, "assignment")
+    }
+
     pub(crate) fn is_damaged(&self) -> bool {
         self.is_packed && unpack(&self.body).is_none()
     }

@@ -131,16 +131,18 @@ fn read_listed_run(json: &str) -> Result<Item, InputError> {
 }
 
 fn read_answers(guide: &str, text: &str) -> Item {
-    let answer = text.lines().nth(1).unwrap_or_default();
-    let handout = text_field(answer, "assignment").unwrap_or_default();
+    let mut item = Item::new(Kind::Answers, "", text);
+    let handout = item.assignment().unwrap_or_default();
     let title = handout.lines().find_map(|line| line.strip_prefix("title:"));
-    let mut item = Item::new(Kind::Answers, title.unwrap_or_default().trim(), text);
+    item.title = title.unwrap_or_default().trim().into();
     item.version.id = hash(guide);
     item.guide = guide.into();
     item
 }
 
-pub(super) fn remove(storage: &dyn Storage, version: Version) {
+/// Removes a revision, and returns it if it was there.
+pub(super) fn take(storage: &dyn Storage, version: Version) -> Option<Item> {
+    let mut taken = None;
     for area in [Session, Local] {
         for key in storage.keys(area) {
             let is_other_run = key
@@ -153,7 +155,10 @@ pub(super) fn remove(storage: &dyn Storage, version: Version) {
             let value = storage.read(area, &key).unwrap_or_default();
             let mut kept = entries(&key, &value);
             let count = kept.len();
-            kept.retain(|entry| read(&key, entry).is_none_or(|item| item.version != version));
+            kept.retain(|entry| {
+                let item = read(&key, entry).filter(|item| item.version == version);
+                item.map(|item| taken = Some(item)).is_none()
+            });
             if kept.len() == count {
                 continue;
             }
@@ -165,6 +170,7 @@ pub(super) fn remove(storage: &dyn Storage, version: Version) {
             }
         }
     }
+    taken
 }
 
 /// Makes room, and returns whether it could. The run stays under its key, so that this is a single

@@ -37,7 +37,7 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     }
     let on_navigation = sender(|| Message::Navigated);
     platform::add_window_listener("popstate", move |_: Event| on_navigation());
-    install_page_hide_listener(link.clone());
+    install_leave_listeners(link);
     // Hiding the tab counts as leaving, because a phone may discard it without another event.
     let on_visibility = sender(|| {
         if platform::is_tab_hidden() {
@@ -73,19 +73,32 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     );
 }
 
-/// Saves the run at once when the page is left. Yew may postpone a message with a timer, which a
-/// closing tab never fires.
-fn install_page_hide_listener(link: Scope<App>) {
+/// Saves the run at once when the page is left, and asks first if storage has refused some work.
+/// Yew may postpone a message with a timer, which a closing tab never fires.
+fn install_leave_listeners(link: &Scope<App>) {
+    let asking = link.clone();
+    platform::add_window_listener("beforeunload", move |e: Event| {
+        if let Some(app) = asking.get_component() {
+            app.page.save_open_run(typed_script());
+            if app.page.work.has_unsaved_work() {
+                e.prevent_default();
+            }
+        }
+    });
+    let link = link.clone();
     platform::add_window_listener("pagehide", move |_: Event| {
-        let focused = platform::document().active_element();
-        let editor =
-            focused.filter(|element| element.matches(".script-text > textarea") == Ok(true));
-        let typed = editor.map(|element| element.unchecked_into::<HtmlTextAreaElement>().value());
         if let Some(app) = link.get_component() {
-            app.page.save_open_run(typed);
+            app.page.save_open_run(typed_script());
         }
         link.send_message(Message::Leaving);
     });
+}
+
+/// The Script panel's text, while the user is typing there.
+fn typed_script() -> Option<String> {
+    let focused = platform::document().active_element();
+    let editor = focused.filter(|element| element.matches(".script-text > textarea") == Ok(true));
+    Some(editor?.unchecked_into::<HtmlTextAreaElement>().value())
 }
 
 /// Listens for keys that no element has handled.

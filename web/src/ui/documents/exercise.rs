@@ -317,7 +317,7 @@ fn render_exercise(props: &Props, generated: &Rc<Exercise>) -> Html {
                 { button("Print sheet", ExerciseCommand::Print(exercise)) }
                 { button("Save sheet", save(false)) }
                 if !props.opened_from_link {
-                    { button("Save answers", save(true)) }
+                    { button("Save key", save(true)) }
                 }
                 { button("Copy link", ExerciseCommand::CopyLink(exercise)) }
                 { manual_link("exercises.html") }

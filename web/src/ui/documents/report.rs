@@ -5,7 +5,7 @@ use super::{
     render_preview, select_field, text_area_field, text_input_field,
 };
 use crate::platform;
-use crate::ui::controls::{checkbox, is_checked};
+use crate::ui::controls::{checkbox, is_checked, send_once};
 use gloo_timers::callback::Timeout;
 use lightcone_base::format::shorten;
 use lightcone_diagram::theme::Theme;
@@ -156,6 +156,9 @@ impl Component for ReportDialog {
             <>
                 { button("Save PDF", true, on_write.reform(|_| Output::Pdf)) }
                 { button("Save Markdown (ZIP)", false, on_write.reform(|_| Output::Markdown)) }
+                if editor.has_removed_section() {
+                    { button("Restore section", false, on_edit.reform(|_| ReportEdit::UndoRemove)) }
+                }
             </>
         };
         let on_close = ctx
@@ -265,7 +268,7 @@ fn render_section_item(
     let send = |edit: ReportEdit| on_edit.reform(move |_: MouseEvent| edit.clone());
     let icon = |sign: &str, label: String, edit: Option<ReportEdit>| {
         let disabled = edit.is_none();
-        let onclick = edit.map(send);
+        let onclick = edit.map(|edit| send_once(on_edit, edit));
         html! {
             <button class="plain" aria-label={label} {disabled} {onclick}>{ sign }</button>
         }

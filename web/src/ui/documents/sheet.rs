@@ -76,6 +76,8 @@ pub(crate) enum Msg {
     /// A change that discards something, and can therefore be undone.
     Replace(SheetSpec),
     Undo,
+    /// Continues with other exercises, and keeps the sheet as it was when the dialog was opened.
+    StartAnother,
     UpdatePreview,
     Save(SheetOutput),
     SaveSpec,
@@ -87,6 +89,8 @@ pub(crate) enum Msg {
 pub(crate) struct SheetDialog {
     spec: SheetSpec,
     undo_spec: Option<SheetSpec>,
+    /// The stored sheet that the dialog was opened with.
+    opened_spec: Option<SheetSpec>,
     /// The sheets generated for the current plan.
     sheets: Option<ClassSheets>,
     is_saving: bool,
@@ -134,6 +138,13 @@ impl SheetDialog {
         Ok(())
     }
 
+    /// The heading under which the same exercises may have been handed out already.
+    fn earlier_heading(&self) -> Option<&str> {
+        let opened = self.opened_spec.as_ref()?;
+        let is_renamed = opened.seed == self.spec.seed && opened.title != self.spec.title;
+        Some(opened.title.as_str()).filter(|title| is_renamed && !title.is_empty())
+    }
+
     /// The sheets so far. After a change, generates and previews the first one.
     fn ensure_sheets(&mut self) -> Result<&mut ClassSheets, String> {
         let sheets = match self.sheets.take() {
@@ -170,6 +181,15 @@ impl SheetDialog {
                 .undo_spec
                 .take()
                 .map_or(Ok(()), |spec| self.set_spec(ctx, spec, false))?,
+            Msg::StartAnother => {
+                let mut next = self.spec.clone();
+                next.seed = form::secret_seed();
+                if let Some(opened) = self.opened_spec.take() {
+                    self.set_spec(ctx, opened, false)?;
+                }
+                self.set_spec(ctx, next, true)?;
+                self.undo_spec = None;
+            }
             Msg::UpdatePreview => _ = self.ensure_sheets()?,
             Msg::Save(output) => {
                 self.is_saving = false;
@@ -211,6 +231,10 @@ impl Component for SheetDialog {
             .and_then(|item| Some((item.version, SheetSpec::parse(&item.body()).ok()?)))
             .unzip();
         version.set(seen);
+        let mut dialog = SheetDialog {
+            opened_spec: saved.clone(),
+            ..SheetDialog::default()
+        };
         let spec = saved.unwrap_or_else(|| {
             let tasks = vec![form::new_task(&ctx.props().model.get(), 0)];
             SheetSpec {
@@ -219,7 +243,6 @@ impl Component for SheetDialog {
                 ..SheetSpec::default()
             }
         });
-        let mut dialog = SheetDialog::default();
         // This also stores a new seed, without which the key could not be made again.
         if let Err(error) = dialog.set_spec(ctx, spec, false) {
             dialog.error = Some(format!("Problem in {error}."));
@@ -283,7 +306,13 @@ impl Component for SheetDialog {
                 {buttons}
                 {on_close}
             >
-                { form::render_form(&self.spec, &self.file_notes, &ctx.props().model, &on_message) }
+                { form::render_form(
+                    &self.spec,
+                    self.earlier_heading(),
+                    &self.file_notes,
+                    &ctx.props().model,
+                    &on_message,
+                ) }
                 if has_tests {
                     <p class="contents">
                         { "The sheet's JSON file contains your program and its tests file." }

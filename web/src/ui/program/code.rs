@@ -74,10 +74,12 @@ pub(super) fn CodeEditor(props: &Props) -> Html {
                     let callback = on_command.reform(command);
                     move |line| callback.emit(line)
                 });
-            let edit = on_command.reform(ProgramCommand::Edit);
+            let [save, edit] = [ProgramCommand::Type, ProgramCommand::Edit].map(|command| {
+                let callback = on_command.reform(command);
+                move |text| callback.emit(text)
+            });
             yew::platform::spawn_local(async move {
-                let opened =
-                    Editor::open(&parent, &text, move |text| edit.emit(text), select, go_to).await;
+                let opened = Editor::open(&parent, &text, save, edit, select, go_to).await;
                 failed.set(opened.is_none());
                 editor.set(opened);
             });

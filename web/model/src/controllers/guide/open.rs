@@ -1,7 +1,7 @@
 //! Loads guides, assignments and answers, and hands them on as links and files.
 
 use super::programming::open_task_program;
-use super::saving::SavedResults;
+use super::saving::{AnswersKey, SavedResults, has_title_of};
 use super::{ensure_lab_open, enter_step, show_step_panels, with_player};
 use crate::command::Command;
 use crate::guide::{
@@ -9,7 +9,7 @@ use crate::guide::{
 };
 use crate::page::{Message, Page};
 use crate::share_link::{WRITTEN_CHARS_MAX, percent_encode, truncate_for_error};
-use crate::work::{Item, Kind, text_field};
+use crate::work::{Item, Kind};
 use lightcone_base::decode::decode;
 use lightcone_base::format::{pluralize, shorten};
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
@@ -25,16 +25,28 @@ const ERROR_NOTICE_MS: u32 = 600_000;
 
 /// Opens the guide of saved answers, at its first step that is not done.
 pub(crate) fn open_saved(page: &mut Page, answers: &Item) {
-    let body = answers.body();
-    let source = match GuideSource::parse(&answers.guide) {
-        Some((source, _)) => source,
-        // Releases stored only a hash of the link, but the answer has the assignment's text.
-        None => {
-            let answer = body.lines().nth(1).unwrap_or_default();
-            GuideSource::from_text(&text_field(answer, "assignment").unwrap_or_default())
-        }
-    };
-    let (_, step) = GuideResults::parse_progress(&body);
+    // Some releases stored only a hash of the link.
+    let source = GuideSource::parse(&answers.guide);
+    let source = source.map_or_else(|| own_assignment(page, answers), |(source, _)| source);
+    open_answers(page, answers, &source);
+}
+
+/// The copy of the assignment that answers contain.
+fn own_assignment(page: &Page, answers: &Item) -> GuideSource {
+    source_for_text(page, &answers.assignment().unwrap_or_default())
+}
+
+/// Stores the text if it is too long for the address.
+fn source_for_text(page: &Page, text: &str) -> GuideSource {
+    let source = GuideSource::from_text(text);
+    if matches!(source, GuideSource::Stored(_)) {
+        page.work.put(Item::new(Kind::Guide, "", text), Vec::new());
+    }
+    source
+}
+
+fn open_answers(page: &mut Page, answers: &Item, source: &GuideSource) {
+    let (_, step) = GuideResults::parse_progress(&answers.body());
     page.guide.chosen_answers = Some(answers.version);
     let value = percent_encode(&format!("{source}.{}", step + 1));
     page.platform
@@ -212,24 +224,32 @@ pub(super) fn open_guide_text(
     };
     let source = source
         .filter(|s| !matches!(s, GuideSource::Packed(_)))
-        .unwrap_or_else(|| GuideSource::from_text(public_text));
-    if matches!(source, GuideSource::Stored(_)) {
-        page.work
-            .put(Item::new(Kind::Guide, "", public_text), Vec::new());
+        .unwrap_or_else(|| source_for_text(page, public_text));
+
+    let chosen = page.guide.chosen_answers.take();
+    let chosen_item = chosen.and_then(|version| page.work.get(version));
+    if let Some(item) = &chosen_item
+        && matches!(source, GuideSource::File(_))
+        && item.assignment().is_some()
+        && !has_title_of(item, &guide)
+    {
+        // The file now has another assignment.
+        open_answers(page, item, &own_assignment(page, item));
+        return Ok(());
     }
 
     // An answer opens as it was handed in. Only a reload or the start screen continues with the
     // changes made since.
-    let chosen = page.guide.chosen_answers.take();
-    let mut revisions = page
-        .work
-        .revisions(Kind::Answers, source.work_id())
-        .into_iter();
-    let changes = revisions.find(|item| restored || Some(item.version) == chosen);
+    let key = AnswersKey::new(&source, &guide, &page.platform.base_url());
+    let mut revisions = page.work.revisions(Kind::Answers, key.id).into_iter();
+    let changes = chosen_item
+        .clone()
+        .or_else(|| revisions.next().filter(|_| restored));
     let mut summary = None;
     let saved = match (answer, changes) {
-        (None, _) => SavedResults::load(&page.work, &source, &guide),
+        (None, _) => SavedResults::load(&page.work, key, &source, &guide, chosen_item),
         (Some(_), Some(item)) => SavedResults::of_answer_file(
+            key,
             GuideResults::parse(&guide, &item.body()),
             Some(item.version),
         ),
@@ -240,7 +260,7 @@ pub(super) fn open_guide_text(
             }
             let mut results = GuideResults::parse(&guide, "");
             results.adopt_submission(&guide, &answer, &verdicts);
-            SavedResults::of_answer_file(results, None)
+            SavedResults::of_answer_file(key, results, None)
         }
     };
 

@@ -37,7 +37,7 @@ pub(super) fn open_task_program(page: &mut Page) {
 /// Keeps the editor's text for the current programming task.
 #[split_point("tools")]
 pub(crate) fn on_program_command(page: &Page, command: &ProgramCommand) {
-    if let ProgramCommand::Edit(text) = command
+    if let ProgramCommand::Type(text) | ProgramCommand::Edit(text) = command
         && with_player(page, |player, s| player.record_program_edit(s, text)) == Some(true)
     {
         render_guide_again(page);

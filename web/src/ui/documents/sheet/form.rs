@@ -51,6 +51,7 @@ fn edit_callback<T: 'static>(
 
 pub(super) fn render_form(
     spec: &SheetSpec,
+    earlier_heading: Option<&str>,
     file_notes: &[String],
     model: &Model,
     on_message: &Callback<Msg>,
@@ -84,6 +85,14 @@ pub(super) fn render_form(
             "Exercise sheet",
             &edit_callback(on_message, |spec, title| spec.title = title),
         ) }
+            if let Some(heading) = earlier_heading {
+                <p role="status">
+                    { format!("The exercises and answers are still those of “{heading}”. ") }
+                    <button class="link" onclick={on_message.reform(|_| Msg::StartAnother)}>
+                        { "Make this a new sheet" }
+                    </button>
+                </p>
+            }
             { text_area_field(
             "Introduction",
             &spec.text,
