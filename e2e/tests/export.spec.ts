@@ -76,6 +76,23 @@ test('a figure that is too tall for half a page says so, and its PDF has several
   expect((await text(download)).match(/\/MediaBox/g)?.length).toBeGreaterThan(1);
 });
 
+test('text is copied without the clipboard interface, which only HTTPS sites have', async ({ page, context }) => {
+  await context.grantPermissions(['clipboard-read']);
+  await start(page, '#lab=raft-lock&scenario=intro');
+  const clipboard = await page.evaluateHandle(() => {
+    const hidden = navigator.clipboard;
+    Object.defineProperty(navigator, 'clipboard', { value: undefined });
+    return hidden;
+  });
+  await headerCommand(page, 'Export…');
+  const dialog = page.getByRole('dialog', { name: 'Export' });
+  await openMoreExportOptions(dialog);
+  for (const [name, opening] of [['LaTeX figure', /^% Needs/], ['Numbered list', /^1\. S1/]] as const) {
+    await button(dialog, name).click();
+    await expect.poll(() => clipboard.evaluate((hidden) => hidden.readText())).toMatch(opening);
+  }
+});
+
 test('words are changed by a click in the preview, and the sentences are copied as a list', async ({ page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await start(page, '#lab=raft-lock&scenario=intro');

@@ -15,7 +15,8 @@ use lightcone_split::split_point;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
-    Blob, BlobPropertyBag, ClipboardItem, HtmlAnchorElement, HtmlCanvasElement, Response,
+    Blob, BlobPropertyBag, ClipboardEvent, ClipboardItem, HtmlAnchorElement, HtmlCanvasElement,
+    HtmlDocument, Response,
 };
 
 fn blob_of(bytes: &[u8], mime_type: &str) -> Option<Blob> {
@@ -68,7 +69,11 @@ pub(crate) fn copy_png(canvas: &HtmlCanvasElement, on_done: impl FnOnce(bool) + 
 
 /// Copies HTML, with `text` for programs that take none.
 pub(crate) fn copy_html(html: &str, text: &str, on_done: impl FnOnce(bool) + 'static) {
-    let entries = [("text/html", html), ("text/plain", text)].map(|(media_type, content)| {
+    let entries = [("text/html", html), ("text/plain", text)];
+    if clipboard().is_none() {
+        return on_done(copy_by_command(&entries));
+    }
+    let entries = entries.map(|(media_type, content)| {
         let promise = match blob_of(content.as_bytes(), media_type) {
             Some(blob) => Promise::resolve(&JsValue::from(blob)),
             None => Promise::reject(&JsValue::NULL),
@@ -177,10 +182,28 @@ pub(super) fn clipboard() -> Option<web_sys::Clipboard> {
     (!found.is_undefined()).then(|| found.unchecked_into())
 }
 
+/// The only way to copy on a site without HTTPS. Each entry is a media type and its text.
+fn copy_by_command(entries: &[(&'static str, &str)]) -> bool {
+    let entries = Vec::from_iter(entries.iter().map(|&(kind, text)| (kind, text.to_string())));
+    let fill = Closure::<dyn Fn(ClipboardEvent)>::new(move |e: ClipboardEvent| {
+        if let Some(data) = e.clipboard_data() {
+            for (media_type, text) in &entries {
+                let _ = data.set_data(media_type, text);
+            }
+            e.prevent_default();
+        }
+    });
+    let document: HtmlDocument = document().unchecked_into();
+    let _ = document.add_event_listener_with_callback("copy", fill.as_ref().unchecked_ref());
+    let is_copied = document.exec_command("copy") == Ok(true);
+    let _ = document.remove_event_listener_with_callback("copy", fill.as_ref().unchecked_ref());
+    is_copied
+}
+
 /// Copies text to the clipboard. `on_done` gets whether that worked.
 pub(crate) fn copy_to_clipboard(text: &str, on_done: impl FnOnce(bool) + 'static) {
     let Some(clipboard) = clipboard() else {
-        return on_done(false);
+        return on_done(copy_by_command(&[("text/plain", text)]));
     };
     let promise = clipboard.write_text(text);
     wasm_bindgen_futures::spawn_local(

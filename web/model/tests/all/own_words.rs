@@ -226,6 +226,36 @@ fn sentences_are_left_out_of_the_picture_and_copied_as_text() {
 }
 
 #[test]
+fn a_latex_figure_has_every_page_and_each_sentence_once() {
+    let copied = |tab: &mut Tab, options| {
+        tab.run(ExportCommand::CopySentences(options, SentenceFormat::Latex).into());
+        tab.clipboard()
+    };
+    let pdf = ExportOptions {
+        format: lightcone_export::ExportFormat::Pdf,
+        ..ExportOptions::figure()
+    };
+    for (title, package) in [("Żółć", "[T1]"), ("Đồng hồ", "[T5]"), ("Часы", "[T2A]")]
+    {
+        let mut tab = scripted(&format!("title {title}\nP1 send P2"));
+        let latex = copied(&mut tab, pdf);
+        assert!(latex.contains(&format!("\\caption{{{title}.}}")), "{latex}");
+        assert!(
+            latex.contains(package) && !latex.contains("\\item"),
+            "{latex}"
+        );
+    }
+
+    let mut tab = Tab::at_end("raft-lock", "figure-8");
+    let tall = ExportOptions {
+        is_half_page: true,
+        orientation: Some(lightcone_diagram::Orientation::Down),
+        ..pdf
+    };
+    assert!(copied(&mut tab, tall).contains("[page=2,"));
+}
+
+#[test]
 fn after_an_edit_new_actions_still_get_steps() {
     for edit in [StepEdit::SetText(0, "Mine.".into()), StepEdit::Delete(0)] {
         let mut tab = scripted("lab raft-lock\nset servers=3\ntimeout S2\nclient_A acquire a");

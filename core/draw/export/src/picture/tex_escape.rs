@@ -208,6 +208,26 @@ pub fn tex_escape(text: &str) -> String {
     out
 }
 
+/// Escapes a text for the user's own document, where they may want to edit it. Letters stay UTF-8,
+/// because that document chooses the fonts.
+pub(super) fn escape_for_document(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    let mut previous = ' ';
+    for c in text.chars() {
+        // A second hyphen or apostrophe would form a ligature.
+        let is_plain_sign = "-'".contains(c) && c != previous;
+        match c {
+            _ if let Some(formula) = maths_symbol(c) => out.extend([r"\ensuremath{", formula, "}"]),
+            _ if c.is_alphabetic() || is_plain_sign => out.push(c),
+            _ if let Some(known) = escape_special(c) => out += known,
+            _ if is_control_or_line_break(c) => out.push(' '),
+            _ => out.push(c),
+        }
+        previous = c;
+    }
+    out
+}
+
 /// A letter with its accent: `\'{e}`.
 fn escape_accented(c: char) -> Option<String> {
     ACCENTS.iter().find_map(

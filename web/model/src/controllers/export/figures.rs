@@ -17,6 +17,7 @@ use lightcone_diagram::svg::write_plain;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{FigurePreset, OmittedTexts};
 use lightcone_export::ExportFormat;
+use lightcone_export::picture::sentences::IncludedPicture;
 use lightcone_export::picture::source::attach_to_svg;
 use lightcone_export::picture::{sentences, tex, typst};
 use lightcone_figures::ViewName;
@@ -64,18 +65,31 @@ pub(super) fn copy_sentences(page: &Page, options: &ExportOptions, format: Sente
     };
     let picture = lay_out_picture(&s, &captioned, page.canvases.diagram_size(), None);
     let text = &picture.figure.text;
-    let on_done = page.callback(|succeeded| clipboard_notice("sentences", succeeded));
     let source = match format {
         SentenceFormat::List => {
-            let html = sentences::html(text);
+            let plain = sentences::plain(text);
+            let on_done = page.on_copied(&plain, clipboard_notice("sentences", true));
             return page
                 .platform
-                .copy_html(&html, &sentences::plain(text), on_done);
+                .copy_html(&sentences::html(text), &plain, on_done);
         }
         SentenceFormat::Markdown => sentences::markdown(text),
-        SentenceFormat::Latex => sentences::latex(text, &diagram_file_stem(&s, options)),
+        SentenceFormat::Latex => {
+            let saved = lay_out_picture(&s, options, page.canvases.diagram_size(), None).figure;
+            let is_paged = options.format != ExportFormat::Png;
+            let included = IncludedPicture {
+                file_stem: &diagram_file_stem(&s, options),
+                pages: if is_paged { saved.pages().len() } else { 1 },
+                width_mm: saved.scene.millimetres,
+                omitted: OmittedTexts {
+                    sentences: options.omitted.sentences || saved.has_dropped_sentences(),
+                    ..options.omitted
+                },
+            };
+            sentences::latex(text, included)
+        }
     };
-    page.platform.copy_to_clipboard(&source, on_done);
+    page.copy_text("text", &source);
 }
 
 pub(super) fn export_view(
