@@ -222,7 +222,11 @@ impl ScenarioOptions {
         for id in &self.switches {
             script += &format!("\nbreak {id}");
         }
-        Experiment::parse(BUILT_IN, &script, program.as_ref()).context(name)
+        let experiment = Experiment::parse(BUILT_IN, &script, program.as_ref()).context(name)?;
+        if let Some(problem) = experiment.futility() {
+            warn(format!("{name}: {problem}"));
+        }
+        Ok(experiment)
     }
 
     /// The options as they were typed, each after a space, for suggested commands.

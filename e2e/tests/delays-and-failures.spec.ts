@@ -39,7 +39,7 @@ test('the Delay slider scales a range, and each slider names the branch that it 
     await andPause(page, () => slider.fill(value));
     await expect(slider).toHaveAttribute('aria-valuetext', shown);
     // Only the unchanged example replays by itself.
-    if (name === 'Loss') await button(page, 'Replay from the start').click();
+    if (name === 'Loss') await button(section, 'Replay from the start with 100% loss').click();
     await expect(page.getByRole('status').filter({ hasText: `the run plays again with ${branch}` })).toBeVisible();
     await slider.blur();
     await toEnd(page);

@@ -189,8 +189,9 @@ fn separate(s: &Session, side: &[NodeId]) -> Action {
     )
 }
 
-/// A largest minority of the processes with the first role, with their leader. One client joins
-/// them, because nothing would happen on their side without requests.
+/// A largest minority of the processes with the first role. It takes those that are not running
+/// first, so that the others can still be a majority, and then the leader. One client joins them,
+/// because nothing would happen on their side without requests.
 fn minority(s: &Session) -> Option<Vec<NodeId>> {
     let role = |node: NodeId| s.run().role(node);
     let (mut peers, others): (Vec<NodeId>, Vec<NodeId>) =
@@ -201,7 +202,8 @@ fn minority(s: &Session) -> Option<Vec<NodeId>> {
             .drawn_band(*node, s.run().position())
             .is_some_and(|(_, hue)| hue == Hue::Green)
     };
-    sort_by_key(&mut peers, |node| !leads(node));
+    let runs = |node: &NodeId| s.process_status((*node).into()) == Status::Up;
+    sort_by_key(&mut peers, |node| (runs(node), !leads(node)));
     let size = peers.len().saturating_sub(1) / 2;
     if size == 0 {
         return None;

@@ -5,13 +5,13 @@ mod subjects;
 
 pub use subjects::Subjects;
 
-use crate::command::DrawnArrow;
+use crate::command::{Command, DrawnArrow};
 use crate::session::{Session, action_label};
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_base::sort::sort_by_key;
 use lightcone_engine::Run;
-use lightcone_protocol::LaneRequest;
+use lightcone_protocol::{LaneRequest, SituationSetup};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Operation, Param, ParamType, Value};
 use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction};
@@ -211,11 +211,46 @@ pub fn situation_for(s: &Session, operation: &Operation) -> Option<usize> {
         .position(|situation| situation.name.eq_ignore_ascii_case(&name))
 }
 
+/// A setting under which processes send a request by themselves, such as an acknowledgement.
+#[derive(Clone, Copy)]
+pub struct AutomaticRequest {
+    pub setting: &'static str,
+    pub label: &'static str,
+    pub is_on: bool,
+    operation: &'static str,
+}
+
+impl AutomaticRequest {
+    pub fn of(s: &Session) -> Option<AutomaticRequest> {
+        let (setting, label, operation) = s.lab().script_profile().automatic_request?;
+        let fields = &s.run().scenario().setup.fields;
+        Some(AutomaticRequest {
+            setting,
+            label,
+            is_on: fields.value(s.lab().spec().setup, setting) == Value::Bool(true),
+            operation,
+        })
+    }
+}
+
+/// The names and commands of the lab's situations that are requests, such as adding a broker.
+pub fn situation_requests(s: &Session) -> Vec<(&'static str, Command)> {
+    let mut requests = Vec::new();
+    for (index, situation) in s.run().situations().into_iter().enumerate() {
+        if matches!(situation.how, SituationSetup::Command { .. }) {
+            requests.push((situation.name, Command::Situation(index)));
+        }
+    }
+    requests
+}
+
 /// The requests that the lab recommends for a process. A program recommends its first ones.
 pub fn common_options(s: &Session, node: NodeId, subject: Option<&str>) -> Vec<RequestOption> {
     let common = s.lab().script_profile().common_requests;
+    let automatic = AutomaticRequest::of(s).filter(|automatic| automatic.is_on);
     let is_common = |operation: &Operation| {
-        common.is_empty() || common.iter().any(|(name, _)| *name == operation.name)
+        (common.is_empty() || common.iter().any(|(name, _)| *name == operation.name))
+            && automatic.is_none_or(|automatic| automatic.operation != operation.name)
     };
     let mut options = options_among(s, node, subject, &is_common);
     options.truncate(COMMON_REQUESTS_MAX);

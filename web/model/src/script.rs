@@ -1,8 +1,18 @@
 //! The Script panel: its commands, and what it shows.
 
+use lightcone_protocol::Lab;
 use lightcone_script::{Correction, ScriptError};
 use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
+
+/// A script without commands. It has the seed of the lab's first example, with which the start-up
+/// is simple.
+pub fn empty_script(lab: &dyn Lab) -> String {
+    let example = lab.script_profile().examples.first().unwrap_or(&"");
+    let seed = example.lines().find(|line| line.starts_with("seed "));
+    let seed = seed.map(|line| format!("{line}\n")).unwrap_or_default();
+    format!("lab {}\ntitle My run\n{seed}", lab.spec().id)
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NameTarget {

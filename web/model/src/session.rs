@@ -55,7 +55,7 @@ pub use links::ViewSettings;
 pub use live::LIVE_RECORDS_MAX;
 pub(crate) use lookahead::{completed_run, last_significant_arrival_us, run_at_latest_record};
 pub(crate) use planned_actions::action_label;
-pub use planned_actions::{ActionRow, parse_millis_as_us};
+pub use planned_actions::{ActionRow, network_change_name, parse_millis_as_us};
 pub use playback::{PACES, Playback};
 pub(crate) use question::OpenQuestion;
 pub use question::QuestionState;

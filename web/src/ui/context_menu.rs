@@ -200,6 +200,11 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         .into_iter()
         .map(|offer| MenuEntry::from_action(offer.label, offer.action, request_disabled))
         .collect();
+    // Adding a server or a broker concerns the processes of the lab's first role.
+    if s.run().role(node) == s.run().role(0) {
+        let situations = requests::situation_requests(s).into_iter();
+        entries.extend(situations.map(|(name, command)| MenuEntry::new(name, command)));
+    }
     entries.extend(faults.map(entry));
     let timer_disabled = match process.status {
         Status::Up => None,

@@ -222,7 +222,7 @@ fn render_status(
     let is_complete = results.outcomes.len() == results.run_count;
     html! {
         <div class="experiment-status" role="status" aria-busy={screen.is_running().to_string()}>
-            <p class={(is_complete && problems.is_empty()).then_some("passed")}>
+            <p class={(is_complete && problems.is_empty() && screen.futility.is_none()).then_some("passed")}>
                 { results.status() }
                 { " " }
                 if screen.is_running() {
@@ -231,6 +231,9 @@ fn render_status(
                     { link("Continue", ExperimentCommand::Start, on_command) }
                 }
             </p>
+            if let Some(sentence) = &screen.futility {
+                <p class="problem">{ sentence }</p>
+            }
             for (sentence, run) in problems {
                 <p class="problem">
                     { sentence }

@@ -5,7 +5,7 @@ use crate::scene::{Point, Scene, SceneItem, Shape};
 use crate::theme::ColourRole;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
-use lightcone_trace::RecordId;
+use lightcone_trace::{Action, DropReason, PlannedAction, RecordId, RecordKind, drop_reason};
 use std::ops::Range;
 
 const TITLE_FONT: Font = Font::PLAIN.sized(13.5).bold();
@@ -87,6 +87,28 @@ pub struct Caption {
     pub link: Option<String>,
 }
 
+/// A sentence for a run whose links may lose messages, but have not. A reader would look for them.
+fn missing_loss(run: &Run) -> Option<&'static str> {
+    let scenario = run.scenario();
+    let starts_loss = |planned: &PlannedAction| match planned.act {
+        Action::Network(change) | Action::Link { change, .. } => change.loss_ppm > Some(0),
+        _ => false,
+    };
+    if scenario.network.loss_ppm == 0 && !scenario.acts.iter().any(starts_loss) {
+        return None;
+    }
+    let trace = run.trace();
+    let mut reasons = trace
+        .ids_of(RecordKind::Drop)
+        .map(|id| drop_reason(trace.record(id)))
+        .peekable();
+    if reasons.peek().is_none() {
+        return Some("No message was lost");
+    }
+    let is_never_random = reasons.all(|reason| reason != DropReason::Loss);
+    is_never_random.then_some("No message was lost at random")
+}
+
 impl Caption {
     pub fn of(run: &Run, link: Option<&str>) -> Caption {
         Caption::of_story(run, &Story::of(run), link)
@@ -110,6 +132,7 @@ impl Caption {
             sentences.push(story.variant.clone());
         }
         sentences.extend(story.conditions.iter().cloned());
+        sentences.extend(missing_loss(run).map(String::from));
         sentences.push(format!("Seed {}", scenario.seed));
         for sentence in &mut sentences {
             if !sentence.ends_with(['.', '?', '!']) {

@@ -49,6 +49,9 @@ pub struct ScriptProfile {
     /// The argument that says what those requests are about, with its label, as in
     /// `("resource_id", "Lock")`.
     pub subject: Option<(&'static str, &'static str)>,
+    /// A setting under which processes send a request by themselves: its name, its label, and that
+    /// operation. Menus offer the operation only while the setting is off.
+    pub automatic_request: Option<(&'static str, &'static str, &'static str)>,
     /// Whether a clicked request waits for the previous one, because courses give them as a
     /// sequence.
     pub has_sequential_requests: bool,
@@ -84,6 +87,7 @@ impl ScriptProfile {
         example_twins: &[],
         common_requests: &[],
         subject: None,
+        automatic_request: None,
         has_sequential_requests: false,
         timer_names: &[],
         experiments: &[],

@@ -15,6 +15,7 @@ use xxhash_rust::xxh64::Xxh64;
 
 const SUBTITLE: &str = "subtitle";
 const AUTOMATIC_FROM: &str = "automatic_steps_from_ms";
+const LEADER_ACTIONS: &str = "leader_actions_at_ms";
 const NAMES: &str = "names";
 const EVENT_NAMES: &str = "event_names";
 const SENTENCES: &str = "sentences";
@@ -74,6 +75,19 @@ impl Scenario {
 
     pub fn set_automatic_steps_from_us(&mut self, from_us: Option<u64>) {
         self.set_annotation(AUTOMATIC_FROM, from_us.map(|us| us.to_string()));
+    }
+
+    /// The times of the actions that the user has meant for the leader, whichever process that is.
+    #[doc(hidden)]
+    pub fn leader_action_times_us(&self) -> Vec<u64> {
+        let times = self.annotation(LEADER_ACTIONS).unwrap_or_default();
+        times.lines().filter_map(|us| us.parse().ok()).collect()
+    }
+
+    #[doc(hidden)]
+    pub fn add_leader_action_time(&mut self, at_us: u64) {
+        let earlier = self.annotation(LEADER_ACTIONS).unwrap_or_default();
+        self.set_annotation(LEADER_ACTIONS, Some(format!("{earlier}{at_us}\n")));
     }
 
     /// The user's names for some processes, by their ids such as `P1`.
@@ -236,6 +250,11 @@ impl Scenario {
                 .map(|doc| read_nonempty_line(&doc))
                 .transpose()?,
         );
+        if let Some(doc) = object.take(LEADER_ACTIONS) {
+            for time in doc.list()? {
+                self.add_leader_action_time(time.millis(0, TIME_US_MAX)?);
+            }
+        }
         if let Some(doc) = object.take(NAMES) {
             self.read_user_names(&doc)?;
         }
@@ -314,6 +333,10 @@ impl Scenario {
     pub(crate) fn write_annotations(&self, object: &mut JsonObject) {
         if let Some(from_us) = self.automatic_steps_from_us() {
             object.raw(AUTOMATIC_FROM, &millis_text(from_us));
+        }
+        let leader_times = self.leader_action_times_us();
+        if !leader_times.is_empty() {
+            object.list(LEADER_ACTIONS, leader_times.into_iter().map(millis_text));
         }
         if let Some(subtitle) = self.subtitle() {
             object.text(SUBTITLE, subtitle);

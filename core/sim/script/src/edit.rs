@@ -4,17 +4,16 @@ mod commands;
 mod names;
 mod rows;
 
-pub use commands::{EditedScript, Insertion, compile_possible, insert};
+pub use commands::{EditedScript, Insertion, compile_possible, insert, with_changed_actions};
 pub use names::{rename_event, rename_process};
 pub use rows::with_rows_of;
 
 use crate::compat::unaffected_script;
 use crate::parse::Script;
 use crate::print::{
-    changed_settings, header_lines, label_lines, print, sort_key, with_time, write_action,
+    ActionWriter, changed_settings, header_lines, label_lines, print_with, sort_key,
 };
 use crate::source::{LineKind, fragments, lines, with_keyword};
-use crate::vocabulary::Vocabulary;
 use crate::{CompiledScript, Result, compile_script};
 use lightcone_base::json::millis_text;
 use lightcone_scenario::{Labs, Scenario};
@@ -175,7 +174,7 @@ pub fn script_of(labs: Labs, scenario: &Scenario) -> Result<CompiledScript> {
         .filter(|line| line.kind == LineKind::Comment);
     let text: String = comments
         .map(|line| format!("{}\n", line.whole.text))
-        .chain([print(labs, scenario)])
+        .chain([print_with(labs, scenario, ActionWriter::lasting(scenario))])
         .collect();
     compile_script(labs, &text, Some(scenario))
 }
@@ -202,11 +201,10 @@ pub fn updated_script(labs: Labs, scenario: &Scenario) -> Option<CompiledScript>
     {
         text.drain(line_around(&text, last.offset));
     }
-    let vocabulary = Vocabulary::of(scenario);
+    let mut writer = ActionWriter::lasting(scenario);
     let mut added = Vec::new();
     for planned in scenario.acts.get(compiled.scenario.acts.len()..)? {
-        let command = write_action(&planned.act, &vocabulary);
-        added.push(with_time(planned.when, &command));
+        added.push(writer.line(planned));
     }
     added.push(format!("until {}", millis_text(scenario.until_us)));
     text = append_line(&text, &added.join("\n"));

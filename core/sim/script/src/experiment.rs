@@ -27,7 +27,8 @@ use crate::words::{Dialect, Fragment, Word, cite, find_keyword, is_any, unknown}
 use factor::{Variation, variables};
 use lightcone_base::format::with_thousands;
 use lightcone_base::table::TextTable;
-use lightcone_engine::measure::{Measure, measures};
+use lightcone_engine::Run;
+use lightcone_engine::measure::{Measure, Measurements, measures};
 use lightcone_scenario::{Labs, Scenario};
 use std::ops::Range;
 
@@ -87,6 +88,7 @@ pub struct Experiment {
     log_axes: LogAxes,
     /// The measures that any group has.
     available: Vec<Measure>,
+    has_requests: bool,
 }
 
 impl Experiment {
@@ -104,6 +106,7 @@ impl Experiment {
             chart: ChartKind::Median,
             log_axes: LogAxes::default(),
             available: Vec::new(),
+            has_requests: false,
         };
 
         let directives = directives(&lines);
@@ -223,7 +226,7 @@ impl Experiment {
         // Check the groups backwards, so that `base` ends up as the first one's scenario.
         for group in (0..self.group_count()).rev() {
             let text = replace_spans(&self.text, self.replacements(group));
-            self.base = self.check_script(&text).map_err(|mut error| {
+            let script = self.check_script(&text).map_err(|mut error| {
                 // The line has become a `set` line, with other columns.
                 if let Some((_, value)) = self
                     .values(group)
@@ -233,6 +236,8 @@ impl Experiment {
                 }
                 error
             })?;
+            self.has_requests |= script.has_requests();
+            self.base = script.scenario;
 
             // Put this group's measures first, followed by those that only later groups have.
             let mut own = measures(&self.base);
@@ -243,7 +248,7 @@ impl Experiment {
         Ok(())
     }
 
-    fn check_script(&self, text: &str) -> Result<Scenario> {
+    fn check_script(&self, text: &str) -> Result<Script> {
         let script = Script::parse(self.labs, text, Some(&self.base))?;
         for statement in &script.statements {
             // A role can only be resolved during a run.
@@ -269,7 +274,7 @@ impl Experiment {
                 None => Err(error),
             };
         }
-        Ok(script.scenario)
+        Ok(script)
     }
 
     fn read_measures(&mut self, lines: Vec<Fragment<'_>>) -> Result<()> {
@@ -295,6 +300,19 @@ impl Experiment {
             ));
         }
         Ok(())
+    }
+
+    /// A clause that says why the runs would measure nothing, if that is known before them.
+    #[doc(hidden)]
+    pub fn futility(&self) -> Option<String> {
+        if self.has_requests {
+            return None;
+        }
+        let keys = Measurements::of(&Run::new(self.base.clone())).request_keys;
+        let (typed, _) = self.measures.iter().find(|(_, m)| keys.contains(&m.key))?;
+        Some(format!(
+            "{typed} is measured from requests, and no line sends any; add a request or a workload"
+        ))
     }
 
     pub fn available_measures(&self) -> Vec<Measure> {

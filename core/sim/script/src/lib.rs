@@ -12,6 +12,7 @@
     )
 )]
 
+mod anchor;
 mod cleanup;
 mod command;
 mod compat;
@@ -46,7 +47,7 @@ pub use detect::{is_program_file, is_script, lab_id, title};
 pub use highlight::{Token, TokenKind, highlight};
 pub use messages::{MessageFate, describe_message, describe_obstacle, message_command};
 pub use placement::Placement;
-pub use print::{action_command, print};
+pub use print::{action_command, leader_command, print};
 pub use reference::reference;
 pub use timing::{Start, StartChoice};
 

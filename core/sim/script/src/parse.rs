@@ -1,8 +1,9 @@
 //! Turns the lines of a script into a scenario without actions, and a list of statements.
 
 use crate::Result;
+use crate::anchor::{self, Anchor};
 use crate::cleanup::{self, convert_unit};
-use crate::command::{Command, Verb, list_members};
+use crate::command::{Command, Effect, Verb, list_members};
 use crate::curl::{self, demo::Demo};
 use crate::experiment::directives;
 use crate::header::{Header, read_event_name, read_sentence, textbook_scenario};
@@ -15,7 +16,7 @@ use crate::vocabulary::{Vocabulary, usage};
 use crate::words::{Dialect, Fragment, Word, find_keyword, is_any, span_of};
 use lightcone_base::format::with_thousands;
 use lightcone_scenario::{ACTIONS_MAX, EventKey, Labs, Scenario, read_id};
-use lightcone_trace::ActionTime;
+use lightcone_trace::{Action, ActionTime};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -27,6 +28,8 @@ pub(crate) struct Statement {
     pub(crate) command: Command,
     /// From `at` or `after`.
     pub(crate) time: Option<ActionTime>,
+    /// The event that `after` describes. Once the script is parsed, `time` has its id.
+    pub(crate) anchor: Option<Anchor>,
     /// Whether it follows `&`.
     pub(crate) is_simultaneous: bool,
     /// If set, the next command starts this much later, whether or not the run has played out.
@@ -51,6 +54,7 @@ impl Statement {
             span: span_of(&command.words),
             command,
             time: None,
+            anchor: None,
             is_simultaneous: false,
             next_in_us: None,
             sentence: None,
@@ -119,8 +123,19 @@ impl Script {
 
         // Point out what is valid, but probably not what the user meant.
         notes.extend(names::find_ambiguities(statements, vocabulary));
+        anchor::resolve(&mut script)?;
         script.notes.extend(names::find_late_interruption(&script));
         Ok(script)
+    }
+
+    pub(crate) fn has_requests(&self) -> bool {
+        let is_request = |action| matches!(action, Action::Request(_) | Action::Workload(_));
+        self.statements.iter().any(|Statement { command, .. }| {
+            match command.read_without_roles(&self.vocabulary) {
+                Ok(Effect::Actions(actions)) => actions.into_iter().any(is_request),
+                _ => matches!(command.verb, Verb::Request(_)),
+            }
+        })
     }
 
     /// The groups of statements that are joined by `&`.
@@ -202,6 +217,7 @@ impl Script {
                     .error("there is no command above whose time this one could share");
             };
             statement.time = last.time;
+            statement.anchor.clone_from(&last.anchor);
         }
 
         let looks_like_row =
@@ -425,13 +441,24 @@ pub(crate) fn split_time<'a>(
 
     let Some((number, _)) = rest.text.split_once(':') else {
         return rest.error(format!(
-            "expected a number, a colon and a command, as in: {}",
+            "expected {}, a colon and a command, as in: {}",
+            if keyword == "at" {
+                "a number"
+            } else {
+                "an event"
+            },
             usage(keyword)
         ));
     };
     let word = rest.with_text(number.trim_end()).to_word();
     let time = match keyword {
         "at" => ActionTime::At(word.time_us()?),
+        _ if !number.starts_with(|c: char| c.is_ascii_digit()) => {
+            return word.error(format!(
+                "expected a process and its event, as in: {}",
+                usage(keyword)
+            ));
+        }
         _ => ActionTime::After(word.read(read_id)?),
     };
     Ok((Some(time), rest.skip(number.len() + 1)))
@@ -459,6 +486,17 @@ pub(crate) fn read_statements(
     line: Fragment<'_>,
     vocabulary: &Vocabulary,
 ) -> Result<Vec<Statement>> {
+    if let Some((anchor, rest)) = anchor::split(line, vocabulary) {
+        let mut statements = read_statements(rest, vocabulary)?;
+        let Some(first) = statements.first_mut() else {
+            return rest.error("expected a command");
+        };
+        if first.time.is_some() || first.anchor.is_some() {
+            return rest.error("this line has two times; remove one");
+        }
+        first.anchor = Some(anchor);
+        return Ok(statements);
+    }
     if let Some(command) = curl::command_of(line) {
         let prefix = line.with_text(&line.text[..command.offset - line.offset]);
         let (time, rest) = split_time(prefix, vocabulary)?;

@@ -1,14 +1,17 @@
 //! Writes a scenario as a script that gives the same run.
 
+use crate::anchor;
 use crate::command::{Command, Effect};
 use crate::header::{NETWORK_KEYS, map_keys, textbook_scenario};
 use crate::parse::read_statements;
 use crate::vocabulary::{Vocabulary, literal};
 use crate::words::{Dialect, Fragment, join, join_words, leading_key};
 use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text, quote};
+use lightcone_engine::Run;
+use lightcone_protocol::DynamicRole;
 use lightcone_scenario::{EventKey, Labs, Scenario, console};
 use lightcone_spec::{Fields, Param};
-use lightcone_trace::{Action, ActionTime};
+use lightcone_trace::{Action, ActionTime, PlannedAction, RecordId, RecordKind};
 
 /// The header lines of which a script needs at most one, with their texts. An empty text needs no
 /// line.
@@ -200,9 +203,110 @@ pub(crate) fn with_time(time: ActionTime, command: &str) -> String {
     }
 }
 
+/// Like [`with_time`], but describes the event that the command follows, if `run` has it.
+pub(crate) fn with_lasting_time(run: &Run, time: ActionTime, command: &str) -> String {
+    match time {
+        ActionTime::After(id) if id < run.trace().len() => {
+            format!("after {}: {command}", anchor::describe(run, id))
+        }
+        _ => with_time(time, command),
+    }
+}
+
+/// The command for an action that is meant for whichever process leads. `None` unless it crashes or
+/// isolates the only leader at the run's cursor.
+pub fn leader_command(run: &Run, action: &Action) -> Option<&'static str> {
+    let [leader] = run.processes_in_role(DynamicRole::Leader)[..] else {
+        return None;
+    };
+    // A process with this name would take the role's place.
+    if run
+        .display_names()
+        .iter()
+        .any(|name| name.eq_ignore_ascii_case("leader"))
+    {
+        return None;
+    }
+    match action {
+        Action::Crash(node) if *node == leader => Some("crash leader"),
+        Action::Partition(groups) if *groups == [[leader]] => Some("isolate leader"),
+        _ => None,
+    }
+}
+
+/// Writes the lines for a scenario's actions.
+pub(crate) struct ActionWriter {
+    vocabulary: Vocabulary,
+    leader_times: Vec<u64>,
+    /// Only needed to describe events and roles.
+    run: Option<Run>,
+}
+
+impl ActionWriter {
+    /// Uses ids, which takes no simulation.
+    fn exact(scenario: &Scenario) -> ActionWriter {
+        ActionWriter {
+            vocabulary: Vocabulary::of(scenario),
+            leader_times: Vec::new(),
+            run: None,
+        }
+    }
+
+    /// Says what the user has meant, so that the lines survive later edits.
+    pub(crate) fn lasting(scenario: &Scenario) -> ActionWriter {
+        let leader_times = scenario.leader_action_times_us();
+        let follows_event = |planned: &PlannedAction| matches!(planned.when, ActionTime::After(_));
+        let needs_run = !leader_times.is_empty() || scenario.acts.iter().any(follows_event);
+        let run = needs_run.then(|| {
+            let mut run = Run::new(scenario.clone());
+            run.seek_time(scenario.until_us, anchor::RECORDS_MAX);
+            run
+        });
+        ActionWriter {
+            leader_times,
+            run,
+            ..ActionWriter::exact(scenario)
+        }
+    }
+
+    pub(crate) fn line(&mut self, planned: &PlannedAction) -> String {
+        let command = match self.as_leader_command(planned) {
+            Some(command) => command.into(),
+            None => write_action(&planned.act, &self.vocabulary),
+        };
+        match &self.run {
+            Some(run) => with_lasting_time(run, planned.when, &command),
+            None => with_time(planned.when, &command),
+        }
+    }
+
+    /// After an action in its past, the action's process may no longer be the leader.
+    fn as_leader_command(&mut self, planned: &PlannedAction) -> Option<&'static str> {
+        let (ActionTime::At(us), Some(run)) = (planned.when, &mut self.run) else {
+            return None;
+        };
+        if !self.leader_times.contains(&us) {
+            return None;
+        }
+        let trace = run.trace();
+        let is_fault = |id: &RecordId| {
+            matches!(
+                trace.record(*id).kind,
+                RecordKind::Crash | RecordKind::Partition
+            )
+        };
+        let fault = (trace.first_at(us)..trace.count_until(us)).find(is_fault)?;
+        run.seek(fault);
+        leader_command(run, &planned.act)
+    }
+}
+
 /// A script in which every line has its time. It gives the same run, and so the same hash.
 pub fn print(labs: Labs, scenario: &Scenario) -> String {
-    let vocabulary = Vocabulary::of(scenario);
+    print_with(labs, scenario, ActionWriter::exact(scenario))
+}
+
+pub(crate) fn print_with(labs: Labs, scenario: &Scenario, mut writer: ActionWriter) -> String {
     let mut lines = Vec::new();
     for (keyword, text) in header_lines(labs, scenario) {
         if !text.is_empty() {
@@ -213,11 +317,11 @@ pub fn print(labs: Labs, scenario: &Scenario) -> String {
         lines.push(format!("set {key}={value}"));
     }
     for (event, name) in scenario.event_names() {
-        lines.push(event_line(&vocabulary, event, &name));
+        lines.push(event_line(&writer.vocabulary, event, &name));
     }
     lines.extend(label_lines(scenario));
     lines.push(String::new());
-    lines.extend(timed_lines(scenario, &vocabulary));
+    lines.extend(timed_lines(scenario, &mut writer));
     lines.push(format!("until {}\n", millis_text(scenario.until_us)));
     lines.join("\n")
 }
@@ -230,24 +334,24 @@ pub(crate) fn sort_key(time: ActionTime) -> u64 {
     }
 }
 
-fn timed_lines(scenario: &Scenario, vocabulary: &Vocabulary) -> impl Iterator<Item = String> {
+fn timed_lines(scenario: &Scenario, writer: &mut ActionWriter) -> impl Iterator<Item = String> {
     let mut lines = Vec::new();
     let mut sentences = scenario.sentences();
-    let mut add = |time, command: &str| {
-        let at_us = sort_key(time);
-        lines.push((at_us, with_time(time, command)));
+    let mut add = |at_us, line: String| {
+        lines.push((at_us, line));
         if let Some(sentence) = sentences.remove(&at_us) {
             lines.push((at_us, format!("> {sentence}")));
         }
     };
     for period in scenario.setup.hold_periods() {
-        add(ActionTime::At(period.from_us), "hold");
+        let from_us = period.from_us;
+        add(from_us, with_time(ActionTime::At(from_us), "hold"));
         if let Some(us) = period.until_us {
-            add(ActionTime::At(us), "continue");
+            add(us, with_time(ActionTime::At(us), "continue"));
         }
     }
     for planned in &scenario.acts {
-        add(planned.when, &write_action(&planned.act, vocabulary));
+        add(sort_key(planned.when), writer.line(planned));
     }
     for (us, sentence) in sentences {
         lines.push((

@@ -84,8 +84,8 @@ pub(crate) const KEYWORDS: [(&str, &str); 16] = [
         "Performs a command at this time, in milliseconds.",
     ),
     (
-        "after 57: crash P1",
-        "Performs a command right after the event with this number.",
+        "after P1 receive: crash P1",
+        "Performs a command right after an event.",
     ),
     ("until 900", "Ends the run at this time."),
     ("lab ID", "Chooses the lab."),

@@ -117,3 +117,36 @@ fn an_edit_gives_the_same_run_as_compiling_from_scratch() {
         );
     }
 }
+
+#[test]
+fn after_describes_its_event() {
+    let text = "P1 send P2 a\nP1 send P2 b\nP1 send P2 b\nafter P2 receive b #2: crash P2";
+    for text in [text, &format!("P3 local\n{text}")] {
+        let run = run(text);
+        let received = times_ms(&run, RecordKind::Receive);
+        assert_eq!(times_ms(&run, RecordKind::Crash), received[2..]);
+    }
+    assert_eq!(
+        compiled("P1 send P2\nafter P3 receive: crash P3").notes,
+        ["line 2 does not happen, because the run has no event “P3 receive”"]
+    );
+}
+
+#[test]
+fn a_click_after_any_record_is_written_as_that_record() {
+    let text = "lab raft-lock\nset servers=3\nclient_A acquire \"a: b\"\nisolate S2 & pause S3";
+    let before = run(text);
+    for id in before.trace().ids().step_by(7) {
+        let insertion = Insertion::Between(ActionTime::After(id));
+        let (text, _) = inserted(text, "crash client_B", insertion);
+        let actions = compiled(&text).scenario.acts;
+        let is_anchored = |planned: &_| matches!(planned, ActionTime::After(at) if *at == id);
+        assert!(
+            actions
+                .iter()
+                .map(|planned| planned.when)
+                .any(|when| is_anchored(&when)),
+            "{id}: {text}"
+        );
+    }
+}

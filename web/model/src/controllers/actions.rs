@@ -1,6 +1,6 @@
 //! Applies the user's actions to the run: requests, faults, situations and drawing.
 
-use crate::command::{Command, DrawnArrow, MenuRequest, MenuTarget, disabled_reason};
+use crate::command::{DrawnArrow, MenuRequest, MenuTarget, disabled_reason};
 use crate::controllers::{branches, script};
 use crate::log_viewer::to_sentence;
 use crate::page::Page;
@@ -104,13 +104,9 @@ pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
         s.apply_actions(vec![Action::Network(change)], name)
     });
 
-    // Offer a replay, unless that would replace a notice about a new branch or a refusal.
+    // This must not replace a notice about a new branch or a refusal.
     if has_messages && page.notices.text().is_none() {
         page.notices.info(format!("The run continues with {name}."));
-        page.notices.add_button((
-            "Replay from the start",
-            Command::ReplayWithNetwork(change, name.into()),
-        ));
     }
 }
 
@@ -208,7 +204,7 @@ pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
 
     match situation.how {
         SituationSetup::Acts(actions) => {
-            perform(page, |s| s.apply_actions(actions, situation.name))
+            perform(page, |s| s.apply_situation(actions, situation.name))
         }
         SituationSetup::Command { settings, .. } if !settings.is_empty() => {
             // Replay the run with the settings that the situation needs, and then try again.

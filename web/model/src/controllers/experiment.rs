@@ -57,6 +57,8 @@ pub struct ExperimentScreen {
     pub error: Option<ScriptError>,
     /// The experiment of the last text without an error, and its results so far.
     pub current: Option<(Experiment, Rc<Results>)>,
+    /// Why the current experiment would measure nothing. It then starts only on request.
+    pub futility: Option<String>,
     pub examples: Vec<String>,
     /// The user's own experiments, newest first.
     pub saved: Vec<Item>,
@@ -162,7 +164,9 @@ fn show(page: &mut Page, source: String) {
         .current
         .take_if(|(_, results)| results.text != text);
     set_text(page, text);
-    start(page);
+    if page.experiment.futility.is_none() {
+        start(page);
+    }
     if page.store.read().program().is_none() {
         warn_about_missing_program(page);
     }
@@ -233,8 +237,10 @@ fn edit(page: &mut Page, text: String) {
     let item = Item::new(Kind::Experiment, title, &after);
     page.experiment.version = Some(page.work.save_text_edit(item, &before, screen.version));
     keep_for_reload(page);
-    let start = Message::Command(ExperimentCommand::Start.into());
-    page.experiment.start_timer = Some(page.platform.set_timeout(DEBOUNCE_MS, start));
+    if page.experiment.futility.is_none() {
+        let start = Message::Command(ExperimentCommand::Start.into());
+        page.experiment.start_timer = Some(page.platform.set_timeout(DEBOUNCE_MS, start));
+    }
 }
 
 fn set_text(page: &mut Page, text: String) {
@@ -250,6 +256,7 @@ fn set_text(page: &mut Page, text: String) {
         screen.current.take_if(|(old, results)| {
             results.text != text || old.base().lab != experiment.base().lab
         });
+        screen.futility = experiment.futility().map(|clause| to_sentence(&clause));
         let results = Rc::new(experiment.empty_results());
         screen.current.get_or_insert((experiment, results));
     }

@@ -3,8 +3,8 @@
 use super::effects::FirstEffect;
 use super::live_speed::running_timeouts_us;
 use super::planned_actions::{
-    action_time_us, refused_actions, set_network_from_start, with_stable_references,
-    with_stable_references_where,
+    action_time_us, network_change_name, refused_actions, set_network_from_start,
+    with_stable_references, with_stable_references_where, without_settings,
 };
 use super::script::recompiled;
 use super::{ActionRow, Session, action_label};
@@ -12,6 +12,7 @@ use lightcone_base::json::InputError;
 use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
+use lightcone_script::edit::with_changed_actions;
 use lightcone_spec::{LinkChange, TIME_US_MAX};
 use lightcone_trace::causality::is_event;
 use lightcone_trace::{
@@ -363,12 +364,33 @@ impl Session {
             && self.is_at_end()
     }
 
+    /// The user's last change of the network, with its name, if messages were sent before it.
+    pub fn late_network_change(&self) -> Option<(LinkChange, String)> {
+        let actions = &self.run.scenario().acts;
+        let original = &self.tree.original_scenario.acts;
+        let (when, change) = actions.iter().rev().find_map(|planned| match planned.act {
+            Action::Network(change) if !original.contains(planned) => Some((planned.when, change)),
+            _ => None,
+        })?;
+        let trace = self.run.trace();
+        let first_us = (trace.message_count() > 0).then(|| trace.message(0).sent_us)?;
+        let is_late = first_us <= action_time_us(&self.run, when)?;
+        is_late.then(|| (change, network_change_name(change)))
+    }
+
     /// Plays the run again as a branch in which a setting of the network holds from the start.
     pub(crate) fn replay_with_network(&mut self, change: LinkChange, name: &str) {
         self.push_undo_step(format!("replay with {name}"));
-        let mut scenario = self.run.scenario().clone();
+        let had_script = self.has_script();
+        let mut scenario = self.with_roles_in_script(self.run.scenario().clone());
         scenario.acts = with_stable_references(&self.run, 0);
         set_network_from_start(&mut scenario, change);
+        if scenario.last_script().is_some()
+            && let Ok(script) = self.script()
+        {
+            let text = with_changed_actions(&script, &|action| without_settings(action, change));
+            scenario.set_script(Some(text));
+        }
         let last_action_us = scenario
             .acts
             .iter()
@@ -382,7 +404,7 @@ impl Session {
         self.replace_run(Run::new(scenario));
         self.on_run_replaced(0.0, None);
 
-        if !self.has_script() {
+        if !had_script {
             self.extend_past_consequences(last_action_us.unwrap_or(0));
         }
         self.play_story();

@@ -16,7 +16,8 @@ use lightcone_protocol::Lab;
 use lightcone_scenario::{Labs, Replacements, Scenario, TITLE_BYTES_MAX};
 use lightcone_script::edit::{self, Insertion};
 use lightcone_script::{
-    CompiledScript, MessageFate, Placement, ScriptError, action_command, message_command,
+    CompiledScript, MessageFate, Placement, ScriptError, action_command, leader_command,
+    message_command,
 };
 use lightcone_spec::{BuiltinScenario, Setup};
 use lightcone_split::split_point;
@@ -81,8 +82,20 @@ impl Session {
         Ok(next)
     }
 
+    /// Gives a variant of this run the run's script, if only that can say what an action means: a
+    /// fault for the leader has to find the variant's own leader.
+    pub(super) fn with_roles_in_script(&self, mut variant: Scenario) -> Scenario {
+        if !self.has_script()
+            && !variant.leader_action_times_us().is_empty()
+            && let Ok(script) = self.script()
+        {
+            variant.set_script(Some(script.text().into()));
+        }
+        variant
+    }
+
     pub(super) fn restarted_with(&self, scenario: Scenario) -> Session {
-        let (scenario, dropped) = recompiled(self.labs, scenario);
+        let (scenario, dropped) = recompiled(self.labs, self.with_roles_in_script(scenario));
         let mut next = Session::open_ended(self.labs, scenario);
         next.script.set_dropped(dropped);
         next.viewport.inherit(&self.viewport, &next.run);
@@ -334,15 +347,47 @@ impl Session {
         Ok(())
     }
 
-    /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
-    /// run itself.
-    pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
+    /// Whether the user's actions go into the run's script, and not into the run itself.
+    fn acts_in_script(&self) -> bool {
         // Guides and `window.lightcone` act on the run itself, because they rely on exact times. So
         // does a live or presented run, whose script gets its lines afterwards.
         let is_timed = self.is_growing() || self.stands_still();
         let needs_run = self.is_guide_acting || self.is_script_acting || is_timed;
         let uses_script = self.has_script() || self.is_holding();
-        if needs_run || !uses_script {
+        uses_script && !needs_run
+    }
+
+    /// Performs a situation's actions. A fault for the leader is recorded as such, and not with the
+    /// name of the process.
+    #[split_point("script", Session)]
+    pub(crate) fn apply_situation(&mut self, actions: Vec<Action>, label: &str) {
+        let command = match &actions[..] {
+            [action] => leader_command(&self.run, action),
+            _ => None,
+        };
+        // A task accepts only added actions.
+        let Some(command) = command.filter(|_| !self.overview.has_guide()) else {
+            return self.apply_actions(actions, label);
+        };
+        // A script can only name a role at a time, which lies after all events of its instant.
+        self.cancel_long_seek();
+        self.seek_time(self.playback.view_us());
+        let now_us = self.playback.now_us();
+        if self.acts_in_script() {
+            let insertion = Insertion::Between(ActionTime::At(now_us));
+            return self.insert_command(command, label, insertion);
+        }
+        self.apply_actions(actions, label);
+        let mut scenario = self.run.scenario().clone();
+        scenario.add_leader_action_time(now_us);
+        self.run.set_steps(scenario.steps);
+        self.tree.update_current(&self.run);
+    }
+
+    /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
+    /// run itself.
+    pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
+        if !self.acts_in_script() {
             return false;
         }
 

@@ -5,6 +5,8 @@
 use super::effects::EFFECT_RECORDS_MAX;
 use lightcone_base::json::{InputError, JsonValue, millis_text};
 use lightcone_engine::Run;
+use lightcone_figures::system::format_delay;
+use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LinkChange, TIME_US_MAX};
 use lightcone_trace::{Action, ActionTime, MessageSelector, PlannedAction, RecordKind};
@@ -139,23 +141,47 @@ pub(super) fn set_network_from_start(scenario: &mut Scenario, change: LinkChange
     network.duplicate_ppm = change.duplicate_ppm.unwrap_or(network.duplicate_ppm);
     network.fifo = change.fifo.unwrap_or(network.fifo);
 
-    // Remove the same settings from later changes, which would undo the new values.
+    // Later changes of the same settings would undo the new values.
     scenario.acts.retain_mut(|planned| {
-        let Action::Network(later) = &mut planned.act else {
-            return true;
-        };
-        if change.delay.is_some() {
-            later.delay = None;
-        }
-        if change.loss_ppm.is_some() {
-            later.loss_ppm = None;
-        }
-        if change.duplicate_ppm.is_some() {
-            later.duplicate_ppm = None;
-        }
-        if change.fifo.is_some() {
-            later.fifo = None;
-        }
-        *later != LinkChange::default()
+        let kept = without_settings(&planned.act, change);
+        kept.map(|action| planned.act = action).is_some()
     });
+}
+
+/// An action without the settings of the network that `change` has. `None` if nothing remains.
+pub(super) fn without_settings(action: &Action, change: LinkChange) -> Option<Action> {
+    let Action::Network(own) = *action else {
+        return Some(action.clone());
+    };
+    let rest = LinkChange {
+        delay: own.delay.filter(|_| change.delay.is_none()),
+        loss_ppm: own.loss_ppm.filter(|_| change.loss_ppm.is_none()),
+        duplicate_ppm: own.duplicate_ppm.filter(|_| change.duplicate_ppm.is_none()),
+        fifo: own.fifo.filter(|_| change.fifo.is_none()),
+        ..own
+    };
+    (rest != LinkChange::default()).then_some(Action::Network(rest))
+}
+
+/// Such as "10% loss", for notices and the names of branches.
+pub fn network_change_name(change: LinkChange) -> String {
+    let percent = |ppm: u32| millis_text(u64::from(ppm).div_ceil(10));
+    let order = |fifo| {
+        if fifo {
+            "FIFO links"
+        } else {
+            "unordered links"
+        }
+    };
+    let parts = [
+        change
+            .delay
+            .map(|delay| format!("delay {}", format_delay(delay))),
+        change.loss_ppm.map(|ppm| format!("{}% loss", percent(ppm))),
+        change
+            .duplicate_ppm
+            .map(|ppm| format!("{}% duplication", percent(ppm))),
+        change.fifo.map(|fifo| order(fifo).into()),
+    ];
+    join_with_and(parts.into_iter().flatten())
 }

@@ -119,6 +119,8 @@ pub(crate) struct Browser {
     pub output: RefCell<Output>,
     /// Files that the site has besides the built-in guides, by path.
     pub site_files: RefCell<BTreeMap<String, String>>,
+    /// The page's address, if it is not [`SITE`].
+    pub site: Option<&'static str>,
     pub network: Network,
     local_storage: StoredValues,
     session_storage: StoredValues,
@@ -311,7 +313,7 @@ impl Platform for Browser {
     }
 
     fn base_url(&self) -> String {
-        SITE.into()
+        self.site.unwrap_or(SITE).into()
     }
 
     fn url_fragment(&self) -> String {
@@ -423,7 +425,7 @@ impl Platform for Browser {
         let text = self
             .site_files
             .borrow()
-            .get(path)
+            .get(path.trim_start_matches("/lightcone/"))
             .cloned()
             .or_else(|| builtin_guide(path));
         on_done(text.map(String::into_bytes));

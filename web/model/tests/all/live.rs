@@ -1,5 +1,6 @@
 //! A run that keeps running, its timeline, and the buttons at its lanes.
 
+use crate::clicks::replay_from_the_start;
 use crate::helpers::{action_count, assert_contains, branch_names, fields, records, shown_ms};
 use crate::tab::Tab;
 use lightcone_base::random::{Purpose, random_u64};
@@ -265,7 +266,7 @@ fn a_slider_applies_from_now_and_offers_a_replay() {
     tab.run(Command::SetNetwork(change, "loss 10%".into()));
     assert!(shown_ms(&tab) >= before);
     assert_eq!(records(&tab, "network").len(), 1);
-    tab.click_notice_button("Replay from the start");
+    replay_from_the_start(&mut tab);
     assert!(shown_ms(&tab) < before);
     assert_eq!(tab.session().scenario().network.loss_ppm, 100_000);
     assert_eq!(action_count(&tab), 0);

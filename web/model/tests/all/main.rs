@@ -8,12 +8,14 @@ mod overlaps;
 mod tab;
 
 mod branches;
+mod clicks;
 mod clocks;
 mod comparing;
 mod devices;
 mod diagram_actions;
 mod diagram_view;
 mod downloads;
+mod earlier_versions;
 mod embedding;
 mod event_descriptions;
 mod event_facts;

@@ -18,28 +18,32 @@ const EXPERIMENT: &str = "lab total-order\nvary processes 2 3\nmeasure messages\
 const TASKS: usize = 4;
 
 /// Each task is solved by sending a message to P2.
-fn assignment_link() -> String {
+pub(crate) fn assignment() -> String {
     let mut text = "---\ntitle: Homework\nkind: assignment\n---\n".to_string();
     for task in 0..TASKS {
         let scenario = r#"{"format": "lightcone/1", "lab": "vector-clocks"}"#;
         text += &format!("## Task {task}\n```scenario\n{scenario}\n```\n");
         text += "```check\nuntil: receive P2\n```\n";
     }
-    link_with_content("", &text).unwrap()
+    text
+}
+
+fn assignment_link() -> String {
+    link_with_content("", &assignment()).unwrap()
 }
 
 fn player(tab: &Tab) -> Ref<'_, GuidePlayer> {
     tab.page.guide.player.as_ref().unwrap().0.borrow()
 }
 
-fn solved(tab: &Tab) -> Vec<usize> {
+pub(crate) fn solved(tab: &Tab) -> Vec<usize> {
     let solutions = player(tab).results.submission.clone().unwrap().solutions;
     (0..TASKS)
         .filter(|&task| solutions[task].is_some())
         .collect()
 }
 
-fn solve(tab: &mut Tab, task: usize) {
+pub(crate) fn solve(tab: &mut Tab, task: usize) {
     tab.run(GuideCommand::GoToStep(task).into());
     tab.perform("P1 send P2");
     tab.go_to_end();
@@ -120,6 +124,7 @@ fn persistence_is_requested_once_there_is_work() {
     assert_eq!(tab.browser.output.borrow().persistence_requests, 0);
     tab.paste("P1 local");
     tab.paste("P2 local");
+    tab.wait_ms(500.0);
     assert_eq!(tab.browser.output.borrow().persistence_requests, 1);
 }
 
@@ -188,7 +193,10 @@ fn shown_text(tab: &Tab, kind: Kind) -> String {
 /// Adds to what the tab shows, and returns the addition.
 fn edit(tab: &mut Tab, kind: Kind, turn: usize) -> String {
     // Without its #, the line is a mistake.
-    let line = format!("\n{}turn{turn}x", if turn % 7 == 6 { "" } else { "# " });
+    let sign = if turn % 7 == 6 { "" } else { "# " };
+    // Removing so many words is a large edit, whose earlier version is not thinned out.
+    let words = String::from_iter(('a'..='z').map(|letter| format!(" {letter}{turn}")));
+    let line = format!("\n{sign}turn{turn}x{words}");
     let text = shown_text(tab, kind) + &line;
     match kind {
         Kind::Answers => {
@@ -202,12 +210,37 @@ fn edit(tab: &mut Tab, kind: Kind, turn: usize) -> String {
     line
 }
 
+/// Replaces all that the tab shows. Answers have no such edit.
+fn replace(tab: &mut Tab, kind: Kind) {
+    match kind {
+        Kind::Answers => {}
+        Kind::Experiment => tab.run(ExperimentCommand::Type(EXPERIMENT.into()).into()),
+        Kind::Report => editor(tab).apply(ReportEdit::Caption(String::new())),
+        _ => tab.run(ScriptCommand::Edit("P2 local".into()).into()),
+    }
+    tab.wait_ms(500.0);
+}
+
+/// Deletes an item on the start screen, and may bring any earlier version back.
+fn delete_and_restore(visitor: &mut Tab, kind: Kind, rng: &mut Rng) {
+    visitor.close_and_open("");
+    if let Some(item) = saved(&visitor.browser, kind).pop() {
+        visitor.run(WorkCommand::Delete(item.version).into());
+    }
+    let earlier = visitor.page.work.earlier_versions();
+    let index = rng.range(0, 2 * earlier.len() as u64) as usize;
+    if let Some((version, _)) = earlier.get(index) {
+        visitor.run(WorkCommand::OpenEarlier(*version).into());
+    }
+}
+
 #[test]
 #[ignore = "long: cargo xtask test runs it"]
 fn whatever_was_shown_as_saved_can_be_opened_afterwards() {
     let kinds = [Kind::Run, Kind::Experiment, Kind::Report, Kind::Answers];
     let mut checked = 0;
-    for (seed, kind) in (0..24).zip(kinds.into_iter().cycle()) {
+    for (seed, kind) in (0..40).zip(kinds.into_iter().cycle()) {
+        let destroys = seed >= 24;
         let mut rng = Rng::new(seed);
         let mut visitor = Tab::open("");
         let mut tabs = Vec::from_iter((0..rng.range(2, 3)).map(|_| visitor.new_tab("")));
@@ -217,7 +250,14 @@ fn whatever_was_shown_as_saved_can_be_opened_afterwards() {
             let index = rng.range(0, tabs.len() as u64 - 1) as usize;
             let tab = &mut tabs[index];
             let is_full = rng.range(0, 3) == 0;
+            // Earlier versions give way in full storage, so those runs replace and delete nothing.
+            let is_full = is_full && !destroys;
             set_storage_full(tab, is_full);
+            match rng.range(0, 9) {
+                0 if destroys => replace(tab, kind),
+                1 if destroys => delete_and_restore(&mut visitor, kind, &mut rng),
+                _ => {}
+            }
             let addition = edit(tab, kind, turn);
             let next = rng.range(0, 4);
             if next < 3 {
@@ -244,6 +284,13 @@ fn whatever_was_shown_as_saved_can_be_opened_afterwards() {
             open(&mut visitor, kind, Some(&item));
             found += &shown_text(&visitor, kind);
         }
+        for (version, _) in visitor.page.work.earlier_versions() {
+            if version.version.kind == kind && !promised.iter().all(|one| found.contains(one)) {
+                visitor.close_and_open("");
+                visitor.run(WorkCommand::OpenEarlier(version).into());
+                found += &shown_text(&visitor, kind);
+            }
+        }
         for addition in &promised {
             assert!(
                 found.contains(addition),
@@ -252,5 +299,5 @@ fn whatever_was_shown_as_saved_can_be_opened_afterwards() {
         }
         checked += promised.len();
     }
-    assert!(checked > 400, "{checked}");
+    assert!(checked > 800, "{checked}");
 }

@@ -3,7 +3,7 @@
 //! A large component: the meaning of a press depends on all other pointers and keys. The
 //! neighbouring files implement the gestures.
 
-use super::drawing::DrawingSurface;
+use super::drawing::{DrawingSurface, rename_at};
 use super::retime::{self, InFlightArrow};
 use super::wheel::{capture_wheel, wheel_command};
 use super::{SceneRef, drag_request, lane_buttons, lane_reorder};
@@ -22,7 +22,6 @@ use lightcone_model::cut_placement::{
     move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through,
 };
 use lightcone_model::gestures::flick::PointerVelocity;
-use lightcone_model::script::NameTarget;
 use lightcone_model::session::Session;
 use lightcone_trace::{NodeId, RecordId};
 use std::cell::Ref;
@@ -167,10 +166,7 @@ impl Component for Diagram {
                     self.open_menu_at(ctx, at, client_position(&e));
                 }
             }
-            Msg::DoubleClick(e) => {
-                let event = event_near(&painted(ctx), position_on_canvas(&e));
-                ask_for_event_name(ctx.props(), event, (e.client_x(), e.client_y() + 20));
-            }
+            Msg::DoubleClick(e) => rename_at(ctx.props(), position_on_canvas(&e), &e),
             Msg::LongPress(at, client) => {
                 self.cancel_gestures();
                 let event = painted(ctx).event_at(at);
@@ -320,7 +316,7 @@ fn context_menu_callback(link: &Scope<Diagram>) -> Callback<MouseEvent> {
 }
 
 /// The event at a point, or the one whose name would be there.
-fn event_near(scene: &Scene, at: Point) -> Option<RecordId> {
+pub(super) fn event_near(scene: &Scene, at: Point) -> Option<RecordId> {
     const NAME_DISTANCE_MAX_PX: f32 = 60.0;
     let distances = scene
         .events
@@ -331,17 +327,6 @@ fn event_near(scene: &Scene, at: Point) -> Option<RecordId> {
         .filter(|(distance, _)| *distance <= NAME_DISTANCE_MAX_PX)
         .min_by(|a, b| a.0.total_cmp(&b.0))
         .map(|(_, id)| id)
-}
-
-/// Only events that advance a clock can have a name.
-fn ask_for_event_name(props: &Props, event: Option<RecordId>, position_px: (i32, i32)) {
-    let event = event.filter(|id| props.model.get().run().trace().record(*id).kind.ticks());
-    if let Some(id) = event {
-        props.on_command.emit(Command::open_menu(
-            MenuTarget::Name(NameTarget::Event(id)),
-            position_px,
-        ));
-    }
 }
 
 /// Sets the tooltip of a lane's name.

@@ -3,15 +3,43 @@
 mod gesture;
 mod label;
 
-use super::canvas::Props;
+use super::canvas::{Props, event_near};
 use super::wheel::capture_wheel;
 use crate::platform;
 use crate::ui::controls::{self, capture_pointer, pointer_position, send};
 use crate::ui::diagram::wheel_command;
 use gesture::{DrawGesture, GestureOutcome};
 use label::{MessageLabel, MessageLabelField};
-use lightcone_model::session::DrawCommand;
+use lightcone_diagram::scene::Point;
+use lightcone_model::command::{Command, MenuTarget};
+use lightcone_model::script::NameTarget;
+use lightcone_model::session::{DrawCommand, Session};
+use lightcone_trace::RecordId;
 use yew::prelude::*;
+
+/// Only events that advance a clock can have a name.
+fn can_have_name(s: &Session, id: RecordId) -> bool {
+    let trace = s.run().trace();
+    id < trace.len() && trace.record(id).kind.ticks()
+}
+
+/// Opens the field for a name below the pointer.
+fn name_menu(target: NameTarget, e: &MouseEvent) -> Command {
+    Command::open_menu(MenuTarget::Name(target), (e.client_x(), e.client_y() + 20))
+}
+
+/// Renames the process or the event that a double click is on or near.
+pub(super) fn rename_at(props: &Props, at: Point, e: &MouseEvent) {
+    let scene = props.scene.painted.borrow();
+    let event = || event_near(&scene, at).filter(|&id| can_have_name(&props.model.get(), id));
+    let target = match scene.name_at(at) {
+        Some(name) => Some(NameTarget::Process(name.node)),
+        None => event().map(NameTarget::Event),
+    };
+    if let Some(target) = target {
+        props.on_command.emit(name_menu(target, e));
+    }
+}
 
 /// Says what the gestures do.
 #[component]
@@ -25,6 +53,11 @@ pub(crate) fn DrawingBar(
     let delete = s
         .delete_selected_command()
         .map(|delete| send(on_command, delete));
+    let [first, second] = s.selection.selected();
+    let rename = second
+        .or(first)
+        .filter(|&id| can_have_name(&s, id))
+        .map(|id| on_command.reform(move |e: MouseEvent| name_menu(NameTarget::Event(id), &e)));
     let click = if platform::matches_media("(pointer: coarse)") {
         "tap"
     } else {
@@ -40,8 +73,15 @@ pub(crate) fn DrawingBar(
                 <b>{ "Move:" }</b>
                 { " drag an event. " }
                 <b>{ "Rename:" }</b>
-                { format!(" {click} an arrow.") }
+                { format!(" {click} an arrow, or double-{click} an event.") }
             </p>
+            <button
+                disabled={rename.is_none()}
+                onclick={rename}
+                title="Rename the selected event"
+            >
+                { "Rename" }
+            </button>
             <button
                 disabled={delete.is_none()}
                 onclick={delete}
@@ -128,6 +168,17 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
         }
     };
 
+    // The first click on an arrow has opened its label.
+    let ondblclick = {
+        let props = props.clone();
+        let has_label = label.is_some();
+        move |e: MouseEvent| {
+            if !has_label {
+                rename_at(&props, (e.offset_x() as f32, e.offset_y() as f32), &e);
+            }
+        }
+    };
+
     let preview = drag
         .borrow()
         .as_ref()
@@ -141,6 +192,7 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
                 {onpointermove}
                 onpointerup={&on_release}
                 onpointercancel={on_release}
+                {ondblclick}
                 {onwheel}
             />
             <svg class="overlay" aria-hidden="true">{ preview }</svg>

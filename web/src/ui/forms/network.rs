@@ -8,7 +8,7 @@ use lightcone_figures::system::{format_delay, list_own_links, parse_delay};
 use lightcone_model::command::Command;
 use lightcone_model::screen::{ScreenCommand, Section};
 use lightcone_model::script::ScriptCommand;
-use lightcone_model::session::Session;
+use lightcone_model::session::{Session, network_change_name};
 use lightcone_protocol::TimingAdvice;
 use lightcone_spec::{DELAY_US_MIN, Delay, LinkChange};
 use lightcone_trace::frame::Highlight;
@@ -149,14 +149,15 @@ fn scaled_delay(delay: Delay, high_us: u64) -> Delay {
     build_delay(old.model, rounded_us, high_us)
 }
 
+fn set_network(change: LinkChange) -> Command {
+    Command::SetNetwork(change, network_change_name(change))
+}
+
 fn set_delay(delay: Delay) -> Command {
-    Command::SetNetwork(
-        LinkChange {
-            delay: Some(delay),
-            ..LinkChange::default()
-        },
-        format!("delay {}", format_delay(delay)),
-    )
+    set_network(LinkChange {
+        delay: Some(delay),
+        ..LinkChange::default()
+    })
 }
 
 fn current_delay(s: &Session) -> Delay {
@@ -170,12 +171,8 @@ fn percent_slider(
     change: fn(u32) -> LinkChange,
     on_command: &Callback<Command>,
 ) -> Html {
-    let on_change = on_command.reform(move |percent: usize| {
-        Command::SetNetwork(
-            change(percent as u32 * PPM_PER_PERCENT),
-            format!("{percent}% {}", name.to_lowercase()),
-        )
-    });
+    let on_change = on_command
+        .reform(move |percent: usize| set_network(change(percent as u32 * PPM_PER_PERCENT)));
 
     // The slider moves in whole percent, but its current position shows the exact setting.
     let value = ppm.div_ceil(PPM_PER_PERCENT) as usize;
@@ -239,6 +236,14 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
                 />
                 { own_links(&s, props.frame.is_expanded, on_command) }
                 { percent_slider("Loss", network.loss_ppm, loss, on_command) }
+                if let Some((change, name)) = s.late_network_change() {
+                    <button
+                        class="link replay"
+                        onclick={send(on_command, Command::ReplayWithNetwork(change, name.clone()))}
+                    >
+                        { format!("Replay from the start with {name}") }
+                    </button>
+                }
             }
             <FaultButtons
                 model={props.model.clone()}
@@ -291,16 +296,10 @@ fn own_links(s: &Session, is_expanded: bool, on_command: &Callback<Command>) -> 
 }
 
 fn set_fifo(fifo: bool) -> Command {
-    let change = LinkChange {
+    set_network(LinkChange {
         fifo: Some(fifo),
         ..LinkChange::default()
-    };
-    let name = if fifo {
-        "FIFO links"
-    } else {
-        "unordered links"
-    };
-    Command::SetNetwork(change, name.into())
+    })
 }
 
 fn more_settings(s: &Session, on_command: &Callback<Command>) -> Html {

@@ -10,8 +10,8 @@ use crate::ui::screen::{OPEN_NEW_RUN_DIALOG, SectionProps};
 use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_model::command::{Command, SessionCommand, disabled_reason};
 use lightcone_model::requests::{
-    RequestOption, Subjects, args_json, argument_suggestions, argument_value, options_by_node,
-    request_json, situation_for,
+    AutomaticRequest, RequestOption, Subjects, args_json, argument_suggestions, argument_value,
+    options_by_node, request_json, situation_for, situation_requests,
 };
 use lightcone_model::session::{ScenarioCacheKey, Session};
 use lightcone_scenario::Scenario;
@@ -57,6 +57,7 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
                 </button>
             } else {
                 <RequestPicker {model} {on_command} />
+                { automatic_request_switch(&props.model.get(), on_command) }
                 { traffic_switch(&props.model.get(), on_command) }
             }
         </>
@@ -64,6 +65,20 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
     props
         .frame
         .render("Requests", heading.into(), ["More…", "Less"], content)
+}
+
+fn automatic_request_switch(s: &Session, on_command: &Callback<Command>) -> Html {
+    let Some(automatic) = AutomaticRequest::of(s) else {
+        return Html::default();
+    };
+    let checked = automatic.is_on;
+    let toggle = Command::SetSetupField(automatic.setting, (!checked).to_string());
+    html! {
+        <label class="switch hold-switch">
+            <input type="checkbox" role="switch" {checked} onchange={send(on_command, toggle)} />
+            <span>{ automatic.label }</span>
+        </label>
+    }
 }
 
 fn traffic_switch(s: &Session, on_command: &Callback<Command>) -> Html {
@@ -140,6 +155,9 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
             }
             for (node, requests) in options.iter() {
                 { for requests.iter().map(|option| request_item(&s, *node, option, on_command)) }
+            }
+            for (name, command) in situation_requests(&s) {
+                { menu_item(name, "", command, on_command) }
             }
             if options.is_empty() {
                 <p class="says">{ "Single requests need arguments. Enter them under More…" }</p>

@@ -88,8 +88,10 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.common_requests = &[
         ("produce", "produce $message to $queue"),
         ("consume", "consume from $queue"),
+        ("ack", "acknowledge its last message"),
         ("leave", "leave the ring"),
     ];
+    profile.automatic_request = Some(("auto_ack", "Acknowledge automatically", "ack"));
     profile.subject = Some(("queue", "Queue"));
     profile.timer_names = &[
         ("disk", "disk write"),

@@ -6,14 +6,15 @@ use super::{
 };
 use crate::command::Verb;
 use crate::parse::{Script, read_statements};
-use crate::print::with_time;
+use crate::placement::Outcome;
+use crate::print::{action_command, with_lasting_time, with_time};
 use crate::source::{LineKind, lines};
 use crate::words::{Fragment, join};
 use crate::{CompiledScript, Placement, Result, compile_script};
 use lightcone_engine::Run;
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_split::split_point;
-use lightcone_trace::ActionTime;
+use lightcone_trace::{Action, ActionTime};
 use std::ops::Range;
 
 /// Each dropped command costs a compilation.
@@ -68,6 +69,29 @@ fn remove_command(text: &str, span: Range<usize>) -> String {
         }
     };
     replace_span(text, removed, "")
+}
+
+/// The script's text with each action replaced by the result of `change`, or else removed.
+#[split_point("script")]
+pub fn with_changed_actions(
+    compiled: &CompiledScript,
+    change: &dyn Fn(&Action) -> Option<Action>,
+) -> String {
+    let mut text = compiled.text().to_string();
+    for Placement { outcome, span, .. } in compiled.placements.iter().rev() {
+        let Outcome::Action(old) = outcome else {
+            continue;
+        };
+        text = match change(old) {
+            Some(new) if new == *old => continue,
+            Some(new) => {
+                let command = action_command(&compiled.scenario, &new);
+                replace_span(&text, span.clone(), &command)
+            }
+            None => remove_command(&text, span.clone()),
+        };
+    }
+    text
 }
 
 /// The spans of the commands that the run refuses.
@@ -299,7 +323,7 @@ fn insert_parsed(
     let line = if is_next_in_sequence {
         command.into()
     } else {
-        with_time(time, command)
+        with_lasting_time(run, time, command)
     };
     let mut dropped = Vec::new();
     if later.is_empty() || matches!(insertion, Insertion::InsteadOfRest(_)) {

@@ -4,12 +4,13 @@ use super::{
     add_header_line, line_around, replace_span, replace_spans, script_of, set_header_line,
     update_settings,
 };
+use crate::anchor;
 use crate::command::list_members;
 use crate::header::read_event_name;
 use crate::http::named_client;
 use crate::parse::{Script, Statement};
 use crate::print::{event_line, header_lines};
-use crate::source::{lines, with_keyword};
+use crate::source::{body, lines, with_keyword};
 use crate::vocabulary::{Vocabulary, literal};
 use crate::words::{Fragment, Word, cite, join};
 use crate::{CompiledScript, Result, compile_script};
@@ -67,6 +68,9 @@ pub fn rename_process(
         .flat_map(|line| read_event_name(line, vocabulary))
         .map(|(_, process, _)| process)
         .collect();
+    let in_anchors: Vec<Word> = body(&lines)
+        .filter_map(|line| anchor::split(line.whole, vocabulary)?.0.process)
+        .collect();
     let commands = script
         .statements
         .iter()
@@ -75,6 +79,7 @@ pub fn rename_process(
         .flat_map(|statement| statement.command.process_words(vocabulary))
         .chain(script.rows.process_words())
         .chain(&in_events)
+        .chain(&in_anchors)
         .filter(|word| !word.span.is_empty())
         .filter(|word| word.has_key("nodes") || vocabulary.find(&word.value()) == Some(node));
 

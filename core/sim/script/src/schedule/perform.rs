@@ -48,10 +48,10 @@ impl Scheduler<'_> {
         let mut run = None;
         if statement.has_role(vocabulary) {
             run = Some(self.run()?);
-            if let Some(ActionTime::After(id)) = statement.time {
-                return statement.first_word().error(format!(
-                    "name the process itself here, or use at in place of after {id}"
-                ));
+            if let Some(ActionTime::After(_)) = statement.time {
+                return statement
+                    .first_word()
+                    .error("name the process itself here, or use at in place of after");
             }
         }
         statement.command.read(

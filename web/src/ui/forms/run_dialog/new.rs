@@ -4,7 +4,7 @@ use super::FormDialog;
 use crate::ui::controls::{ControlProps, select_option, selected_index, set_state};
 use lightcone_labs::LABS;
 use lightcone_model::command::Command;
-use lightcone_model::script::ScriptCommand;
+use lightcone_model::script::{ScriptCommand, empty_script};
 use yew::prelude::*;
 
 fn select_row(name: &'static str, options: Vec<&str>, selected: &UseStateHandle<usize>) -> Html {
@@ -33,7 +33,7 @@ pub(crate) fn NewRunDialog(props: &ControlProps) -> Html {
     let example = lab.script_profile().examples.first();
     let text = match example {
         Some(example) if *example_index == 0 => example.to_string(),
-        _ => format!("lab {}\ntitle My run\n", lab.spec().id),
+        _ => empty_script(lab),
     };
     let submit =
         Callback::from(move |()| Ok(vec![Command::Script(ScriptCommand::Start(text.clone()))]));
