@@ -121,7 +121,7 @@ fn render_versions(
     }
     html! {
         if !buttons.is_empty() {
-            <details class="versions">
+            <details class="fold versions">
                 <summary>{ format!("Earlier versions ({})", buttons.len()) }</summary>
                 { for buttons }
             </details>

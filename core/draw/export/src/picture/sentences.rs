@@ -1,6 +1,6 @@
 //! The sentences of a figure as text, for a document that has the picture without them.
 
-use super::tex_escape::escape_for_document;
+use super::tex_escape::{PLAIN_PUNCTUATION, escape_for_document};
 use crate::table::escape_markdown;
 use lightcone_diagram::svg::escape;
 use lightcone_diagram::{FigureText, OmittedTexts};
@@ -119,7 +119,9 @@ fn font_advice(text: &str) -> Option<&'static str> {
         (T5_LETTERS, "\\usepackage[T5]{fontenc}"),
         (T2A_LETTERS, "\\usepackage[T2A]{fontenc}"),
     ];
-    let letters = text.to_lowercase().replace(|c: char| c.is_ascii(), "");
+    let letters = text
+        .to_lowercase()
+        .replace(|c: char| c.is_ascii() || PLAIN_PUNCTUATION.contains(c), "");
     if letters.is_empty() {
         return None;
     }

@@ -208,6 +208,9 @@ pub fn tex_escape(text: &str) -> String {
     out
 }
 
+/// LaTeX has these in every font encoding.
+pub(super) const PLAIN_PUNCTUATION: &str = "“”‘’–—…";
+
 /// Escapes a text for the user's own document, where they may want to edit it. Letters stay UTF-8,
 /// because that document chooses the fonts.
 pub(super) fn escape_for_document(text: &str) -> String {
@@ -215,7 +218,7 @@ pub(super) fn escape_for_document(text: &str) -> String {
     let mut previous = ' ';
     for c in text.chars() {
         // A second hyphen or apostrophe would form a ligature.
-        let is_plain_sign = "-'".contains(c) && c != previous;
+        let is_plain_sign = PLAIN_PUNCTUATION.contains(c) || ("-'".contains(c) && c != previous);
         match c {
             _ if let Some(formula) = maths_symbol(c) => out.extend([r"\ensuremath{", formula, "}"]),
             _ if c.is_alphabetic() || is_plain_sign => out.push(c),
