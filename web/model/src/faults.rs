@@ -245,7 +245,10 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
         label: label.into(),
         note: side
             .iter()
-            .map(|node| s.process_name(*node))
+            .map(|&node| match s.process_status(node.into()) {
+                Status::Up => s.process_name(node).to_string(),
+                status => format!("{} ({})", s.process_name(node), status.name()),
+            })
             .collect::<Vec<_>>()
             .join(", "),
         command: Command::Action(separate(s, &side)),

@@ -129,6 +129,7 @@ impl DrawGesture {
                 send_point: *from,
                 at: midpoint(self.start, self.current),
                 text: text.clone(),
+                can_delete: false,
             }),
             _ => None,
         };
@@ -171,6 +172,7 @@ impl DrawGesture {
                         send_point: send,
                         at: self.start,
                         text,
+                        can_delete: true,
                     }),
                 }
             }

@@ -13,6 +13,8 @@ pub(super) struct MessageLabel {
     pub send_point: LanePoint,
     pub at: Point,
     pub text: String,
+    /// A new arrow's label opens unasked, so it has no button that the next click could hit.
+    pub can_delete: bool,
 }
 
 #[derive(Properties, PartialEq)]
@@ -90,13 +92,15 @@ pub(super) fn MessageLabelField(
                 {onkeydown}
             />
             // Taking the focus would close the field before the click arrives.
-            <button
-                aria-label="Delete message"
-                onmousedown={|e: MouseEvent| e.prevent_default()}
-                {onclick}
-            >
-                { "Delete" }
-            </button>
+            if label.can_delete {
+                <button
+                    aria-label="Delete message"
+                    onmousedown={|e: MouseEvent| e.prevent_default()}
+                    {onclick}
+                >
+                    { "Delete" }
+                </button>
+            }
         </div>
     }
 }
