@@ -110,7 +110,11 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("peak-depth", "Peak queue depth", ""),
         ("lag", "Consumer lag now", ""),
         ("depth", "Queue depth", ""),
-        ("balance_percent", "Largest share relative to the mean", "%"),
+        (
+            "balance_percent",
+            "Largest share of one fixed ring, relative to the mean",
+            "%",
+        ),
         ("duplicates", "Processed again", ""),
         ("acked", "Acknowledged", ""),
         ("acks_refused", "Acknowledgements refused", ""),
