@@ -13,11 +13,16 @@ use crate::protocol::{
     CausalKv, ClientRequest, Ctx, Message, Note, Outcome, Process, Reply, Version, VersionId,
 };
 use lightcone_base::clock;
+use lightcone_base::shared_map::SharedMap;
+use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::labels::quote_name;
-use lightcone_protocol::{Check, CheckContext, ProcessView, RuleCheck, RuleViolation};
+use lightcone_protocol::{Check, CheckContext, ProcessView, RuleCheck, RuleViolation, table_as};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
+use std::any::Any;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
+use xxhash_rust::xxh64::xxh64;
 
 pub(super) fn all(ctx: &Ctx) -> Vec<RuleCheck<CausalKv>> {
     let nodes = ctx.setup.nodes.count();
@@ -31,10 +36,10 @@ pub(super) fn all(ctx: &Ctx) -> Vec<RuleCheck<CausalKv>> {
             "monotonic-reads",
             SessionGuarantee::new(Guarantee::MonotonicReads),
         ),
-        RuleCheck::new("fitting-reads", ConsistentReads::new(nodes)),
+        RuleCheck::new("fitting-reads", ConsistentReads::default()),
         RuleCheck::new("equal-clocks-equal-stores", EqualStores::new(nodes)),
-        RuleCheck::new("convergence", Convergence::default()),
-        RuleCheck::new("stuck", NothingPending::default()),
+        RuleCheck::new("convergence", Convergence),
+        RuleCheck::new("stuck", NothingPending),
     ]
 }
 
@@ -85,17 +90,20 @@ fn reported_versions(reply: &Reply) -> Vec<KeyVersion<'_>> {
     }
 }
 
-/// A node applies a write once, and after every write that happened before it.
+/// A node applies a write once, and after every write that happened before it. The other checks
+/// share its tables.
 #[derive(Clone, Debug, Default)]
 struct CausalOrder {
     /// Writes of each origin that each node has applied.
     applied: Vec<Vec<u32>>,
     /// Each write's causal past and the record that created it.
-    causal_pasts: BTreeMap<VersionId, (Vec<u32>, RecordId)>,
+    causal_pasts: SharedMap<VersionId, (Rc<[u32]>, RecordId)>,
+    /// The record in which each write was first applied.
+    first_applied: SharedMap<VersionId, RecordId>,
     /// What each client has written and read, in its session.
     client_pasts: BTreeMap<NodeId, Vec<u32>>,
     /// Each client's causal past when it first sent its `n`th request.
-    request_pasts: BTreeMap<(NodeId, u32), Vec<u32>>,
+    request_pasts: SharedMap<(NodeId, u32), Rc<[u32]>>,
     /// By node and client: the request number and id of the client's latest write applied at that
     /// node.
     latest_client_writes: BTreeMap<(NodeId, NodeId), (u32, VersionId)>,
@@ -116,6 +124,16 @@ impl CausalOrder {
             .or_insert_with(|| vec![0; nodes])
     }
 
+    /// The records in which these writes were first applied, in order.
+    fn records_of(&self, ids: impl IntoIterator<Item = VersionId>) -> Vec<RecordId> {
+        let mut events: Vec<RecordId> = ids
+            .into_iter()
+            .filter_map(|id| self.first_applied.get(&id).copied())
+            .collect();
+        events.sort();
+        events
+    }
+
     /// Records that `node` applies `version`. Reports a duplicate, a client's writes in the wrong
     /// order, or a missing dependency, in that order of priority.
     fn check_apply(
@@ -127,11 +145,11 @@ impl CausalOrder {
     ) -> Option<RuleViolation> {
         let replica = usize::from(node);
         let origin = usize::from(version.origin);
+        self.first_applied.get_or_insert_with(version.id(), || id);
         if version.is_injected() {
             // The user supplied this write and its dependencies, so take those as its causal past.
             self.causal_pasts
-                .entry(version.id())
-                .or_insert((version.deps.to_vec(), id));
+                .get_or_insert_with(version.id(), || (Rc::from(&*version.deps), id));
         } else if node == version.origin {
             let mut past = self.applied[replica].clone();
             if let Some(known) = self
@@ -140,7 +158,7 @@ impl CausalOrder {
             {
                 clock::merge(&mut past, known);
             }
-            self.causal_pasts.insert(version.id(), (past, id));
+            self.causal_pasts.insert(version.id(), (past.into(), id));
         }
 
         // Has this node already applied a write that the same client requested later?
@@ -157,7 +175,8 @@ impl CausalOrder {
         }
 
         // A write depends on its causal past and on its origin's previous write.
-        let (mut required, origin_record) = self.causal_pasts.get(&version.id())?.clone();
+        let &(ref past, origin_record) = self.causal_pasts.get(&version.id())?;
+        let mut required = past.to_vec();
         required[origin] = required[origin].max(version.seq - 1);
         let applied_clock = &self.applied[replica];
         let missing: Vec<u32> = required
@@ -211,6 +230,10 @@ impl CausalOrder {
 }
 
 impl Check<CausalKv> for CausalOrder {
+    fn shared_table(&self) -> Option<&dyn Any> {
+        Some(self)
+    }
+
     fn observe(
         &mut self,
         cx: &CheckContext<'_, CausalKv>,
@@ -223,8 +246,9 @@ impl Check<CausalKv> for CausalOrder {
             }
             RecordKind::Send => {
                 if let Message::Ask { n, .. } = cx.history.messages.at(record.message as usize) {
-                    let known = self.client_past_mut(record.node).clone();
-                    self.request_pasts.entry((record.node, *n)).or_insert(known);
+                    let known = Rc::from(self.client_past_mut(record.node).as_slice());
+                    self.request_pasts
+                        .get_or_insert_with((record.node, *n), || known);
                 }
             }
             RecordKind::Reply => {
@@ -233,7 +257,7 @@ impl Check<CausalKv> for CausalOrder {
                         continue;
                     };
                     if let Some((past, _)) = self.causal_pasts.get(&write) {
-                        let mut observed = past.clone();
+                        let mut observed = past.to_vec();
                         let (origin, seq) = write;
                         observed[usize::from(origin)] = observed[usize::from(origin)].max(seq);
                         clock::merge(self.client_past_mut(record.node), &observed);
@@ -258,7 +282,7 @@ struct SessionGuarantee {
     guarantee: Guarantee,
     /// The highest-ranked version that each client has written (or read) for each key, with its
     /// record.
-    highest_seen: BTreeMap<(NodeId, Arc<str>), (Arc<Version>, RecordId)>,
+    highest_seen: SharedMap<(NodeId, Arc<str>), (Arc<Version>, RecordId)>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -271,7 +295,7 @@ impl SessionGuarantee {
     fn new(guarantee: Guarantee) -> SessionGuarantee {
         SessionGuarantee {
             guarantee,
-            highest_seen: BTreeMap::new(),
+            highest_seen: SharedMap::default(),
         }
     }
 
@@ -348,8 +372,9 @@ impl Check<CausalKv> for SessionGuarantee {
             {
                 let highest = self
                     .highest_seen
-                    .entry((record.node, Arc::clone(key)))
-                    .or_insert_with(|| (Arc::clone(version), id));
+                    .get_or_insert_with((record.node, Arc::clone(key)), || {
+                        (Arc::clone(version), id)
+                    });
                 if version.rank() > highest.0.rank() {
                     *highest = (Arc::clone(version), id);
                 }
@@ -361,26 +386,16 @@ impl Check<CausalKv> for SessionGuarantee {
 
 /// No value read is older than a dependency of another value in the same read, or of anything that
 /// the client wrote or read earlier.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct ConsistentReads {
-    /// Provides the causal past of each write and each client.
-    order: CausalOrder,
     /// All writes to each key, grouped by origin, in sequence order.
-    writes: BTreeMap<Arc<str>, Vec<Vec<Arc<Version>>>>,
+    writes: SharedMap<Arc<str>, Rc<Vec<SharedVec<Arc<Version>>>>>,
     /// The highest rank that each client has written or read for each key. `SessionGuarantee`
     /// reports reads below it.
-    highest_ranks: BTreeMap<(NodeId, Arc<str>), (u64, NodeId)>,
+    highest_ranks: SharedMap<(NodeId, Arc<str>), (u64, NodeId)>,
 }
 
 impl ConsistentReads {
-    fn new(nodes: usize) -> ConsistentReads {
-        ConsistentReads {
-            order: CausalOrder::new(nodes),
-            writes: BTreeMap::new(),
-            highest_ranks: BTreeMap::new(),
-        }
-    }
-
     /// The highest-ranked write to `key` that `clock` covers, if it outranks `actual`.
     fn missed_write(
         &self,
@@ -389,11 +404,11 @@ impl ConsistentReads {
         clock: &[u32],
     ) -> Option<Arc<Version>> {
         // An origin's later writes outrank its earlier ones, so only its last one matters.
-        let newest = |(origin, writes): (usize, &Vec<Arc<Version>>)| {
+        let newest = |(origin, writes): (usize, &SharedVec<Arc<Version>>)| {
             writes
                 .partition_point(|w| w.seq <= clock[origin])
                 .checked_sub(1)
-                .map(|last| Arc::clone(&writes[last]))
+                .map(|last| Arc::clone(writes.at(last)))
         };
         let known = self.writes.get(key)?.iter().enumerate().filter_map(newest);
         known
@@ -404,13 +419,14 @@ impl ConsistentReads {
     /// Reports a value older than a dependency of another value in the same read.
     fn check_within_read(
         &self,
+        order: &CausalOrder,
         ctx: &Ctx,
         id: RecordId,
         client: NodeId,
         found: &[KeyVersion<'_>],
     ) -> Option<RuleViolation> {
         for newer in found.iter().filter_map(|entry| entry.version) {
-            let Some((past, _)) = self.order.causal_pasts.get(&newer.id()) else {
+            let Some((past, _)) = order.causal_pasts.get(&newer.id()) else {
                 continue;
             };
             for &KeyVersion { key, version } in found {
@@ -443,12 +459,13 @@ impl ConsistentReads {
     /// Reports a value older than a write in the client's causal past.
     fn check_against_session(
         &self,
+        order: &CausalOrder,
         ctx: &Ctx,
         read: ReadEvent,
         found: &[KeyVersion<'_>],
     ) -> Option<RuleViolation> {
         let ReadEvent { id, client, node } = read;
-        let known = self.order.client_pasts.get(&client)?;
+        let known = order.client_pasts.get(&client)?;
         found.iter().find_map(
             |KeyVersion {
                  key,
@@ -465,7 +482,7 @@ impl ConsistentReads {
                     return None;
                 }
                 let missed = self.missed_write(key, *actual, known)?;
-                let (_, origin_record) = self.order.causal_pasts.get(&missed.id())?;
+                let (_, origin_record) = order.causal_pasts.get(&missed.id())?;
                 let actual = actual.map_or_else(
                     || "nothing".into(),
                     |actual| format!("the older write {}", format_id(ctx, actual.id())),
@@ -488,24 +505,22 @@ impl ConsistentReads {
 }
 
 impl Check<CausalKv> for ConsistentReads {
-    fn observe(
+    fn observe_with_table(
         &mut self,
+        table: &dyn Any,
         cx: &CheckContext<'_, CausalKv>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        // Only the causal pasts are needed here. The rule `causal-order` reports violations of the
-        // order.
-        self.order.observe(cx, id, record);
+        let order: &CausalOrder = table_as(table);
         if let Some(Note::Applied { version, .. }) = cx.history.note(record)
             && version.origin == record.node
         {
-            let empty = || vec![Vec::new(); cx.ctx.setup.nodes.count()];
+            let empty = || Rc::new(vec![SharedVec::default(); cx.ctx.setup.nodes.count()]);
             let writes = self
                 .writes
-                .entry(Arc::clone(&version.key))
-                .or_insert_with(empty);
-            writes[usize::from(version.origin)].push(Arc::clone(version));
+                .get_or_insert_with(Arc::clone(&version.key), empty);
+            Rc::make_mut(writes)[usize::from(version.origin)].push(Arc::clone(version));
         }
         if record.kind == RecordKind::Crash {
             self.highest_ranks
@@ -524,8 +539,8 @@ impl Check<CausalKv> for ConsistentReads {
                 client,
                 node: reply.node,
             };
-            self.check_within_read(cx.ctx, id, client, &found)
-                .or_else(|| self.check_against_session(cx.ctx, read, &found))
+            self.check_within_read(order, cx.ctx, id, client, &found)
+                .or_else(|| self.check_against_session(order, cx.ctx, read, &found))
         } else {
             None
         };
@@ -534,8 +549,7 @@ impl Check<CausalKv> for ConsistentReads {
             if let Some(version) = version {
                 let own = self
                     .highest_ranks
-                    .entry((client, Arc::clone(key)))
-                    .or_default();
+                    .get_or_insert_with((client, Arc::clone(key)), Default::default);
                 *own = version.rank().max(*own);
             }
         }
@@ -549,7 +563,9 @@ struct EqualStores {
     /// Each node's clock.
     clocks: Vec<Vec<u32>>,
     /// The winning version of each key at each node.
-    stores: Vec<BTreeMap<Arc<str>, VersionId>>,
+    stores: Vec<SharedMap<Arc<str>, VersionId>>,
+    /// The XOR of the hashes of each store's entries, which compares stores without reading them.
+    fingerprints: Vec<u64>,
     /// The record of the last write that each node has applied.
     last_apply_records: Vec<RecordId>,
 }
@@ -558,7 +574,8 @@ impl EqualStores {
     fn new(nodes: usize) -> EqualStores {
         EqualStores {
             clocks: vec![vec![0; nodes]; nodes],
-            stores: vec![BTreeMap::new(); nodes],
+            stores: vec![SharedMap::default(); nodes],
+            fingerprints: vec![0; nodes],
             last_apply_records: vec![0; nodes],
         }
     }
@@ -585,12 +602,16 @@ impl Check<CausalKv> for EqualStores {
         };
         let replica = usize::from(record.node);
         self.clocks[replica] = clock.to_vec();
-        self.stores[replica].insert(Arc::clone(&version.key), *stored);
+        let replaced = self.stores[replica].insert(Arc::clone(&version.key), *stored);
+        for (origin, seq) in replaced.into_iter().chain([*stored]) {
+            let seed = u64::from(origin) << 32 | u64::from(seq);
+            self.fingerprints[replica] ^= xxh64(version.key.as_bytes(), seed);
+        }
         self.last_apply_records[replica] = id;
 
         let has_same_clock =
             |&peer: &usize| peer != replica && self.clocks[peer] == self.clocks[replica];
-        let has_other_store = |peer: &usize| self.stores[*peer] != self.stores[replica];
+        let has_other_store = |peer: &usize| self.fingerprints[*peer] != self.fingerprints[replica];
         let peer = (0..self.clocks.len())
             .filter(has_same_clock)
             .find(has_other_store)?;
@@ -621,49 +642,18 @@ impl Check<CausalKv> for EqualStores {
     }
 }
 
-/// The record that created each write.
-#[derive(Clone, Debug, Default)]
-struct WriteOrigins(BTreeMap<VersionId, RecordId>);
-
-impl WriteOrigins {
-    fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) {
-        if record.kind == RecordKind::Deliver
-            && let Some(Note::Applied { version, .. }) = cx.history.note(record)
-        {
-            self.0.entry(version.id()).or_insert(id);
-        }
-    }
-
-    fn records_of(&self, ids: impl IntoIterator<Item = VersionId>) -> Vec<RecordId> {
-        let mut events: Vec<RecordId> = ids
-            .into_iter()
-            .filter_map(|id| self.0.get(&id).copied())
-            .collect();
-        events.sort();
-        events
-    }
-}
-
 /// After settling, all clocks are equal.
-#[derive(Clone, Debug, Default)]
-struct Convergence(WriteOrigins);
+#[derive(Clone, Debug)]
+struct Convergence;
 
 impl Check<CausalKv> for Convergence {
-    fn observe(
+    fn settled_with_table(
         &mut self,
-        cx: &CheckContext<'_, CausalKv>,
-        id: RecordId,
-        record: &Record,
-    ) -> Option<RuleViolation> {
-        self.0.observe(cx, id, record);
-        None
-    }
-
-    fn settled(
-        &mut self,
+        table: &dyn Any,
         cx: &CheckContext<'_, CausalKv>,
         processes: &[ProcessView<'_, CausalKv>],
     ) -> Option<RuleViolation> {
+        let order: &CausalOrder = table_as(table);
         let ctx = cx.ctx;
         let clocks: Vec<&Vec<u32>> = processes[..ctx.setup.nodes.count()]
             .iter()
@@ -691,31 +681,23 @@ impl Check<CausalKv> for Convergence {
         );
         Some(RuleViolation {
             explain,
-            events: self.0.records_of(missing),
+            events: order.records_of(missing),
         })
     }
 }
 
 /// After settling, no write is held back and no request is pending.
-#[derive(Clone, Debug, Default)]
-struct NothingPending(WriteOrigins);
+#[derive(Clone, Debug)]
+struct NothingPending;
 
 impl Check<CausalKv> for NothingPending {
-    fn observe(
+    fn settled_with_table(
         &mut self,
-        cx: &CheckContext<'_, CausalKv>,
-        id: RecordId,
-        record: &Record,
-    ) -> Option<RuleViolation> {
-        self.0.observe(cx, id, record);
-        None
-    }
-
-    fn settled(
-        &mut self,
+        table: &dyn Any,
         cx: &CheckContext<'_, CausalKv>,
         processes: &[ProcessView<'_, CausalKv>],
     ) -> Option<RuleViolation> {
+        let order: &CausalOrder = table_as(table);
         let ctx = cx.ctx;
         for (me, process) in processes.iter().enumerate() {
             let name = ctx.name(me as NodeId);
@@ -733,7 +715,7 @@ impl Check<CausalKv> for NothingPending {
                         );
                         return Some(RuleViolation {
                             explain,
-                            events: self.0.records_of([id]),
+                            events: order.records_of([id]),
                         });
                     }
                     let waiter = node.waiting.first();

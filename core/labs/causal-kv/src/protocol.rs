@@ -12,6 +12,7 @@ use borsh::BorshSerialize;
 use client::Client;
 pub use client::Request;
 use lightcone_base::json::Payload;
+use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::process_names;
 use lightcone_protocol::{Context, Input, InvalidValue, Out, ProcessInfo, ProcessView, Protocol};
 use lightcone_spec::{LabSpec, Values};
@@ -49,10 +50,10 @@ const CHECKPOINT_INTERVAL: usize = if cfg!(test) { 4 } else { 256 };
 #[derive(Clone, Debug)]
 pub struct Disk {
     /// All applied writes, in order of application.
-    pub(crate) log: Vec<Arc<Version>>,
+    pub(crate) log: SharedVec<Arc<Version>>,
     /// The clock after every [`CHECKPOINT_INTERVAL`] writes, so that anti-entropy need not scan the
     /// whole log.
-    clock_checkpoints: Vec<Arc<[u32]>>,
+    clock_checkpoints: SharedVec<Arc<[u32]>>,
     /// Each client's last refused write.
     refused: BTreeMap<NodeId, Refusal>,
     /// The result of replaying the log, for views and checks.
@@ -252,8 +253,8 @@ impl Protocol for CausalKv {
     fn format(ctx: &Ctx, me: NodeId) -> Disk {
         let replica = Replica::new(ctx.setup.nodes.count(), me, ctx.setup.origin_tiebreak);
         Disk {
-            log: Vec::new(),
-            clock_checkpoints: Vec::new(),
+            log: SharedVec::default(),
+            clock_checkpoints: SharedVec::default(),
             refused: BTreeMap::new(),
             replica,
             last_request_number: 0,

@@ -13,20 +13,21 @@ use crate::protocol::note::{DeliveryState, MoveReason, ReplyNote};
 use crate::protocol::{
     BrokerReply, ClientRequest, Ctx, Id, Message, MessagePhase, Note, Queue, Receipt,
 };
+use lightcone_base::shared_map::SharedMap;
 use lightcone_lab_common::display::list_names;
 use lightcone_lab_common::labels::quote_name;
-use lightcone_protocol::{Check, CheckContext, RuleCheck, RuleViolation};
+use lightcone_protocol::{Check, CheckContext, RuleCheck, RuleViolation, table_as};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use message_locations::MessageLocations;
-use std::collections::BTreeMap;
+use std::any::Any;
 
 pub(super) fn all_checks(_: &Ctx) -> Vec<RuleCheck<Queue>> {
     vec![
         RuleCheck::new("nothing-lost", NothingLost::default()),
-        RuleCheck::new("nothing-unexpected", NothingUnexpected::default()),
+        RuleCheck::new("nothing-unexpected", NothingUnexpected),
         RuleCheck::new("ack-own-delivery", AckOwnDelivery::default()),
-        RuleCheck::new("replicas-distinct", ReplicasDistinct::default()),
-        RuleCheck::new("stuck", liveness::NothingPending::default()),
+        RuleCheck::new("replicas-distinct", ReplicasDistinct),
+        RuleCheck::new("stuck", liveness::NothingPending),
         RuleCheck::new("stays-invisible", visibility::StaysInvisible::default()),
     ]
 }
@@ -59,13 +60,18 @@ fn message_name(cx: &CheckContext<'_, Queue>, id: Id) -> String {
         .unwrap_or_else(|| id_text(cx.ctx, id))
 }
 
-/// Jepsen's total-queue: a message confirmed to its producer is processed or remains available.
+/// Jepsen's total-queue: a message confirmed to its producer is processed or remains available. The
+/// other checks share its locations.
 #[derive(Clone, Debug, Default)]
 struct NothingLost {
     locations: MessageLocations,
 }
 
 impl Check<Queue> for NothingLost {
+    fn shared_table(&self) -> Option<&dyn Any> {
+        Some(&self.locations)
+    }
+
     fn observe(
         &mut self,
         cx: &CheckContext<'_, Queue>,
@@ -80,16 +86,13 @@ impl Check<Queue> for NothingLost {
             _ => return None,
         }
         let down = self.locations.brokers_down(cx.ctx);
-        self.locations
-            .unprocessed
-            .iter()
-            .find_map(|(message, reply_record)| {
-                let explain = self.explain_loss(cx, *message, &down)?;
-                Some(RuleViolation {
-                    explain,
-                    events: vec![*reply_record, id],
-                })
+        let mut suspects = self.locations.take_suspects().into_iter();
+        suspects.find_map(|(message, reply_record)| {
+            Some(RuleViolation {
+                explain: self.explain_loss(cx, message, &down)?,
+                events: vec![reply_record, id],
             })
+        })
     }
 
     fn settled(
@@ -161,19 +164,18 @@ impl NothingLost {
 }
 
 /// Jepsen's total-queue: every processed message was produced.
-#[derive(Clone, Debug, Default)]
-struct NothingUnexpected {
-    locations: MessageLocations,
-}
+#[derive(Clone, Debug)]
+struct NothingUnexpected;
 
 impl Check<Queue> for NothingUnexpected {
-    fn observe(
+    fn observe_with_table(
         &mut self,
+        table: &dyn Any,
         cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        self.locations.observe(cx, id, record);
+        let locations: &MessageLocations = table_as(table);
         let Some(Note::Processed {
             id: message,
             queue,
@@ -184,7 +186,7 @@ impl Check<Queue> for NothingUnexpected {
             return None;
         };
         let consumer = cx.ctx.name(record.node);
-        let explain = match self.locations.produced.get(message) {
+        let explain = match locations.produced.get(message) {
             Some(produced) if produced.body == *body => return None,
             Some(produced) => {
                 format!(
@@ -203,8 +205,7 @@ impl Check<Queue> for NothingUnexpected {
                 )
             }
         };
-        let produced = self
-            .locations
+        let produced = locations
             .produced
             .get(message)
             .map(|produced| produced.sent_in);
@@ -228,9 +229,9 @@ struct IssuedReceipt {
 /// An accepted acknowledgement belongs to the broker's latest delivery of the message.
 #[derive(Clone, Debug, Default)]
 struct AckOwnDelivery {
-    issued_receipts: BTreeMap<Receipt, IssuedReceipt>,
+    issued_receipts: SharedMap<Receipt, IssuedReceipt>,
     /// The last receipt that each broker has given for a message.
-    latest_receipts: BTreeMap<(NodeId, Id), Receipt>,
+    latest_receipts: SharedMap<(NodeId, Id), Receipt>,
 }
 
 impl Check<Queue> for AckOwnDelivery {
@@ -247,8 +248,7 @@ impl Check<Queue> for AckOwnDelivery {
             } = message
             {
                 self.issued_receipts
-                    .entry(delivery.receipt)
-                    .or_insert(IssuedReceipt {
+                    .get_or_insert_with(delivery.receipt, || IssuedReceipt {
                         message: item.id,
                         count: delivery.count,
                         consumer: delivery.consumer,
@@ -307,19 +307,18 @@ impl Check<Queue> for AckOwnDelivery {
 }
 
 /// A message confirmed to its producer is on R different disks.
-#[derive(Clone, Debug, Default)]
-struct ReplicasDistinct {
-    locations: MessageLocations,
-}
+#[derive(Clone, Debug)]
+struct ReplicasDistinct;
 
 impl Check<Queue> for ReplicasDistinct {
-    fn observe(
+    fn observe_with_table(
         &mut self,
+        table: &dyn Any,
         cx: &CheckContext<'_, Queue>,
         id: RecordId,
         record: &Record,
     ) -> Option<RuleViolation> {
-        self.locations.observe(cx, id, record);
+        let locations: &MessageLocations = table_as(table);
         let setup = &cx.ctx.setup;
         if record.kind != RecordKind::Reply || !setup.acks_all || setup.shared_storage {
             return None;
@@ -331,13 +330,8 @@ impl Check<Queue> for ReplicasDistinct {
             return None;
         };
         let ctx = cx.ctx;
-        let disks = self
-            .locations
-            .ever_stored_on
-            .get(message)
-            .map(|disks| disks.iter().map(|b| ctx.name(*b)).collect::<Vec<_>>());
-        let disks = disks.unwrap_or_default();
-        if disks.len() >= setup.min_replicas || self.locations.processed.contains_key(message) {
+        let disks = Vec::from_iter(locations.ever_stored_on(*message).map(|b| ctx.name(b)));
+        if disks.len() >= setup.min_replicas || locations.processed.contains(message) {
             return None;
         }
         let location_text = if disks.is_empty() {

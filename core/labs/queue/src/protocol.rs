@@ -17,6 +17,7 @@ use clients::consumer::Consumer;
 pub(crate) use clients::control::{ControlCall, ControlKind, ControlRequest, ControlResult};
 use clients::producer::Producer;
 use lightcone_base::json::Payload;
+use lightcone_base::shared_map::{SharedMap, SharedSet};
 use lightcone_protocol::{Context, Input, InvalidValue, Out, ProcessInfo, ProcessView, Protocol};
 use lightcone_spec::{LabSpec, Values};
 use lightcone_trace::NodeId;
@@ -24,7 +25,7 @@ pub use members::{MemberStatus, MembershipTable};
 pub use note::Note;
 pub use ring::Ring;
 pub use setup::Setup;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 pub use stored_message::{
     Delivery, Id, MessagePhase, MessageStage, Receipt, Schedule, StoredMessage,
@@ -69,9 +70,9 @@ pub(crate) fn as_consumer<'a>(process: &ProcessView<'a, Queue>) -> Option<&'a Co
 #[derive(Clone, Debug)]
 pub struct Disk {
     /// Messages and tombstones by queue.
-    pub(crate) log: BTreeMap<Rc<str>, BTreeMap<Id, StoredMessage>>,
+    pub(crate) log: BTreeMap<Rc<str>, SharedMap<Id, StoredMessage>>,
     /// The messages known to be committed, by queue.
-    committed: BTreeMap<Rc<str>, BTreeSet<Id>>,
+    committed: BTreeMap<Rc<str>, SharedSet<Id>>,
     /// Unfinished writes. After a crash they fail their checksums and are discarded.
     unfinished_writes: Vec<StoredMessage>,
     /// How often the process was started.
@@ -83,7 +84,7 @@ pub struct Disk {
     /// Number of this client's latest request.
     last_request_number: u32,
     /// Consumer: how often each message was processed.
-    pub(crate) processed: BTreeMap<Id, u32>,
+    pub(crate) processed: SharedMap<Id, u32>,
 }
 
 /// An atomic batch of changes to the disk.
@@ -342,7 +343,7 @@ impl Protocol for Queue {
             membership: MembershipTable::new(ctx.setup.brokers.count(), ctx.setup.initial_members),
             delivery_count: 0,
             last_request_number: 0,
-            processed: BTreeMap::new(),
+            processed: SharedMap::default(),
         }
     }
 
@@ -386,6 +387,14 @@ impl Protocol for Queue {
     }
 }
 
+/// Adds a message to a queue's log, or merges it into the copy that is there.
+fn save_in(log: &mut SharedMap<Id, StoredMessage>, item: &StoredMessage) {
+    match log.get_mut(&item.id) {
+        Some(existing) => existing.merge(item),
+        None => _ = log.insert(item.id, item.clone()),
+    }
+}
+
 impl Disk {
     fn apply(&mut self, change: DiskChange) {
         match change {
@@ -409,27 +418,29 @@ impl Disk {
                     item.last = item.last.max(Some(delivery));
                 }
             }
-            DiskChange::Committed(queue, ids) => {
-                self.committed.entry(queue).or_default().extend(ids.iter())
-            }
+            DiskChange::Committed(queue, ids) => self
+                .committed
+                .entry(queue)
+                .or_default()
+                .extend(ids.iter().copied()),
             DiskChange::Delivered => self.delivery_count += 1,
             DiskChange::Dropped(queue, ids) => {
                 if let Some(log) = self.log.get_mut(&queue) {
-                    log.retain(|id, _| !ids.contains(id));
+                    for id in ids.iter() {
+                        log.remove(id);
+                    }
                 }
                 self.log.retain(|_, log| !log.is_empty());
             }
             DiskChange::RequestNumber(n) => {
                 self.last_request_number = self.last_request_number.max(n)
             }
-            DiskChange::Processed(id) => *self.processed.entry(id).or_default() += 1,
+            DiskChange::Processed(id) => *self.processed.get_or_insert_with(id, || 0) += 1,
         }
     }
 
     fn save(&mut self, item: &StoredMessage) {
         let log = self.log.entry(Rc::clone(&item.queue)).or_default();
-        log.entry(item.id)
-            .and_modify(|existing| existing.merge(item))
-            .or_insert_with(|| item.clone());
+        save_in(log, item);
     }
 }

@@ -3,6 +3,7 @@
 //! - [`json`]: strict parsing and canonical writing
 //! - [`random`]: randomness as a pure function
 //! - [`shared_vec`]: append-only lists with cheap clones
+//! - [`shared_map`]: ordered maps and sets with cheap clones
 //! - [`clock`]: Lamport and vector clocks
 //! - [`format`]: formatting for labels
 //! - [`inline_string`]: short `Copy` strings
@@ -26,6 +27,7 @@ pub mod ids;
 pub mod inline_string;
 pub mod json;
 pub mod random;
+pub mod shared_map;
 pub mod shared_vec;
 pub mod sort;
 pub mod table;

@@ -160,7 +160,7 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
     }
 
     /// Iterates from `start`, skipping discarded blocks.
-    pub fn iter_from(&self, start: usize) -> impl Iterator<Item = &T> {
+    pub fn iter_from(&self, start: usize) -> impl DoubleEndedIterator<Item = &T> {
         (start.max(self.first_position())..self.len()).map(move |i| self.at(i))
     }
 

@@ -7,6 +7,7 @@ use crate::{Context, ProcessView, Protocol};
 use dyn_clone::DynClone;
 use lightcone_base::shared_vec::LargeSharedVec;
 use lightcone_trace::{Action, Detail, Record, RecordId, RequestAction, Trace};
+use std::any::Any;
 
 /// A broken rule, as a check reports it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,6 +94,35 @@ pub trait Check<P: Protocol>: DynClone {
         None
     }
 
+    /// A table that a lab's first check keeps for the others, so that snapshots hold it only once.
+    #[doc(hidden)]
+    fn shared_table(&self) -> Option<&dyn Any> {
+        None
+    }
+
+    /// Replaces [`Check::observe`] if the first check has a table. That has seen the record already.
+    #[doc(hidden)]
+    fn observe_with_table(
+        &mut self,
+        _table: &dyn Any,
+        cx: &CheckContext<'_, P>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
+        self.observe(cx, id, record)
+    }
+
+    /// Replaces [`Check::settled`] if the first check has a table.
+    #[doc(hidden)]
+    fn settled_with_table(
+        &mut self,
+        _table: &dyn Any,
+        cx: &CheckContext<'_, P>,
+        processes: &[ProcessView<'_, P>],
+    ) -> Option<RuleViolation> {
+        self.settled(cx, processes)
+    }
+
     /// Metrics that only a global observer can count, such as two clients holding the same lock.
     fn counts(&self) -> Vec<(&'static str, u64)> {
         Vec::new()
@@ -100,6 +130,13 @@ pub trait Check<P: Protocol>: DynClone {
 }
 
 dyn_clone::clone_trait_object!(<P: Protocol> Check<P>);
+
+/// The [`Check::shared_table`] of a lab whose first check keeps a `T`.
+pub fn table_as<T: Any>(table: &dyn Any) -> &T {
+    table
+        .downcast_ref()
+        .expect("a lab's checks agree on their table")
+}
 
 /// The names of violated rules, each with its evidence.
 pub type RuleViolations = Vec<(&'static str, RuleViolation)>;

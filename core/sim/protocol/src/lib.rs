@@ -41,7 +41,7 @@ mod traffic_request;
 
 pub use check::{
     BrokenAssumption, Check, CheckContext, RuleCheck, RuleViolation, RuleViolations, StateCheck,
-    TypedTrace, UncheckedRule,
+    TypedTrace, UncheckedRule, table_as,
 };
 #[doc(hidden)]
 pub use compat::Of;

@@ -98,7 +98,7 @@ fn first_missing(node: &Node) -> Option<VersionId> {
 /// A write's names in the diagram, or else that of its origin.
 fn write_wordings(ctx: &Ctx, nodes: &[View<'_>], id @ (origin, _): VersionId) -> Vec<String> {
     let log = &nodes[usize::from(origin)].durable.log;
-    let mut latest = log.iter().rev().take(SEARCHED_ITEMS_MAX);
+    let mut latest = log.iter_from(0).rev().take(SEARCHED_ITEMS_MAX);
     match latest.find(|write| write.id() == id) {
         Some(write) => vec![
             format_write_with(write, Quoting::Off, cell_text),

@@ -79,8 +79,8 @@ fn missing_writes(disk: &Disk, clock: &[u32]) -> Arc<[Arc<Version>]> {
     let start = disk.clock_checkpoints.partition_point(covered) * CHECKPOINT_INTERVAL;
 
     let is_missing = |v: &&Arc<Version>| v.seq > clock[usize::from(v.origin)];
-    disk.log[start..]
-        .iter()
+    disk.log
+        .iter_from(start)
         .filter(is_missing)
         .take(REPAIR_VERSIONS_MAX)
         .cloned()

@@ -57,7 +57,7 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Nod
         ctx.setup.origin_tiebreak,
         &disk.log,
     );
-    let own = disk.log.iter().filter(|v| v.origin == me);
+    let own = disk.log.iter_from(0).filter(|v| v.origin == me);
     let last_writes = own.map(|v| (v.client, Arc::clone(v))).collect();
     anti_entropy::arm_timer(ctx, out);
 
@@ -70,7 +70,7 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Nod
         next_peer: 0,
         is_recheck_armed: false,
     };
-    for version in &disk.log {
+    for version in disk.log.iter_from(0) {
         node.note_request(version.client, version.request_number);
     }
     for (client, refusal) in &disk.refused {
@@ -163,13 +163,12 @@ fn inject_write(
     let seq = deps[usize::from(me)] + 1;
 
     // The origin and number identify a write. If the number is taken, resend the existing write.
-    let mut known = node
-        .buffer
-        .iter()
-        .map(|held| &held.version)
-        .chain(&disk.log);
-    let version = match known.find(|version| version.id() == (me, seq)) {
-        Some(version) => Arc::clone(version),
+    let existing = (node.buffer.iter().map(|held| &held.version))
+        .chain(disk.log.iter_from(0))
+        .find(|version| version.id() == (me, seq))
+        .cloned();
+    let version = match existing {
+        Some(version) => version,
         None => {
             let version = Arc::new(Version {
                 origin: me,
@@ -312,7 +311,7 @@ fn process_ready(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
 fn apply(node: &mut Node, version: &Arc<Version>, was_held: bool, out: &mut Effects) {
     node.replica.apply(version);
     node.note_request(version.client, version.request_number);
-    let slot = &node.replica.store[&version.key];
+    let slot = (node.replica.store.get(&version.key)).expect("a write leaves a slot");
     let note = Note::Applied {
         version: Arc::clone(version),
         clock: node.replica.clock.as_slice().into(),

@@ -2,9 +2,10 @@
 
 use borsh::BorshSerialize;
 use lightcone_base::json::Payload;
+use lightcone_base::shared_map::SharedMap;
+use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::labels::shorten;
 use lightcone_trace::NodeId;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A write's origin and its sequence number there, starting at 1.
@@ -81,7 +82,7 @@ pub(crate) struct KeyVersions {
 pub(crate) struct Replica {
     /// How many writes of each node are in the store.
     pub(crate) clock: Vec<u32>,
-    pub(crate) store: BTreeMap<Arc<str>, KeyVersions>,
+    pub(crate) store: SharedMap<Arc<str>, KeyVersions>,
     me: NodeId,
     /// Switch `origin-tiebreak`.
     origin_tiebreak: bool,
@@ -91,7 +92,7 @@ impl Replica {
     pub(crate) fn new(nodes: usize, me: NodeId, origin_tiebreak: bool) -> Replica {
         Replica {
             clock: vec![0; nodes],
-            store: BTreeMap::new(),
+            store: SharedMap::default(),
             me,
             origin_tiebreak,
         }
@@ -102,10 +103,10 @@ impl Replica {
         nodes: usize,
         me: NodeId,
         origin_tiebreak: bool,
-        log: &[Arc<Version>],
+        log: &SharedVec<Arc<Version>>,
     ) -> Replica {
         let mut replica = Replica::new(nodes, me, origin_tiebreak);
-        for version in log {
+        for version in log.iter_from(0) {
             replica.apply(version);
         }
         replica
@@ -223,7 +224,7 @@ mod tests {
     }
 
     fn winner(replica: &Replica) -> VersionId {
-        replica.store["x"].winner.id()
+        replica.store.get("x").unwrap().winner.id()
     }
 
     /// a and b are concurrent, c comes after a.
@@ -243,7 +244,7 @@ mod tests {
             order.into_iter().for_each(|v| replica.apply(v));
             // c has the vector (1,0,1), b has (0,1,0): 2 is more than 1.
             assert_eq!(winner(&replica), (0, 1));
-            assert_eq!(replica.store["x"].loser_ids(), [(1, 1)]);
+            assert_eq!(replica.store.get("x").unwrap().loser_ids(), [(1, 1)]);
             assert_eq!(replica.clock, [1, 1, 1]);
         }
     }
@@ -265,12 +266,18 @@ mod tests {
         replica.apply(&version(0, 1, [0, 0, 0]));
         replica.apply(&version(1, 1, [0, 0, 0]));
         assert_eq!(
-            (winner(&replica), replica.store["x"].loser_ids()),
+            (
+                winner(&replica),
+                replica.store.get("x").unwrap().loser_ids()
+            ),
             ((1, 1), vec![(0, 1)])
         );
         replica.apply(&version(0, 2, [1, 1, 0]));
         assert_eq!(
-            (winner(&replica), replica.store["x"].loser_ids()),
+            (
+                winner(&replica),
+                replica.store.get("x").unwrap().loser_ids()
+            ),
             ((0, 2), vec![])
         );
     }

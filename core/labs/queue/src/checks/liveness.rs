@@ -7,40 +7,31 @@ use crate::protocol::{
     Ctx, Id, MemberStatus, MessagePhase, MessageStage, Process, Queue, as_broker,
 };
 use lightcone_lab_common::labels::quote_name;
-use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
-use lightcone_trace::{NodeId, Record, RecordId};
+use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation, table_as};
+use lightcone_trace::NodeId;
+use std::any::Any;
 use std::rc::Rc;
 
 /// Eventually every message is ready or finished, exactly its replicas store it, and no process is
 /// waiting.
-#[derive(Clone, Debug, Default)]
-pub(super) struct NothingPending {
-    locations: MessageLocations,
-}
+#[derive(Clone, Debug)]
+pub(super) struct NothingPending;
 
 impl Check<Queue> for NothingPending {
-    fn observe(
+    fn settled_with_table(
         &mut self,
-        cx: &CheckContext<'_, Queue>,
-        id: RecordId,
-        record: &Record,
-    ) -> Option<RuleViolation> {
-        self.locations.observe(cx, id, record);
-        None
-    }
-
-    fn settled(
-        &mut self,
+        table: &dyn Any,
         cx: &CheckContext<'_, Queue>,
         processes: &[ProcessView<'_, Queue>],
     ) -> Option<RuleViolation> {
+        let locations: &MessageLocations = table_as(table);
         let clients = processes
             .iter()
             .enumerate()
             .find_map(|(me, process)| describe_waiting_client(cx, me as NodeId, process));
         let explain = clients
             .or_else(|| find_busy_broker(cx, processes))
-            .or_else(|| self.find_misplaced_message(cx, processes))?;
+            .or_else(|| locations.find_misplaced_message(cx, processes))?;
         Some(RuleViolation {
             explain,
             events: Vec::new(),
@@ -123,7 +114,7 @@ fn find_busy_broker(
     None
 }
 
-impl NothingPending {
+impl MessageLocations {
     /// A message that is not where it should be.
     fn find_misplaced_message(
         &self,
@@ -133,7 +124,6 @@ impl NothingPending {
         let ctx = cx.ctx;
         if ctx.setup.shared_storage {
             return self
-                .locations
                 .stored_ids()
                 .find_map(|id| self.describe_undeliverable(cx, processes, id));
         }
@@ -151,8 +141,8 @@ impl NothingPending {
 
         // Each message must be on exactly the replicas of its queue, in its latest stage.
         let rings = Rings::from_table(ctx, table);
-        for id in self.locations.stored_ids() {
-            let queue = Rc::clone(&self.locations.produced.get(&id)?.queue);
+        for id in self.stored_ids() {
+            let queue = Rc::clone(&self.produced.get(&id)?.queue);
             let ring_order = rings.current.brokers_from(rings.current.position(&queue));
             let replicas = &ring_order[..ctx.setup.replicas.min(ring_order.len())];
             let stage = self.latest_stage(ctx, id)?;
@@ -160,7 +150,7 @@ impl NothingPending {
             let phase_name = stage.phase.name();
 
             for node in ctx.setup.brokers.all() {
-                let local_stage = self.locations.stage(id, node);
+                let local_stage = self.stage(id, node);
                 let broker_name = ctx.name(node);
                 match local_stage {
                     Some(local_stage) if local_stage != stage => {
@@ -199,9 +189,7 @@ impl NothingPending {
     fn latest_stage(&self, ctx: &Ctx, id: Id) -> Option<MessageStage> {
         let nodes = (0..ctx.processes() as NodeId)
             .filter(|node| ctx.roles[usize::from(*node)] != "producer");
-        nodes
-            .filter_map(|node| self.locations.stage(id, node))
-            .max()
+        nodes.filter_map(|node| self.stage(id, node)).max()
     }
 
     /// A live message that no broker has ready.

@@ -9,6 +9,7 @@ use crate::protocol::{
     Timer,
 };
 use lightcone_base::format::pluralize;
+use lightcone_base::shared_map::SharedMap;
 use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::cards;
 use lightcone_lab_common::user_text::cell_text;
@@ -17,7 +18,6 @@ use lightcone_trace::NodeId;
 use lightcone_trace::cards::{Arrangement, Card, CardItem, CardRow, Cards, ItemStyle};
 use lightcone_trace::hints::Hue;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 const BROKER_WIDTH_EM: u8 = 13;
 const STORE_WIDTH_EM: u8 = 10;
@@ -92,7 +92,7 @@ struct HeldQueue<'a> {
 impl<'a> HeldQueue<'a> {
     fn new(
         name: &str,
-        items: &'a BTreeMap<Id, StoredMessage>,
+        items: &'a SharedMap<Id, StoredMessage>,
         owner: Option<&'a OwnerState>,
     ) -> HeldQueue<'a> {
         let is_kept = |message: &&StoredMessage| message.phase != MessagePhase::Acked;

@@ -12,6 +12,7 @@ use crate::protocol::clients::consumer;
 use crate::protocol::{
     Ctx, Id, MemberStatus, MembershipTable, MessagePhase, Process, Queue, StoredMessage, as_broker,
 };
+use lightcone_base::shared_map::SharedMap;
 use lightcone_lab_common::display::{list_or_dash, names_or_dash};
 use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
@@ -29,7 +30,7 @@ pub(crate) fn merged_messages(
     for item in processes
         .iter()
         .filter_map(|process| process.durable.log.get(queue))
-        .flat_map(BTreeMap::values)
+        .flat_map(SharedMap::values)
     {
         all.entry(item.id)
             .and_modify(|known| known.merge(item))
@@ -62,7 +63,7 @@ fn live_count_on_disk(process: &ProcessView<'_, Queue>) -> usize {
         .durable
         .log
         .values()
-        .flat_map(BTreeMap::values)
+        .flat_map(SharedMap::values)
         .filter(|item| item.phase == MessagePhase::Live)
         .count()
 }

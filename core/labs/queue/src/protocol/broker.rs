@@ -30,6 +30,7 @@ use super::members::Rings;
 use super::note::{BootNote, PhaseCounts};
 use super::{Broker, Ctx, Disk, DiskChange, Effects, Message, Note, Queue, Request, Timer, Write};
 use journal::Journal;
+use lightcone_base::shared_map::SharedMap;
 use lightcone_lab_common::step::StepContext;
 use lightcone_protocol::Input;
 use lightcone_trace::NodeId;
@@ -84,7 +85,7 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
     let torn_accepted = broker.accept_torn_writes(cx, disk);
     broker.input_note = Some(Note::Booted(Box::new(BootNote {
         incarnation: broker.incarnation,
-        phase_counts: PhaseCounts::of(disk.log.values().flat_map(BTreeMap::values)),
+        phase_counts: PhaseCounts::of(disk.log.values().flat_map(SharedMap::values)),
         torn_writes: disk.unfinished_writes.len() as u32,
         torn_accepted,
         balance_percent: broker.rings.current.balance_percent(),

@@ -1,8 +1,11 @@
 //! All checks of a run.
 
 use crate::erased::DetectedViolation;
-use crate::{CheckContext, Context, Presentation, ProcessView, RuleCheck, StateCheck};
+use crate::{
+    Check, CheckContext, Context, Presentation, ProcessView, RuleCheck, RuleViolation, StateCheck,
+};
 use lightcone_trace::{NONE, RecordId};
+use std::any::Any;
 
 #[derive(Clone)]
 pub(super) struct Checks<P: Presentation> {
@@ -34,8 +37,30 @@ impl<P: Presentation> Checks<P> {
             }
         }
 
-        for RuleCheck { rule, check } in &mut self.rules {
-            if let Some(violation) = check.observe(cx, id, cx.history.trace.record(id)) {
+        let record = cx.history.trace.record(id);
+        self.check_rules(id, violations, |check, table| match table {
+            Some(table) => check.observe_with_table(table, cx, id, record),
+            None => check.observe(cx, id, record),
+        });
+    }
+
+    /// Calls each rule's check. All but the first get the first one's table.
+    #[inline]
+    fn check_rules(
+        &mut self,
+        id: RecordId,
+        violations: &mut Vec<DetectedViolation>,
+        call: impl Fn(&mut dyn Check<P>, Option<&dyn Any>) -> Option<RuleViolation>,
+    ) {
+        let Some((first, others)) = self.rules.split_first_mut() else {
+            return;
+        };
+        if let Some(violation) = call(&mut *first.check, None) {
+            violations.push((id, first.rule, violation));
+        }
+        let table = first.check.shared_table();
+        for RuleCheck { rule, check } in others {
+            if let Some(violation) = call(&mut **check, table) {
                 violations.push((id, rule, violation));
             }
         }
@@ -48,11 +73,10 @@ impl<P: Presentation> Checks<P> {
     ) -> Vec<DetectedViolation> {
         // These violations are found in the final state, so they belong to no record.
         let mut violations = Vec::new();
-        for RuleCheck { rule, check } in &mut self.rules {
-            if let Some(violation) = check.settled(cx, views) {
-                violations.push((NONE, *rule, violation));
-            }
-        }
+        self.check_rules(NONE, &mut violations, |check, table| match table {
+            Some(table) => check.settled_with_table(table, cx, views),
+            None => check.settled(cx, views),
+        });
         if let Some(check) = &mut self.state {
             for (rule, violation) in check.settled(cx, views) {
                 violations.push((NONE, rule, violation));

@@ -106,6 +106,8 @@ impl Experiment {
         };
         let until_us = compiled.scenario.until_us;
         let mut run = Run::new(compiled.scenario);
+        // Nobody seeks in this run, so it needs no snapshots.
+        run.space_out_snapshots(u32::MAX - 1);
         let is_complete = run.seek_time(until_us, RECORDS_MAX);
         if let Some(stop) = run.interruption() {
             return failure(&format!("the program was stopped: {}", stop.message));

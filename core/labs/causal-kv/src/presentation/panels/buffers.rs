@@ -66,7 +66,7 @@ fn describe_missing(
     let write = nodes[origin]
         .durable
         .log
-        .iter()
+        .iter_from(0)
         .rfind(|version| version.id() == id);
     let content = write
         .map(|version| format!(", {}", format_write(version, Quoting::Off)))

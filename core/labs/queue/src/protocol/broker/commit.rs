@@ -39,7 +39,9 @@ pub(super) fn commit_replicated(
         }
 
         if !newly_committed.is_empty() {
-            queue_state.committed.extend(&newly_committed);
+            queue_state
+                .committed
+                .extend(newly_committed.iter().copied());
             let ids: Rc<[Id]> = newly_committed.into();
             broker.input_writes.push(DiskChange::Committed(
                 Rc::clone(&queue_state.name),
@@ -96,7 +98,10 @@ pub(super) fn on_commit(
     ids: &Rc<[Id]>,
 ) {
     broker.input_note = Some(Note::Nothing);
-    broker.queue_mut(cx, queue).committed.extend(ids.iter());
+    broker
+        .queue_mut(cx, queue)
+        .committed
+        .extend(ids.iter().copied());
     broker
         .input_writes
         .push(DiskChange::Committed(Rc::clone(queue), Rc::clone(ids)));

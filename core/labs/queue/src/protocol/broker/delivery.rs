@@ -5,6 +5,7 @@ use crate::protocol::note::DeliveryState;
 use crate::protocol::{
     ControlKind, ControlResult, Delivery, Id, MessagePhase, Queue, StoredMessage,
 };
+use lightcone_base::shared_map::{SharedMap, SharedSet};
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
 use std::cmp::Reverse;
@@ -133,8 +134,8 @@ struct Rank {
 /// disagree about its age.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ReadyQueue {
-    by_rank: BTreeSet<(Rank, Id)>,
-    ranks: BTreeMap<Id, Rank>,
+    by_rank: SharedSet<(Rank, Id)>,
+    ranks: SharedMap<Id, Rank>,
 }
 
 impl ReadyQueue {
@@ -151,8 +152,8 @@ impl ReadyQueue {
 
     /// Removes the message that is next to be delivered.
     pub(crate) fn pop(&mut self) -> Option<Id> {
-        let (_, id) = self.by_rank.pop_first()?;
-        self.ranks.remove(&id);
+        let (_, id) = *self.by_rank.iter().next()?;
+        self.remove(id);
         Some(id)
     }
 

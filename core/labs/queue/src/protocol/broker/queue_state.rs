@@ -8,6 +8,7 @@ use crate::protocol::{
     ClientRequest, Effects, Id, MemberStatus, MessagePhase, MessageStage, Note, Queue, Setup,
     StoredMessage,
 };
+use lightcone_base::shared_map::{SharedMap, SharedSet};
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,11 +20,11 @@ pub(crate) struct QueueState {
     pub(crate) name: Rc<str>,
     /// Messages and tombstones on this broker's disk or, with shared storage, known to be in the
     /// store.
-    pub(crate) items: BTreeMap<Id, StoredMessage>,
+    pub(crate) items: SharedMap<Id, StoredMessage>,
     /// Number of live items. Cached because there may be many tombstones to scan.
     pub(super) live_count: u64,
     /// The messages known to be committed. Empty unless `Setup::needs_commit`.
-    pub(super) committed: BTreeSet<Id>,
+    pub(super) committed: SharedSet<Id>,
     /// The brokers of the current ring, in order from the queue's position.
     pub(crate) ring_order: Vec<NodeId>,
     /// Brokers that must have a message before any copy is deleted: the first R of the current and
@@ -49,7 +50,7 @@ pub(crate) struct QueueState {
 /// What this broker knows of another one's copies of a queue.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ReplicaProgress {
-    pub(super) copies: BTreeMap<Id, CopyStatus>,
+    pub(super) copies: SharedMap<Id, CopyStatus>,
     /// Messages that the other broker has yet to confirm.
     pub(super) unconfirmed: BTreeSet<Id>,
 }
@@ -84,7 +85,7 @@ impl ReplicaProgress {
     }
 
     /// Whether the other broker has all `items`, in the same or a later stage.
-    pub(super) fn has_all(&self, items: &BTreeMap<Id, StoredMessage>) -> bool {
+    pub(super) fn has_all(&self, items: &SharedMap<Id, StoredMessage>) -> bool {
         self.unconfirmed.iter().all(|id| {
             items
                 .get(id)
@@ -127,7 +128,7 @@ impl QueueState {
 
     /// Inserts a message, or merges it into the existing copy.
     pub(crate) fn insert_or_merge(&mut self, item: &StoredMessage) {
-        let existing = self.items.entry(item.id).or_insert_with(|| {
+        let existing = self.items.get_or_insert_with(item.id, || {
             self.live_count += u64::from(item.phase == MessagePhase::Live);
             item.clone()
         });

@@ -67,7 +67,7 @@ pub(super) fn replicate_queue(
             }
 
             let is_first = !statuses.contains_key(id);
-            let copy_status = statuses.entry(*id).or_default();
+            let copy_status = statuses.get_or_insert_with(*id, CopyStatus::default);
             let is_due = is_first
                 || copy_status.sent_us == 0
                 || cx.now_us >= copy_status.sent_us + resend_us;
@@ -180,7 +180,7 @@ pub(super) fn on_offer(
 /// Records that `from` has a message on its disk.
 fn note_peer_has(queue_state: &mut QueueState, from: NodeId, id: Id, stage: MessageStage) {
     if let Some(progress) = queue_state.replication.get_mut(&from) {
-        let copy_status = progress.copies.entry(id).or_default();
+        let copy_status = progress.copies.get_or_insert_with(id, CopyStatus::default);
         copy_status.stage = copy_status.stage.max(Some(stage));
         if queue_state
             .items
@@ -258,7 +258,7 @@ pub(super) fn on_stored(
     };
 
     for (id, stage) in stored.iter() {
-        let copy_status = progress.copies.entry(*id).or_default();
+        let copy_status = progress.copies.get_or_insert_with(*id, CopyStatus::default);
         // Replies may be reordered, but the stage on a disk only advances.
         copy_status.stage = copy_status.stage.max(Some(*stage));
         copy_status.is_confirmed |= same_table;
@@ -280,7 +280,10 @@ pub(super) fn on_stored(
     // Under a different membership table, the sender may require different replicas.
     if same_table {
         for id in safe.iter() {
-            progress.copies.entry(*id).or_default().is_safe = true;
+            progress
+                .copies
+                .get_or_insert_with(*id, CopyStatus::default)
+                .is_safe = true;
         }
     }
 

@@ -4,8 +4,9 @@ use super::journal::{AfterWrite, Journal, JournalEntry};
 use crate::protocol::note::{BootNote, PhaseCounts, SaveNote};
 use crate::protocol::{
     Ctx, Disk, DiskChange, Effects, Id, MembershipTable, Message, MessagePhase, Note, Queue,
-    StoredMessage, Timer, Write,
+    StoredMessage, Timer, Write, save_in,
 };
+use lightcone_base::shared_map::SharedMap;
 use lightcone_protocol::Input;
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
@@ -14,7 +15,9 @@ use std::rc::Rc;
 /// What the store holds in memory.
 #[derive(Clone, Debug)]
 pub(crate) struct SharedStore {
-    pub(crate) log: BTreeMap<Rc<str>, BTreeMap<Id, StoredMessage>>,
+    pub(crate) log: BTreeMap<Rc<str>, SharedMap<Id, StoredMessage>>,
+    /// The number of live messages in the log. Cached because there may be many tombstones.
+    live_count: u64,
     journal: Journal,
     /// Only fills the `table` field of replies; the store ignores membership.
     table: MembershipTable,
@@ -24,7 +27,7 @@ pub(crate) struct SharedStore {
 pub(crate) fn boot(disk: &Disk, out: &mut Effects) -> SharedStore {
     let booted = BootNote {
         incarnation: disk.incarnation + 1,
-        phase_counts: PhaseCounts::of(disk.log.values().flat_map(BTreeMap::values)),
+        phase_counts: PhaseCounts::of(disk.log.values().flat_map(SharedMap::values)),
         torn_writes: disk.unfinished_writes.len() as u32,
         torn_accepted: false,
         balance_percent: 100,
@@ -33,7 +36,11 @@ pub(crate) fn boot(disk: &Disk, out: &mut Effects) -> SharedStore {
         Some(Note::Booted(Box::new(booted))),
         Some(Write(vec![DiskChange::Incarnation(disk.incarnation + 1)])),
     );
+    let items = disk.log.values().flat_map(SharedMap::values);
     SharedStore {
+        live_count: items
+            .filter(|item| item.phase == MessagePhase::Live)
+            .count() as u64,
         log: disk.log.clone(),
         journal: Journal::default(),
         table: disk.membership.clone(),
@@ -123,7 +130,7 @@ fn on_fetch(store: &SharedStore, from: NodeId, queue: &Rc<str>, out: &mut Effect
         .log
         .get(queue)
         .into_iter()
-        .flat_map(BTreeMap::values)
+        .flat_map(SharedMap::values)
         .cloned()
         .collect();
     out.send(
@@ -138,26 +145,19 @@ fn on_fetch(store: &SharedStore, from: NodeId, queue: &Rc<str>, out: &mut Effect
 /// Handles the completion of a batch.
 fn on_written(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
     let written = store.journal.finish_batch();
-    let count_live = |store: &SharedStore| {
-        store
-            .log
-            .values()
-            .flat_map(BTreeMap::values)
-            .filter(|item| item.phase == MessagePhase::Live)
-            .count() as u64
-    };
-    let before = count_live(store);
+    let before = store.live_count;
     for JournalEntry { item, .. } in &written {
         let log = store.log.entry(Rc::clone(&item.queue)).or_default();
-        log.entry(item.id)
-            .and_modify(|stored| stored.merge(item))
-            .or_insert_with(|| item.clone());
+        let is_live = |stored: &StoredMessage| stored.phase == MessagePhase::Live;
+        store.live_count -= u64::from(log.get(&item.id).is_some_and(is_live));
+        save_in(log, item);
+        store.live_count += u64::from(log.get(&item.id).is_some_and(is_live));
     }
     let items: Rc<[StoredMessage]> = written.iter().map(|entry| entry.item.clone()).collect();
     let saved = SaveNote {
         items: Rc::clone(&items),
         live_before: before,
-        live_after: count_live(store),
+        live_after: store.live_count,
     };
     out.persist(
         Note::Saved(Box::new(saved)),

@@ -11,10 +11,11 @@ use crate::protocol::{
     Receipt, RefusalReason, Request, StoredMessage, Timer, Write,
 };
 use lightcone_base::json::JsonValue;
+use lightcone_base::shared_map::SharedMap;
+use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::client::{JobQueue, ServerPicker};
 use lightcone_protocol::Input;
 use lightcone_trace::{NodeId, RecordId};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// An operation requested by the user.
@@ -62,9 +63,9 @@ pub(crate) struct Consumer {
     pub(crate) active_job: Option<ActiveJob>,
     pub(crate) jobs: JobQueue<(Job, Option<NodeId>)>,
     /// Messages processed since the last boot, with their queue and delivery.
-    pub(crate) processed: BTreeMap<Id, (Rc<str>, Delivery)>,
+    pub(crate) processed: SharedMap<Id, (Rc<str>, Delivery)>,
     /// Deliveries since the last boot, oldest first.
-    received: Vec<ReceivedDelivery>,
+    received: SharedVec<ReceivedDelivery>,
     pub(crate) control: control::ControlClient,
 }
 
@@ -72,7 +73,7 @@ impl Consumer {
     /// The latest delivery of the message `id` or, without an id, the one with this receipt or the
     /// latest of all.
     fn find_delivery(&self, id: Option<Id>, receipt: Option<Receipt>) -> Option<&ReceivedDelivery> {
-        self.received.iter().rfind(|received| match id {
+        self.received.iter_from(0).rfind(|received| match id {
             Some(id) => id == received.id,
             None => receipt.is_none_or(|receipt| receipt == received.receipt),
         })
@@ -86,8 +87,8 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk) -> Consumer {
         broker,
         active_job: None,
         jobs: JobQueue::new(disk.last_request_number),
-        processed: BTreeMap::new(),
-        received: Vec::new(),
+        processed: SharedMap::default(),
+        received: SharedVec::default(),
         control: calls,
     }
 }
@@ -145,7 +146,8 @@ fn start_next_job(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
         Job::Consume(queue) | Job::Drain(queue) => JobPhase::Requesting(Rc::clone(queue)),
         &Job::Ack(id, receipt) => {
             let id = id.or_else(|| Some(consumer.find_delivery(None, receipt)?.id));
-            let Some((id, (queue, last))) = id.and_then(|id| consumer.processed.get_key_value(&id))
+            let Some((id, (queue, last))) =
+                id.and_then(|id| Some((id, consumer.processed.get(&id)?)))
             else {
                 let result = Err(RefusalReason::NotProcessed);
                 let replied = id.map_or(ReplyNote::NotReceived, |id| ReplyNote::Acked {
@@ -156,7 +158,7 @@ fn start_next_job(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
                 out.reply(request, Note::Replied(Box::new(replied)));
                 return start_next_job(ctx, consumer, out);
             };
-            JobPhase::Acknowledging(*id, Rc::clone(queue), receipt.unwrap_or(last.receipt))
+            JobPhase::Acknowledging(id, Rc::clone(queue), receipt.unwrap_or(last.receipt))
         }
     };
 

@@ -1,0 +1,249 @@
+//! An ordered map and set whose clones share what has not changed.
+//!
+//! Snapshots and lookaheads clone a protocol's whole state, so whatever grows with the run has to be
+//! shared. Entries lie in sorted blocks, and a change copies only its own block. Most runs fit one
+//! block, where a persistent tree would allocate for every entry.
+
+use std::borrow::Borrow;
+use std::fmt;
+use std::rc::Rc;
+
+/// Larger blocks make the first change after a clone slower, and smaller ones the clone itself.
+const BLOCK_LEN_MAX: usize = if cfg!(test) { 4 } else { 128 };
+
+/// Has the methods of `BTreeMap` that the labs use.
+#[derive(Clone)]
+pub struct SharedMap<K, V> {
+    /// No block is empty.
+    blocks: Vec<Rc<Vec<(K, V)>>>,
+    len: usize,
+}
+
+impl<K, V> Default for SharedMap<K, V> {
+    fn default() -> Self {
+        SharedMap {
+            blocks: Vec::new(),
+            len: 0,
+        }
+    }
+}
+
+impl<K, V> SharedMap<K, V> {
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.len == 0
+    }
+
+    pub fn clear(&mut self) {
+        *self = SharedMap::default();
+    }
+
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&K, &V)> + Clone {
+        let entries = self.blocks.iter().flat_map(|block| block.iter());
+        entries.map(|(key, value)| (key, value))
+    }
+
+    pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + Clone {
+        self.iter().map(|(key, _)| key)
+    }
+
+    pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + Clone {
+        self.iter().map(|(_, value)| value)
+    }
+}
+
+impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
+    /// The block in which a key belongs, and the result of a binary search there.
+    fn locate<Q: Ord + ?Sized>(&self, key: &Q) -> (usize, Result<usize, usize>)
+    where
+        K: Borrow<Q>,
+    {
+        let Some((_, later)) = self.blocks.split_first() else {
+            return (0, Err(0));
+        };
+        let block = later.partition_point(|block| block[0].0.borrow() <= key);
+        let place = self.blocks[block].binary_search_by(|(other, _)| other.borrow().cmp(key));
+        (block, place)
+    }
+
+    pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
+    where
+        K: Borrow<Q>,
+    {
+        let (block, place) = self.locate(key);
+        place.ok().map(|index| &self.blocks[block][index].1)
+    }
+
+    pub fn contains_key(&self, key: &K) -> bool {
+        self.get(key).is_some()
+    }
+
+    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
+        let (block, place) = self.locate(key);
+        Some(self.value_mut(block, place.ok()?))
+    }
+
+    fn value_mut(&mut self, block: usize, index: usize) -> &mut V {
+        &mut Rc::make_mut(&mut self.blocks[block])[index].1
+    }
+
+    /// The key's value, which `default` makes if there is none.
+    pub fn get_or_insert_with(&mut self, key: K, default: impl FnOnce() -> V) -> &mut V {
+        match self.locate(&key) {
+            (block, Ok(index)) => self.value_mut(block, index),
+            (block, Err(index)) => self.insert_at(block, index, (key, default())),
+        }
+    }
+
+    /// Returns the previous value.
+    pub fn insert(&mut self, key: K, value: V) -> Option<V> {
+        match self.locate(&key) {
+            (block, Ok(index)) => Some(std::mem::replace(self.value_mut(block, index), value)),
+            (block, Err(index)) => {
+                self.insert_at(block, index, (key, value));
+                None
+            }
+        }
+    }
+
+    fn insert_at(&mut self, mut block: usize, mut index: usize, entry: (K, V)) -> &mut V {
+        const HALF: usize = BLOCK_LEN_MAX / 2;
+        if self.blocks.is_empty() {
+            self.blocks.push(Rc::default());
+        } else if self.blocks[block].len() == BLOCK_LEN_MAX {
+            let first_half = Rc::make_mut(&mut self.blocks[block]);
+            let second_half = first_half.split_off(HALF);
+            // Keys mostly grow, so this half will stay as it is.
+            first_half.shrink_to_fit();
+            self.blocks.insert(block + 1, Rc::new(second_half));
+            if index > HALF {
+                block += 1;
+                index -= HALF;
+            }
+        }
+        self.len += 1;
+        Rc::make_mut(&mut self.blocks[block]).insert(index, entry);
+        self.value_mut(block, index)
+    }
+
+    pub fn remove(&mut self, key: &K) -> Option<V> {
+        let (block, place) = self.locate(key);
+        let index = place.ok()?;
+        let (_, value) = Rc::make_mut(&mut self.blocks[block]).remove(index);
+        if self.blocks[block].is_empty() {
+            self.blocks.remove(block);
+        }
+        self.len -= 1;
+        Some(value)
+    }
+
+    pub fn retain(&mut self, keeps: impl Fn(&K, &V) -> bool) {
+        for block in &mut self.blocks {
+            if !block.iter().all(|(key, value)| keeps(key, value)) {
+                Rc::make_mut(block).retain(|(key, value)| keeps(key, value));
+            }
+        }
+        self.blocks.retain(|block| !block.is_empty());
+        self.len = self.blocks.iter().map(|block| block.len()).sum();
+    }
+
+    /// This copies every block that is shared.
+    pub fn values_mut(&mut self) -> impl Iterator<Item = &mut V> {
+        let entries = self.blocks.iter_mut().flat_map(Rc::make_mut);
+        entries.map(|(_, value)| value)
+    }
+}
+
+impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for SharedMap<K, V> {
+    // Equal maps may have different blocks.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_map().entries(self.iter()).finish()
+    }
+}
+
+/// The keys of a [`SharedMap`].
+#[derive(Clone, Debug)]
+pub struct SharedSet<K>(SharedMap<K, ()>);
+
+impl<K> Default for SharedSet<K> {
+    fn default() -> Self {
+        SharedSet(SharedMap::default())
+    }
+}
+
+impl<K: Ord + Clone> SharedSet<K> {
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn contains(&self, key: &K) -> bool {
+        self.0.contains_key(key)
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &K> {
+        self.0.keys()
+    }
+
+    /// Returns whether the key is new.
+    pub fn insert(&mut self, key: K) -> bool {
+        self.0.insert(key, ()).is_none()
+    }
+
+    /// Returns whether the key was there.
+    pub fn remove(&mut self, key: &K) -> bool {
+        self.0.remove(key).is_some()
+    }
+}
+
+impl<K: Ord + Clone> Extend<K> for SharedSet<K> {
+    fn extend<I: IntoIterator<Item = K>>(&mut self, keys: I) {
+        for key in keys {
+            self.insert(key);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::random::Rng;
+    use std::collections::BTreeMap;
+
+    #[test]
+    fn a_map_and_its_earlier_clones_behave_like_ordinary_maps() {
+        let mut rng = Rng::new(1);
+        let mut map = SharedMap::default();
+        let mut model = BTreeMap::new();
+        let mut clones = Vec::new();
+        for value in 0..3_000 {
+            let key = rng.range(0, 60);
+            match rng.range(0, 40) {
+                0 => {
+                    map.retain(|other, _| other % 7 != key % 7);
+                    model.retain(|other, _| other % 7 != key % 7);
+                }
+                1 => {
+                    map.values_mut().for_each(|value| *value += 1);
+                    model.values_mut().for_each(|value| *value += 1);
+                }
+                2..12 => {
+                    *map.get_or_insert_with(key, || value) += 1;
+                    *model.entry(key).or_insert(value) += 1;
+                }
+                12..24 => assert_eq!(map.insert(key, value), model.insert(key, value)),
+                _ => assert_eq!(map.remove(&key), model.remove(&key)),
+            }
+            assert_eq!((map.get(&key), map.len()), (model.get(&key), model.len()));
+            clones.push((map.clone(), model.clone()));
+        }
+        assert!(clones.iter().any(|(map, _)| map.blocks.len() > 5));
+        assert!(clones.iter().all(|(map, model)| map.iter().eq(model)));
+    }
+}
