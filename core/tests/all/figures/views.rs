@@ -234,6 +234,30 @@ fn slides_keep_their_lanes_in_place_and_reveal_nothing_early() {
 }
 
 #[test]
+fn each_slide_of_a_long_deck_draws_its_own_step() {
+    let lines = (0..60).map(|i| {
+        format!(
+            "P{} send P{} m{i}\n> Step {i}.\n",
+            i % 3 + 1,
+            (i + 1) % 3 + 1
+        )
+    });
+    let run =
+        crate::sentences::run_script(&format!("lab vector-clocks\n{}", String::from_iter(lines)));
+    let index = DiagramIndex::of(&run);
+    let detail = Some(DetailLevel::Automatic);
+    let view = ViewId::Own("Clock table".into());
+    let slides = lay_out_slides(ViewSource::of(&run, &index), &view, detail).unwrap();
+    assert_eq!(slides.len(), 60);
+    for (page, slide) in slides.iter().enumerate() {
+        let words = words(&slide.scene.items);
+        let draws = |message: usize| words.contains(&&*format!("m{message}"));
+        assert!(draws(page) && !draws(page + 1), "{page}: {words:?}");
+        assert!(page < 20 || !draws(page - 20), "{page}: {words:?}");
+    }
+}
+
+#[test]
 fn a_series_starts_with_the_ring_before_a_broker_leaves() {
     let text = r#"lab queue
         set ring_size=360 replicas=1 positions={"b1":200,"b2":290,"b3":81,"k":58}

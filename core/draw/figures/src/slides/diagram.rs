@@ -7,7 +7,8 @@ use crate::view::ViewSource;
 use lightcone_diagram::legend::add_footer_in_words;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, Framing, lay_out,
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, Framing, Mode, StepHeading,
+    Timeline, lay_out,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -50,9 +51,21 @@ impl DiagramSeries {
         base.excerpt.numbered = true;
 
         let request = DetailRequest::new(detail.unwrap_or_default(), Vec::new());
-        let framing = Framing::with_detail(whole.run, whole.index, base.clone(), story, &request);
+        let mut framing =
+            Framing::with_detail(whole.run, whole.index, base.clone(), story, &request);
         // Remember the idle lanes, or each opened step would search the whole run for them again.
         base.left_out.clone_from(&framing.idle_lanes);
+
+        // Pages within one fold would all show the same grey column, and each lay out its records.
+        if framing.overview.is_some() && share_a_fold(story, &steps) {
+            base.mode = Mode::Timeline(numbers_as_headings(&steps));
+            base.order.clone_from(&framing.order);
+            base.expanded.clone_from(&framing.expanded);
+            let timeline = Timeline::default().extend(whole.run, whole.index, &base, false);
+            framing.scale = timeline.scale;
+            framing.axis_px = timeline.axis_px;
+            framing.overview = None;
+        }
 
         // Lay out the whole run once, only to get its legend.
         let complete = lay_out(
@@ -105,6 +118,9 @@ impl DiagramSeries {
             ..framed(&self.base, framing, cursor_px)
         };
         view.excerpt.events.retain(|event| event.id < end);
+        if let Mode::Timeline(headings) = &mut view.mode {
+            headings.truncate(number);
+        }
         // Hide the numbers of earlier steps. Without their sentences, they only crowd the lanes.
         let earlier_count = number.saturating_sub(1);
         for earlier in view.excerpt.events.iter_mut().take(earlier_count) {
@@ -143,6 +159,27 @@ impl DiagramSeries {
     }
 }
 
+/// Whether the story folds several of the steps into one of its own.
+fn share_a_fold(story: &Story, steps: &[Step]) -> bool {
+    let fold_of = |step: &Step| {
+        let enclosing = story.step_at(step.event.id);
+        enclosing.filter(|&enclosing| story.steps[enclosing].is_folded)
+    };
+    let mut pairs = steps.iter().zip(steps.iter().skip(1));
+    pairs.any(|(step, next)| fold_of(step).is_some() && fold_of(step) == fold_of(next))
+}
+
+/// The page has the step's sentence, so its heading needs no words.
+fn numbers_as_headings(steps: &[Step]) -> Vec<StepHeading> {
+    let heading = |(index, step): (usize, &Step)| StepHeading {
+        id: step.event.id,
+        number: index + 1,
+        text: String::new(),
+        short_text: String::new(),
+    };
+    steps.iter().enumerate().map(heading).collect()
+}
+
 /// The view in a framing, scrolled to show the cursor.
 fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView {
     let Framing {
@@ -165,7 +202,7 @@ fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView 
         from,
         to,
         scale,
-        mode: overview.into(),
+        mode: overview.map_or_else(|| base.mode.clone(), |plan| Some(plan).into()),
         order,
         expanded,
         ..base.clone()
