@@ -87,6 +87,7 @@ use present::PresentCache;
 use rebuild::Rebuild;
 use script::ScriptState;
 use std::cell::OnceCell;
+use std::sync::atomic::{AtomicU32, Ordering};
 use timeline::TimelineKey;
 use undo::RunCache;
 
@@ -139,7 +140,7 @@ pub struct Session {
     talk: Option<talk::Talk>,
     /// Whether the user has chosen to draw in the diagram.
     drawing: bool,
-    /// How often `run` was replaced.
+    /// See [`new_run_generation`].
     run_generation: u32,
     rebuild: Option<Rebuild>,
 }
@@ -222,7 +223,7 @@ impl Session {
             is_script_acting: false,
             talk: None,
             drawing: false,
-            run_generation: 0,
+            run_generation: new_run_generation(),
             rebuild: None,
 
             run,
@@ -431,9 +432,16 @@ impl Session {
 
     /// Returns the previous run.
     fn replace_run(&mut self, run: Run) -> Run {
-        self.run_generation += 1;
+        self.run_generation = new_run_generation();
         std::mem::replace(&mut self.run, run)
     }
+}
+
+/// A number that no other run of any session has had. So a new session keeps what it has computed
+/// when it replaces the page's.
+fn new_run_generation() -> u32 {
+    static NEXT: AtomicU32 = AtomicU32::new(0);
+    NEXT.fetch_add(1, Ordering::Relaxed)
 }
 
 /// The default scenario. A test checks that it parses.

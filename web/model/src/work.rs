@@ -24,7 +24,10 @@ pub(crate) use item::{hash, text_field};
 use crate::platform::Platform;
 use crate::storage::StorageArea::Local;
 use item::KEY_PREFIX;
+use lightcone_base::sort::sort_by_key;
 use std::cell::{Cell, RefCell};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 pub const NOT_SAVED_WARNING: &str =
@@ -337,22 +340,17 @@ impl WorkStore {
 /// What is in the browser's storage, newest first. This never loads a program.
 pub(crate) fn stored_items(platform: &dyn Platform, kind: Option<Kind>) -> Vec<Item> {
     let storage = platform.storage();
-    let mut items = released::items(storage, kind);
     let prefix = format!("{KEY_PREFIX}{}", kind.map_or("", Kind::id));
+    let mut items = Vec::new();
     for key in storage.keys(Local) {
-        if key.starts_with(&prefix)
-            && let Some(item) = storage.read(Local, &key).as_deref().and_then(Item::parse)
-        {
-            // A renamed item of a release is in both places.
-            items.retain(|other| other.version != item.version);
-            insert_by_date(&mut items, item);
+        if key.starts_with(&prefix) {
+            items.extend(storage.read(Local, &key).as_deref().and_then(Item::parse));
         }
     }
+    // A renamed item of a release is in both places, and a release may have kept two copies.
+    items.extend(released::items(storage, kind));
+    let mut seen = BTreeSet::new();
+    items.retain(|item| seen.insert(item.version.to_string()));
+    sort_by_key(&mut items, |item| Reverse(item.saved_at_ms));
     items
-}
-
-/// Inserting in order keeps a sort's code out of the first download.
-fn insert_by_date(items: &mut Vec<Item>, item: Item) {
-    let index = items.partition_point(|other| other.saved_at_ms >= item.saved_at_ms);
-    items.insert(index, item);
 }

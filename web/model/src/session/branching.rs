@@ -116,7 +116,6 @@ impl Session {
         next.undo_history = std::mem::take(&mut self.undo_history);
         next.is_guide_acting = self.is_guide_acting;
         next.talk = self.talk.take();
-        next.run_generation = self.run_generation + 1;
 
         // Keep the comparison only if both sessions began as the same scenario.
         let compared = match self.comparison.take() {

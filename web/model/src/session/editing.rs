@@ -685,7 +685,7 @@ impl Session {
         self.push_undo_step(undo_label.into());
         self.run.set_title(edited.title);
         self.run.set_steps(edited.steps);
-        self.run_generation += 1;
+        self.run_generation = super::new_run_generation();
         self.after_action();
         self.update_framing();
     }

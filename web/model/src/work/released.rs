@@ -3,7 +3,7 @@
 //! Nothing is moved in advance, so there is no migration to interrupt. An entry is removed when a
 //! save replaces it. If an old page has changed it meanwhile, it has another revision, and stays.
 
-use super::{Item, Kind, Version, hash, insert_by_date, text_field};
+use super::{Item, Kind, Version, hash, text_field};
 use crate::share_link::{holds_run, lab_id_in_json};
 use crate::storage::Storage;
 use crate::storage::StorageArea::{Local, Session};
@@ -51,7 +51,7 @@ fn entries<'a>(key: &str, value: &'a str) -> Vec<&'a str> {
     entries.into_iter().map(RawValue::get).collect()
 }
 
-/// Newest first.
+/// In the order of the storage, with repetitions.
 pub(super) fn items(storage: &dyn Storage, wanted: Option<Kind>) -> Vec<Item> {
     let has_run_list = storage.read(Local, RUN_LIST_KEY).is_some();
     let mut items: Vec<Item> = Vec::new();
@@ -63,13 +63,8 @@ pub(super) fn items(storage: &dyn Storage, wanted: Option<Kind>) -> Vec<Item> {
                 continue;
             }
             let value = storage.read(area, &key).unwrap_or_default();
-            for entry in entries(&key, &value) {
-                if let Some(item) = read(&key, entry)
-                    && items.iter().all(|other| other.version != item.version)
-                {
-                    insert_by_date(&mut items, item);
-                }
-            }
+            let entries = entries(&key, &value).into_iter();
+            items.extend(entries.filter_map(|entry| read(&key, entry)));
         }
     }
     items

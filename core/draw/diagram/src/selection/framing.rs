@@ -3,6 +3,7 @@
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
+use crate::lanes::Lanes;
 use crate::overview::{Compression, OverviewPlan};
 use crate::scale::{LabelRoom, STAGGER_PX, Spacing};
 use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out};
@@ -145,10 +146,17 @@ impl LaneChoice {
         view.mode = Mode::Plain;
         let expanded = chooser.groups_to_expand(view);
         view.expanded = view.expanded_after_toggling(&expanded);
-        let content = Content::select(run, index, view, 0..run.trace().len(), EXPORT_MARKS_MAX);
+        let is_crowded = Lanes::of(run, index, view).count() > UNCROWDED_LANES_MAX;
+        let leaves_out = is_crowded && view.folded && !run.scenario().lab.capabilities().drawing;
+        // Only the search for idle lanes needs the marks of a long run.
+        let marks_max = if leaves_out {
+            EXPORT_MARKS_MAX
+        } else {
+            SUMMARY_MARKS_MAX
+        };
+        let content = Content::select(run, index, view, 0..run.trace().len(), marks_max);
         let has_few_marks = content.marks.len() <= SUMMARY_MARKS_MAX;
-        let is_crowded = content.lanes.count() > UNCROWDED_LANES_MAX;
-        if is_crowded && view.folded && !run.scenario().lab.capabilities().drawing {
+        if leaves_out {
             view.left_out = idle_lanes(&content);
         }
         LaneChoice {
