@@ -8,6 +8,7 @@ mod child;
 mod commands;
 mod experiment;
 mod input;
+mod memory;
 mod option_parsers;
 mod output;
 mod picture;

@@ -1,5 +1,5 @@
-//! `cargo xtask bench`: runs the benchmarks for Python programs, the page, the simulator and
-//! grading.
+//! `cargo xtask bench`: runs the benchmarks for Python programs, the page, the simulator,
+//! growth and grading.
 
 use crate::bundle::{self, BuildKind};
 use crate::process::{Failure, cargo, command, on_path, output, run as run_command, target_folder};
@@ -7,7 +7,7 @@ use crate::tools::node;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 
-const PARTS: [&str; 4] = ["programs", "page", "simulator", "grading"];
+const PARTS: [&str; 5] = ["programs", "page", "simulator", "growth", "grading"];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.iter().find(|arg| !PARTS.contains(&arg.as_str())) {
@@ -26,7 +26,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
             "simulator" => run_command(&mut cargo(root, &["bench", "-p", "lightcone-core"]))?,
             _ => run_command(&mut cargo(
                 root,
-                &["bench", "-p", "lightcone", "--bench", "grading"],
+                &["bench", "-p", "lightcone", "--bench", part],
             ))?,
         }
     }

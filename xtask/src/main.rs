@@ -60,7 +60,7 @@ cargo xtask <command>
   release site|cli
           Package the site, or the command line for this system, in target/artifacts
   bench   Run the benchmarks
-            [part...]   only these: programs page simulator grading
+            [part...]   only these: programs page simulator growth grading
   python FOLDER
           Build the Python interpreter into a site (serve, dist and trunk do this themselves)
   manual FOLDER

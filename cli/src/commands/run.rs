@@ -7,6 +7,7 @@ mod summary;
 
 use crate::experiment;
 use crate::input::{Playable, SCENARIO_HELP, ScenarioOptions};
+use crate::memory;
 use crate::option_parsers::{millis, number};
 use crate::output::{ResultStream, Sink, check_outputs, is_stdout, print_styled, write_file};
 use crate::terminal::{
@@ -108,18 +109,24 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     {
         warn(advice.says);
     }
-    let stats = play_to_end(&mut run, options)?;
+    let played = play_to_end(&mut run, options)?;
     if let Some(path) = &options.history {
         write_file(path, history::write(&run).as_bytes())?;
     }
     if let Some(path) = &options.table {
         write_file(path, complete_table(&run).csv().as_bytes())?;
     }
-    print_result(&run, &stats, options, stream)?;
+    print_result(&run, &played.stats, options, stream)?;
     if let Some(advice) = advice_without_scenarios(&run) {
         print_message(advice);
     }
-    let result = if run.violations().is_empty() {
+    let result = if played.is_out_of_memory {
+        Err(input_error(format!(
+            "the memory is nearly full, so the result covers only the first {} of {} ms",
+            run.now_us() / 1_000,
+            run.scenario().until_us / 1_000
+        )))
+    } else if run.violations().is_empty() {
         Ok(())
     } else {
         Err(Failure::Violated)
@@ -227,8 +234,19 @@ impl RecordCollector {
     }
 }
 
+/// Why a run does not reach its end.
+enum Stop {
+    Memory,
+    Failure(Failure),
+}
+
+struct Played {
+    stats: RecordStats,
+    is_out_of_memory: bool,
+}
+
 /// Plays the run to its end and writes the trace along the way.
-fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure> {
+fn play_to_end(run: &mut Run, options: &Options) -> Result<Played, Failure> {
     let keep = options.records_to_keep()?;
     let mut collector = RecordCollector {
         stats: RecordStats::default(),
@@ -248,12 +266,22 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
                 run.now_us() / 1_000
             ));
         }
-        collector.collect(run)
+        collector.collect(run).map_err(Stop::Failure)?;
+        // A run that has ended needs no more room.
+        let is_cut_short = run.now_us() < run.scenario().until_us && memory::is_nearly_full();
+        if is_cut_short {
+            return Err(Stop::Memory);
+        }
+        Ok(())
     });
     if shows_progress {
         show_progress("");
     }
-    played?;
+    let is_out_of_memory = match played {
+        Ok(()) => false,
+        Err(Stop::Memory) => true,
+        Err(Stop::Failure(failure)) => return Err(failure),
+    };
 
     if run.position() >= RECORDS_MAX {
         warn(format!(
@@ -261,7 +289,7 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
             run.now_us() / 1_000
         ));
     }
-    if options.settle && !run.settle() {
+    if options.settle && !is_out_of_memory && !run.settle() {
         warn(format!(
             "the run is still not idle at {} ms, long after the last fault",
             run.now_us() / 1_000
@@ -273,7 +301,10 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
     if let Some(trace) = collector.trace {
         trace.finish()?;
     }
-    Ok(collector.stats)
+    Ok(Played {
+        stats: collector.stats,
+        is_out_of_memory,
+    })
 }
 
 /// If the run has discarded its start, that is simulated again.

@@ -293,6 +293,35 @@ fn keeping_few_records_does_not_change_the_result() {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn a_run_that_outgrows_its_memory_keeps_its_result_so_far() {
+    let load = r#"{"workload":{"op":"multicast","nodes":["P1"],"count":100000,"every_ms":1}}"#;
+    let acts = (0..100).map(|i| format!(r#"{{"at_ms":{},"act":{load}}}"#, i * 100_000));
+    let scenario = format!(
+        r#"{{"format":"lightcone/1","lab":"vector-clocks","until_ms":10000000,"acts":[{}]}}"#,
+        Vec::from_iter(acts).join(",")
+    );
+    let output = std::process::Command::new("sh")
+        .args(["-c", r#"ulimit -v 600000 && exec "$@""#, "sh"])
+        .args([
+            env!("CARGO_BIN_EXE_lightcone"),
+            "run",
+            "--keep",
+            "100000000",
+        ])
+        .arg(temp_file("endless.json", &scenario))
+        .output()
+        .expect("the shell starts");
+    let sentence = stderr(&output);
+    assert!(
+        sentence.contains("the memory is nearly full, so the result covers only the first"),
+        "{sentence}"
+    );
+    assert_eq!((exit_code(&output), sentence.lines().count()), (2, 1));
+    assert!(stdout_json(&output)["events"].as_u64() > Some(100_000));
+}
+
+#[test]
 fn until_ms_sets_the_end_of_the_run() {
     let events = |args: &[&str]| {
         let output = lightcone_with_stdin(args, CRASH_SCENARIO);
