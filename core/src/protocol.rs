@@ -11,9 +11,10 @@ pub use lightcone_protocol::{
     Answers, BrokenAssumption, Capabilities, CrashDetector, CrashNotice, Debugger, DiagramHints,
     DynamicRole, Effect, EffectKind, Extensions, FromLog, FromMemoryTrace, HintContext, Interrupt,
     Interruption, InterruptionKind, LaneRequest, Language, LoadProgram, LoadProgramWithTests,
-    MessageFilter, Meter, Narration, Of, PastSearch, Reading, ReplyStatus, RowSend, RuleViolations,
-    ScriptProfile, Situation, SituationSetup, StateCheck, TimingAdvice, TracePrefix, TrackHint,
-    TrackOwner, TrafficRequest, TypedTrace, UncheckedRule, context, former_hooks,
+    MarkedRequests, MessageFilter, Meter, Narration, Of, PastSearch, Reading, ReplyStatus, RowSend,
+    RuleViolations, ScriptProfile, Situation, SituationSetup, StateCheck, TimingAdvice,
+    TracePrefix, TrackHint, TrackOwner, TrafficRequest, TypedTrace, UncheckedRule, context,
+    former_hooks,
 };
 
 // Former names.

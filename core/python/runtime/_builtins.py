@@ -33,10 +33,20 @@ def record(*values: object, sep: str | None = " ", end: str | None = "", file: A
     _native.write((" " if sep is None else sep).join(map(str, values)) + (end or "").rstrip("\n"))
 
 
-def measure(name: object, value: object = None) -> None:
+def measure(name: object, value: object = None, *, unless_down: str | None = None) -> None:
     """Records a value for experiments. An unusable one raises no error, since that would change the run."""
     thousandths = round(value * 1000) if isinstance(value, int | float) and 0 <= value < 1e12 else None
-    _native.measure(str(name)[:100], thousandths)
+    _native.measure(str(name)[:100], thousandths, unless_down)
+
+
+def mark_succeeded(which: object = ...) -> None:
+    """Ends requests for experiments, without a reply."""
+    _native.mark(which, False)
+
+
+def mark_failed(which: object = ...) -> None:
+    """Like `mark_succeeded`, for a timeout, an abort or a refusal."""
+    _native.mark(which, True)
 
 
 def narrate(sentence: object, heading: object = "") -> None:
@@ -162,6 +172,8 @@ def names() -> dict[str, Any]:
         choose=choose,
         chance=chance,
         measure=measure,
+        mark_succeeded=mark_succeeded,
+        mark_failed=mark_failed,
         narrate=narrate,
         print=record,
         hash=stable_hash,

@@ -469,6 +469,7 @@ class Program:
             "narrates": self.narrates(),
             "measures": {} if "measure" in self.globals else dict(self.facts["measures"]),
             "routine": self.option("ROUTINE", list, '["heartbeat"]'),
+            "counts_all_requests": self.globals.get("COUNT_ALL_REQUESTS") is True,
             "has_messages_first": self.globals.get("MESSAGES_FIRST") is True,
             "has_scenarios": bool(self.functions("scenario_")),
             "observers": list(dict.fromkeys(self.facts["observers"])),

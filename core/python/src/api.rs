@@ -4,7 +4,9 @@
 use crate::native::define_function;
 use crate::program::Program;
 use crate::{anysystem, compile, json};
-use lightcone_python_rpc::{Effect, Environment, KeywordArgs, Observations};
+use lightcone_python_rpc::{
+    Effect, Environment, KeywordArgs, Mark, MarkTarget, Measured, Observations,
+};
 use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyStr};
 use rustpython_vm::function::FuncArgs;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
@@ -41,7 +43,8 @@ struct CallState {
     reported_state: String,
     effects: Vec<(u32, Effect)>,
     narration: Vec<(String, String)>,
-    measured: Vec<(String, Option<u64>)>,
+    measured: Vec<Measured>,
+    marks: Vec<Mark>,
     effect_usage: Usage,
     annotation_usage: Usage,
     /// The last change of state beyond the limit, which the band has to show.
@@ -190,6 +193,7 @@ pub(crate) fn define_all(module: &PyObject, vm: &VirtualMachine) -> PyResult<()>
     define_function(module, "write", record_print, vm)?;
     define_function(module, "narrate", record_sentence, vm)?;
     define_function(module, "measure", record_measure, vm)?;
+    define_function(module, "mark", record_mark, vm)?;
     define_function(module, "report_state", report_state, vm)?;
     define_function(module, "line", current_line, vm)?;
     define_function(module, "now", now, vm)?;
@@ -504,12 +508,60 @@ fn record_sentence(text: PyObjectRef, heading: PyObjectRef, vm: &VirtualMachine)
 }
 
 /// Records a call of `measure`.
-fn record_measure(name: String, thousandths: Option<u64>) {
-    CALL_STATE.with_borrow_mut(|current| current.measured.push((name, thousandths)));
+fn record_measure(
+    name: String,
+    thousandths: Option<u64>,
+    unless_down: PyObjectRef,
+    vm: &VirtualMachine,
+) -> PyResult<()> {
+    let unless_down = match vm.option_if_none(unless_down) {
+        Some(process) => {
+            let handler = running_handler("measure", vm)?;
+            Some(handler.program.node_index(&process, vm)?)
+        }
+        None => None,
+    };
+    let measured = Measured {
+        name,
+        thousandths,
+        unless_down,
+    };
+    CALL_STATE.with_borrow_mut(|current| current.measured.push(measured));
+    Ok(())
 }
 
-pub(crate) fn take_measured() -> Vec<(String, Option<u64>)> {
+pub(crate) fn take_measured() -> Vec<Measured> {
     CALL_STATE.with_borrow_mut(|current| std::mem::take(&mut current.measured))
+}
+
+/// Records a call of `mark_succeeded` or `mark_failed`.
+fn record_mark(which: PyObjectRef, is_failure: bool, vm: &VirtualMachine) -> PyResult<()> {
+    let function = if is_failure {
+        "mark_failed"
+    } else {
+        "mark_succeeded"
+    };
+    running_handler(function, vm)?;
+    let target = if vm.is_none(&which) {
+        // That is what `request()` returns outside an operation.
+        return Ok(());
+    } else if which.is(&vm.ctx.ellipsis) {
+        MarkTarget::Origin
+    } else if let Some(operation) = which.downcast_ref::<PyStr>() {
+        MarkTarget::Operation(operation.to_string_lossy().into_owned())
+    } else {
+        MarkTarget::Request(which.try_into_value(vm).map_err(|_| {
+            vm.new_type_error(format!(
+                "{function}() takes nothing, the name of an operation or a result of request()"
+            ))
+        })?)
+    };
+    CALL_STATE.with_borrow_mut(|current| current.marks.push(Mark { target, is_failure }));
+    Ok(())
+}
+
+pub(crate) fn take_marks() -> Vec<Mark> {
+    CALL_STATE.with_borrow_mut(|current| std::mem::take(&mut current.marks))
 }
 
 /// The sentences of the current call, with their headings.

@@ -61,7 +61,9 @@ fn named_measure(expr: &Expr) -> Option<(String, bool)> {
         return None;
     }
     let name = call.arguments.args.first()?.as_string_literal_expr()?;
-    Some((name.value.to_str().into(), call.arguments.len() > 1))
+    let has_condition = call.arguments.find_keyword("unless_down").is_some();
+    let has_value = call.arguments.len() > 1 + usize::from(has_condition);
+    Some((name.value.to_str().into(), has_value))
 }
 
 /// Compiles a module, for ordinary runs or for the debugger.

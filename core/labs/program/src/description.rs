@@ -34,6 +34,8 @@ pub(crate) struct Description {
     pub(crate) narrates: bool,
     /// The names that it passes to `measure`, and whether each comes with a value.
     pub(crate) measures: BTreeMap<String, bool>,
+    /// Whether an operation that is never answered counts too.
+    pub(crate) counts_all_requests: bool,
     /// The message kinds and timers that never stop.
     pub(crate) routine: Vec<String>,
     pub(crate) has_messages_first: bool,

@@ -30,8 +30,14 @@ def deliver(what: Any) -> None:
 def reply(what: Any = None, *, to: int | None = None, failed: bool = False) -> None:
     """Answers an operation."""
 
-def measure(name: str, value: float | None = None) -> None:
+def measure(name: str, value: float | None = None, *, unless_down: str | None = None) -> None:
     """Records a value for experiments, or counts an event. It never affects the run."""
+
+def mark_succeeded(which: str | int | None = ...) -> None:
+    """Counts a request as successful without a reply: the one that led here, or those of an operation."""
+
+def mark_failed(which: str | int | None = ...) -> None:
+    """Counts a request as failed without a reply: the one that led here, or those of an operation."""
 
 def narrate(sentence: str, heading: str = "") -> None:
     """Says what this handler does, for the steps and for Why?. It never affects the run."""

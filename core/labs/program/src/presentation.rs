@@ -19,8 +19,8 @@ use lightcone_base::format::shorten;
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_base::random::in_range;
 use lightcone_protocol::{
-    BandFn, Context, Debugger, DiagramHints, DynamicRole, Extensions, Meter, Narration,
-    Presentation, ProcessView, ReplyStatus, TracePrefix, TrafficRequest,
+    BandFn, Context, Debugger, DiagramHints, DynamicRole, Extensions, MarkedRequests, Meter,
+    Narration, Presentation, ProcessView, ReplyStatus, TracePrefix, TrafficRequest,
 };
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
@@ -79,6 +79,10 @@ impl Presentation for Python {
 
     fn reply_status(note: &Note) -> ReplyStatus {
         ReplyStatus::succeeded_if(!note.is_failure)
+    }
+
+    fn request_marks(note: &Note) -> &[(MarkedRequests, ReplyStatus)] {
+        &note.marks
     }
 
     fn meter(ctx: &Context<Self>) -> Option<Box<dyn Meter<Self>>> {

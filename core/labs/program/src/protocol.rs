@@ -10,10 +10,12 @@ use crate::interpreter::memory::{Memory, StoredProcess};
 use crate::spec::{OTHER_TIMER, SPEC, intern};
 use borsh::BorshSerialize;
 use lightcone_protocol::{
-    Context, DynamicRole, EffectKind, Input, InvalidValue, Out, ProcessInfo, ProcessView, Protocol,
+    Context, DynamicRole, EffectKind, Input, InvalidValue, MarkedRequests, Out, ProcessInfo,
+    ProcessView, Protocol, ReplyStatus,
 };
 use lightcone_python_rpc::{
-    self as rpc, Call, DiskUpdate, Effect, Environment, Failure, HandlerResult, Pickle,
+    self as rpc, Call, DiskUpdate, Effect, Environment, Failure, HandlerResult, Mark, MarkTarget,
+    Pickle,
 };
 use lightcone_spec::{LabSpec, Values};
 use lightcone_trace::frame::Band;
@@ -289,15 +291,8 @@ impl HandlerCall<'_> {
             memory: before.reference(),
             revision: before.revision,
         });
-        let failed = |e: Failure| HandlerResult {
-            line: e.line,
-            effects: vec![],
-            narration: vec![],
-            measured: vec![],
-            disk: DiskUpdate::Unchanged,
-            memory: Err(e),
-        };
-        let result = self.ctx.setup.call(&step, &before).unwrap_or_else(failed);
+        let result = self.ctx.setup.call(&step, &before);
+        let result = result.unwrap_or_else(failed_handler);
 
         // A handler that has failed may still have written to the disk and produced effects.
         let memory = result.memory.map(|update| before.updated(update));
@@ -345,6 +340,7 @@ impl HandlerCall<'_> {
         let last = last.unwrap_or(&mut first);
         last.is_last = true;
         last.measured = result.measured.into();
+        last.marks = resolve_marks(result.marks, self.origin);
         if lab.description.narrates && self.state.memory.is_some() {
             last.narration = Some(new_narration(result.narration));
         }
@@ -511,6 +507,35 @@ impl HandlerCall<'_> {
             slot,
         }
     }
+}
+
+/// The result of a handler that the interpreter could not finish.
+fn failed_handler(failure: Failure) -> HandlerResult {
+    HandlerResult {
+        line: failure.line,
+        effects: vec![],
+        narration: vec![],
+        measured: vec![],
+        marks: vec![],
+        disk: DiskUpdate::Unchanged,
+        memory: Err(failure),
+    }
+}
+
+/// `origin` is the request that led to the handler, if there is one.
+fn resolve_marks(
+    marks: Vec<Mark>,
+    origin: Option<RecordId>,
+) -> Box<[(MarkedRequests, ReplyStatus)]> {
+    let resolve = |mark: Mark| {
+        let requests = match mark.target {
+            MarkTarget::Origin => MarkedRequests::One(origin?),
+            MarkTarget::Request(id) => MarkedRequests::One(id),
+            MarkTarget::Operation(name) => MarkedRequests::OfOperation(name),
+        };
+        Some((requests, ReplyStatus::succeeded_if(!mark.is_failure)))
+    };
+    marks.into_iter().filter_map(resolve).collect()
 }
 
 pub(crate) fn stored_process<'a>(process: &ProcessView<'a, Python>) -> StoredProcess<'a> {

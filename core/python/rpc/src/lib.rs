@@ -362,10 +362,39 @@ pub struct HandlerResult {
     /// The sentence and the heading of each call of `narrate`. They are no effects, so that they
     /// count towards no limit that could change a run.
     pub narration: Vec<(String, String)>,
-    /// Likewise the name of each call of `measure`, with its value in thousandths.
-    pub measured: Vec<(String, Option<u64>)>,
+    /// Likewise each call of `measure`.
+    pub measured: Vec<Measured>,
+    /// Likewise each call of `mark_succeeded` and `mark_failed`.
+    pub marks: Vec<Mark>,
     pub disk: DiskUpdate,
     pub memory: Result<MemoryUpdate, Failure>,
+}
+
+/// A call of `measure`.
+#[derive(Clone, Debug, BorshSerialize, BorshDeserialize)]
+pub struct Measured {
+    pub name: String,
+    /// `None` without a usable number.
+    pub thousandths: Option<u64>,
+    /// The call does not count while this process is down.
+    pub unless_down: Option<u16>,
+}
+
+/// An outcome for requests that get no reply.
+#[derive(Debug, BorshSerialize, BorshDeserialize)]
+pub struct Mark {
+    pub target: MarkTarget,
+    pub is_failure: bool,
+}
+
+/// The requests that a [`Mark`] is for.
+#[derive(Debug, BorshSerialize, BorshDeserialize)]
+pub enum MarkTarget {
+    /// The one that led to this handler.
+    Origin,
+    Request(u32),
+    /// Those of this process for an operation.
+    Operation(String),
 }
 
 /// The keyword arguments of a message or timer.

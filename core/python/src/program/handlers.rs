@@ -100,6 +100,7 @@ impl Program {
         let memory = catch_failure(saved, line, vm);
         let narration = api::take_narration();
         let measured = api::take_measured();
+        let marks = api::take_marks();
         let mut effects = api::end_call();
         effects
             .iter_mut()
@@ -122,6 +123,7 @@ impl Program {
             effects,
             narration,
             measured,
+            marks,
             disk,
             memory,
         })

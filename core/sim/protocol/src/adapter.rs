@@ -17,9 +17,9 @@ use super::{
     Presentation, ProcessView, Reading, Situation, TimingAdvice, TracePrefix, TrackHint,
     TrafficRequest, TypedTrace, UncheckedRule,
 };
-use crate::ReplyStatus;
 use crate::episodes::{EpisodeLog, Narrator, NarratorQuery, Wording};
 use crate::meter::MeterCursor;
+use crate::{MarkedRequests, ReplyStatus};
 use borsh::BorshSerialize;
 use checks::{Checks, DisplayChecks, Sentences};
 use lightcone_base::json::JsonObject;
@@ -706,6 +706,10 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn reply_status(&self, note: NoteId) -> ReplyStatus {
         P::reply_status(self.note(note))
+    }
+
+    fn request_marks(&self, note: NoteId) -> &[(MarkedRequests, ReplyStatus)] {
+        P::request_marks(self.note(note))
     }
 
     fn routine_period_us(

@@ -11,8 +11,8 @@ use super::{
     BrokenAssumption, CrashNotice, DynamicRole, EffectKind, Interrupt, InvalidValue, LaneRequest,
     Reading, RuleViolation, Situation, TimingAdvice, TrackHint, TrafficRequest, UncheckedRule,
 };
-use crate::ReplyStatus;
 use crate::episodes::{EpisodeLog, NarratorQuery, Wording};
+use crate::{MarkedRequests, ReplyStatus};
 use dyn_clone::DynClone;
 use lightcone_base::json::JsonObject;
 use lightcone_base::shared_vec::LargeSharedVec;
@@ -278,6 +278,10 @@ pub trait DynProtocol: DynClone {
     /// See [`Presentation::reply_status`](crate::Presentation::reply_status).
     fn reply_status(&self, _note: NoteId) -> ReplyStatus {
         ReplyStatus::Succeeded
+    }
+    /// See [`Presentation::request_marks`](crate::Presentation::request_marks).
+    fn request_marks(&self, _note: NoteId) -> &[(MarkedRequests, ReplyStatus)] {
+        &[]
     }
     /// See [`Presentation::routine_period_us`](crate::Presentation::routine_period_us).
     fn routine_period_us(

@@ -54,7 +54,7 @@ pub use lab::{
     LoadProgramWithTests, context,
 };
 pub use lane_request::LaneRequest;
-pub use meter::{Meter, Reading, ReplyStatus};
+pub use meter::{MarkedRequests, Meter, Reading, ReplyStatus};
 pub use past_search::{MessageFilter, PastSearch};
 pub use presentation::{BandFn, Narration, Presentation};
 pub use script_profile::{Answers, DynamicRole, RowSend, ScriptProfile};

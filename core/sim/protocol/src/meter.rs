@@ -128,6 +128,16 @@ impl ReplyStatus {
     }
 }
 
+/// Requests that a process gives an outcome without a reply.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MarkedRequests {
+    /// The request with this record, at any process.
+    One(RecordId),
+    /// The requests for this operation that the process has received since it started.
+    OfOperation(String),
+}
+
 dyn_clone::clone_trait_object!(<P: Protocol> Meter<P>);
 
 /// A meter that has seen the records before `next`.

@@ -4,8 +4,8 @@ use super::{
     Context, DiagramHints, DynamicRole, Extensions, LaneRequest, Meter, PastSearch, ProcessView,
     Protocol, RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix, TrafficRequest,
 };
-use crate::ReplyStatus;
 use crate::episodes::Narrator;
+use crate::{MarkedRequests, ReplyStatus};
 use lightcone_base::json::JsonObject;
 use lightcone_spec::{LinkSettings, Sample, Value};
 use lightcone_trace::cards::Cards;
@@ -285,6 +285,12 @@ pub trait Presentation: Protocol {
     /// Whether the request of a reply with this note has succeeded.
     fn reply_status(_note: &Self::Note) -> ReplyStatus {
         ReplyStatus::Succeeded
+    }
+
+    /// The requests that end at the record with this note, although they get no reply. A request
+    /// keeps its first outcome. This is asked only of labs that run a program.
+    fn request_marks(_note: &Self::Note) -> &[(MarkedRequests, ReplyStatus)] {
+        &[]
     }
 
     /// `Some` if only routine remains, so that a script need not look further ahead. The value is

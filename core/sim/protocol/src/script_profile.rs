@@ -105,7 +105,7 @@ impl ScriptProfile {
 pub enum Answers {
     /// Requests have no result to wait for.
     Never,
-    /// Every request should get a reply.
+    /// Every request should get an answer, which is usually a reply.
     Replies,
     /// Every running process should deliver each `multicast` or `broadcast`.
     Deliveries,

@@ -87,6 +87,7 @@ pub(crate) fn describe_with_tests(
         views,
         narrates,
         measures,
+        counts_all_requests,
         ..
     } = program_description;
     let both = Description {
@@ -103,6 +104,7 @@ pub(crate) fn describe_with_tests(
         views,
         narrates,
         measures,
+        counts_all_requests,
         ..tests_description
     };
     Ok((program, tests, both))

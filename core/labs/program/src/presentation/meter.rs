@@ -6,8 +6,8 @@ use crate::spec::intern;
 use lightcone_base::shared_vec::SharedVec;
 use lightcone_protocol::{CheckContext, Meter, Reading};
 use lightcone_spec::Sample;
-use lightcone_trace::{Record, RecordId};
-use std::collections::BTreeMap;
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone)]
 pub(super) struct ProgramMeter {
@@ -15,6 +15,7 @@ pub(super) struct ProgramMeter {
     /// For each measure, the value of every call in thousandths. `None` for a call without a usable
     /// number.
     values: BTreeMap<&'static str, SharedVec<Option<u64>>>,
+    down: BTreeSet<NodeId>,
 }
 
 impl ProgramMeter {
@@ -26,6 +27,7 @@ impl ProgramMeter {
         ProgramMeter {
             description,
             values,
+            down: BTreeSet::new(),
         }
     }
 }
@@ -38,12 +40,20 @@ impl Meter<Python> for ProgramMeter {
         record: &Record,
         _samples: &mut Vec<Sample>,
     ) {
+        if record.kind == RecordKind::Crash {
+            self.down.insert(record.node);
+        } else if record.kind == RecordKind::Restart {
+            self.down.remove(&record.node);
+        }
         let Some(note) = cx.history.note(record) else {
             return;
         };
-        for (name, value) in &note.measured {
-            if let Some(values) = self.values.get_mut(name.as_str()) {
-                values.push(*value);
+        for measured in &note.measured {
+            let is_excluded = measured
+                .unless_down
+                .is_some_and(|node| self.down.contains(&node));
+            if !is_excluded && let Some(values) = self.values.get_mut(measured.name.as_str()) {
+                values.push(measured.thousandths);
             }
         }
     }

@@ -3,7 +3,8 @@
 use crate::interpreter::memory::Memory;
 use borsh::BorshSerialize;
 use lightcone_base::format::shorten;
-use lightcone_protocol::Narration;
+use lightcone_protocol::{MarkedRequests, Narration, ReplyStatus};
+use lightcone_python_rpc::Measured;
 use std::rc::Rc;
 
 /// Longer sentences and headings from `narrate` are shortened to fit into a step.
@@ -31,10 +32,13 @@ pub(crate) struct Note {
     /// not shown if a crash cuts the handler short.
     #[borsh(skip)]
     pub(crate) narration: Option<Box<Narration>>,
-    /// The handler's calls of `measure`, each with its name and its value in thousandths. Only the
-    /// step's last record has them, so that they do not count if a crash cuts the handler short.
+    /// The handler's calls of `measure`. Only the step's last record has them, so that they do not
+    /// count if a crash cuts the handler short.
     #[borsh(skip)]
-    pub(crate) measured: Box<[(String, Option<u64>)]>,
+    pub(crate) measured: Box<[Measured]>,
+    /// Likewise its calls of `mark_succeeded` and `mark_failed`.
+    #[borsh(skip)]
+    pub(crate) marks: Box<[(MarkedRequests, ReplyStatus)]>,
     /// The record is a reply with `failed=True`.
     #[borsh(skip)]
     pub(crate) is_failure: bool,
@@ -59,6 +63,7 @@ pub(crate) fn new_note(line: u32, content: NoteContent) -> Note {
         memory: None,
         narration: None,
         measured: Box::default(),
+        marks: Box::default(),
         is_failure: false,
     }
 }

@@ -3,7 +3,7 @@
 use super::PROCESSES_SETTING;
 use crate::protocol::setup::ProgramLab;
 use lightcone_base::json::JsonValue;
-use lightcone_protocol::ScriptProfile;
+use lightcone_protocol::{Answers, ScriptProfile};
 use lightcone_spec::{Delay, LinkChange, LinkSettings};
 
 /// Other ways to write a request in a script, as (pattern, request). The first match wins.
@@ -68,6 +68,9 @@ pub(crate) fn profile(lab: &ProgramLab) -> ScriptProfile {
         ("c", "client"),
     ];
     let description = lab.description;
+    if description.counts_all_requests {
+        profile.answers = Answers::Replies;
+    }
     let is_count = description
         .default_processes
         .as_ref()

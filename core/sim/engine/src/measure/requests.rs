@@ -1,7 +1,7 @@
 //! Follows each request from when it is issued to its answer.
 
 use crate::Run;
-use lightcone_protocol::{Answers, ReplyStatus};
+use lightcone_protocol::{Answers, MarkedRequests, ReplyStatus};
 use lightcone_trace::{Action, NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -59,6 +59,10 @@ pub(super) struct Requests<'a> {
     multicasts: BTreeMap<MessageKey, Multicast>,
     /// The processes that are not crashed.
     running: BTreeSet<NodeId>,
+    /// Only programs mark requests, and other labs' long runs should not pay for that.
+    is_program: bool,
+    /// For each process of a program, the requests that it can still mark by their operation.
+    markable: Vec<BTreeMap<&'static str, Vec<RecordId>>>,
 }
 
 impl<'a> Requests<'a> {
@@ -71,6 +75,8 @@ impl<'a> Requests<'a> {
             open: BTreeMap::new(),
             multicasts: BTreeMap::new(),
             running: (0..run.names().len() as NodeId).collect(),
+            is_program: run.is_program(),
+            markable: vec![BTreeMap::new(); run.names().len()],
         }
     }
 
@@ -79,6 +85,8 @@ impl<'a> Requests<'a> {
             RecordKind::Act | RecordKind::Request | RecordKind::Refused => self.issue(id, record),
             RecordKind::Crash => {
                 self.running.remove(&record.node);
+                // What the process does after a restart is no answer to these.
+                self.markable[usize::from(record.node)].clear();
                 for key in Vec::from_iter(self.multicasts.keys().cloned()) {
                     self.finish_if_delivered(&key);
                 }
@@ -96,6 +104,25 @@ impl<'a> Requests<'a> {
                 self.deliver(id, record);
             }
             _ => {}
+        }
+        if self.is_program {
+            self.apply_marks(record);
+        }
+    }
+
+    fn apply_marks(&mut self, record: &Record) {
+        let run = self.run;
+        for (marked, status) in run.request_marks(record) {
+            match marked {
+                MarkedRequests::One(request) => self.answer(*request, record.at_us, *status),
+                MarkedRequests::OfOperation(operation) => {
+                    let markable = &mut self.markable[usize::from(record.node)];
+                    for request in markable.remove(operation.as_str()).unwrap_or_default() {
+                        self.answer(request, record.at_us, *status);
+                    }
+                }
+                _ => {}
+            }
         }
     }
 
@@ -131,6 +158,10 @@ impl<'a> Requests<'a> {
             paused.push_back(index);
         } else {
             self.open.insert(id, index);
+        }
+        if self.is_program && record.kind == RecordKind::Request {
+            let markable = &mut self.markable[usize::from(action.node)];
+            markable.entry(action.operation.name).or_default().push(id);
         }
     }
 

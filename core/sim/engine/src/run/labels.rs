@@ -1,7 +1,7 @@
 //! Labels, explanations and data of a run's records and messages.
 
 use super::Run;
-use lightcone_protocol::ReplyStatus;
+use lightcone_protocol::{MarkedRequests, ReplyStatus};
 use lightcone_spec::Sample;
 use lightcone_trace::frame::Ballot;
 use lightcone_trace::{Action, Detail, MessageId, NodeId, Record, RecordId, RecordKind};
@@ -87,6 +87,11 @@ Some((text.into(), timer.source))
         note.map_or(ReplyStatus::Succeeded, |note| {
             self.store.machine.reply_status(note)
         })
+    }
+
+    pub(crate) fn request_marks(&self, record: &Record) -> &[(MarkedRequests, ReplyStatus)] {
+        let note = self.store.note(record);
+        note.map_or(&[], |note| self.store.machine.request_marks(note))
     }
 
     /// The line of the program that produced a record.
