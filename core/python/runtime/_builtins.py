@@ -157,7 +157,7 @@ def names() -> dict[str, Any]:
     result = {name: value for name, value in vars(builtins).items() if name not in ("compile", "__loader__")}
     for name in "send timer cancel deliver reply request now clock message_count longest_delay fault_count".split():
         result[name] = getattr(_native, name)
-    for name in ("requests", "replies", "deliveries"):
+    for name in ("requests", "request_count", "replies", "deliveries"):
         result[name] = getattr(_observations, name)
     for name in ("step", "multiply", "power", "shift", "search", "scan"):
         result[f"__{name}__"] = getattr(_native, name)

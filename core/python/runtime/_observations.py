@@ -21,6 +21,7 @@ class Items(list):
 
 
 def with_items(value: Any) -> Any:
+    """`_native.observed` applies it to each value that is a list."""
     return Items(map(with_items, value)) if isinstance(value, list) else value
 
 
@@ -38,13 +39,17 @@ class Request(dict):
         return deliveries(self["process"])[: self.delivery_count]
 
 
-def requests(process: str | None = None) -> list[Request]:
-    return [Request(fields) for fields in _native.observed("requests", process)]
+def requests(process: str | None = None, *, new: bool = False) -> list[Request]:
+    return [Request(fields) for fields in _native.observed("requests", process, bool(new))]
 
 
-def replies(process: str | None = None) -> list[Any]:
-    return [with_items(value) for value in _native.observed("replies", process)]
+def request_count(process: str | None = None, operation: str | None = None) -> int:
+    return _native.request_count(process, operation)
 
 
-def deliveries(process: str | None = None) -> list[Any]:
-    return [with_items(value) for value in _native.observed("deliveries", process)]
+def replies(process: str | None = None, *, new: bool = False) -> list[Any]:
+    return _native.observed("replies", process, bool(new))
+
+
+def deliveries(process: str | None = None, *, new: bool = False) -> list[Any]:
+    return _native.observed("deliveries", process, bool(new))

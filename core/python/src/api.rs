@@ -1,13 +1,14 @@
 //! The functions that handlers call, such as `send` and `timer`. They collect effects for the
 //! simulator.
 
-use crate::native::define_function;
+use crate::history::{History, Selection};
+use crate::native::{define_function, runtime_function};
 use crate::program::Program;
 use crate::{anysystem, compile, json};
 use lightcone_python_rpc::{
     Effect, Environment, KeywordArgs, Mark, MarkTarget, Measured, Observations,
 };
-use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyStr};
+use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyList, PyStr};
 use rustpython_vm::function::FuncArgs;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
 use std::cell::RefCell;
@@ -57,6 +58,8 @@ struct CallState {
     /// string.
     has_read_identity: bool,
     observations: Rc<Observations>,
+    /// Set while a rule that asks for events is evaluated.
+    history: Option<Rc<RefCell<History>>>,
     /// The processes' names, while a rule is evaluated.
     names: Vec<String>,
 }
@@ -117,9 +120,12 @@ pub(crate) fn begin_call(environment: Environment, random: u64) {
 }
 
 /// Lets rules see what has happened.
-pub(crate) fn set_observations(observations: Observations, names: Vec<String>) {
+pub(crate) fn set_observations(observations: Observations, program: &Program) {
     CALL_STATE.with_borrow_mut(|current| {
-        (current.observations, current.names) = (Rc::new(observations), names)
+        let has_events = observations.events.is_some();
+        current.history = has_events.then(|| Rc::clone(&program.history));
+        current.observations = Rc::new(observations);
+        current.names = program.names();
     });
 }
 
@@ -202,6 +208,7 @@ pub(crate) fn define_all(module: &PyObject, vm: &VirtualMachine) -> PyResult<()>
     define_function(module, "longest_delay", longest_delay, vm)?;
     define_function(module, "fault_count", fault_count, vm)?;
     define_function(module, "observed", observed_values, vm)?;
+    define_function(module, "request_count", request_count, vm)?;
     define_function(module, "message_count", message_count, vm)?;
     define_function(module, "is_broken", is_switch_on, vm)?;
     define_function(module, "random_bits", random_bits, vm)?;
@@ -686,26 +693,48 @@ fn only_in_rules_error(function: &str, vm: &VirtualMachine) -> PyBaseExceptionRe
     vm.new_runtime_error(format!("{function}() can only be called in a rule"))
 }
 
+fn history_in_rule(function: &str, vm: &VirtualMachine) -> PyResult<Rc<RefCell<History>>> {
+    CALL_STATE
+        .with_borrow(|current| current.history.clone())
+        .ok_or_else(|| only_in_rules_error(function, vm))
+}
+
 /// The values in one of the lists `requests`, `replies` and `deliveries`, of one process or of all.
 fn observed_values(
     list: String,
     process: Option<String>,
+    only_new: bool,
     vm: &VirtualMachine,
 ) -> PyResult<Vec<PyObjectRef>> {
-    let observations = CALL_STATE.with_borrow(|current| Rc::clone(&current.observations));
-    let events = observations
-        .events
-        .as_ref()
-        .ok_or_else(|| only_in_rules_error(&list, vm))?;
-    let node = process
-        .map(|process| node_in_rule(&process, vm))
-        .transpose()?;
-    let selected = events
-        .iter()
-        .filter(|event| event.list == list && node.is_none_or(|node| node == event.node));
-    selected
-        .map(|event| json::from_json(&event.value, vm))
-        .collect()
+    let history = history_in_rule(&list, vm)?;
+    let selection = Selection {
+        list,
+        node: process.map(|name| node_in_rule(&name, vm)).transpose()?,
+        operation: None,
+    };
+    let mut values = history.borrow().values(&selection, only_new, vm)?;
+    // Most values are texts or numbers, for which a call of Python code would be the main cost.
+    for value in &mut values {
+        if value.downcastable::<PyList>() {
+            let with_items = runtime_function("_observations", "with_items", vm)?;
+            *value = with_items.call((value.clone(),), vm)?;
+        }
+    }
+    Ok(values)
+}
+
+fn request_count(
+    process: Option<String>,
+    operation: Option<String>,
+    vm: &VirtualMachine,
+) -> PyResult<usize> {
+    let history = history_in_rule("request_count", vm)?;
+    let selection = Selection {
+        list: "requests".into(),
+        node: process.map(|name| node_in_rule(&name, vm)).transpose()?,
+        operation,
+    };
+    Ok(history.borrow().count(&selection))
 }
 
 fn message_count(mut args: FuncArgs, vm: &VirtualMachine) -> PyResult<u64> {

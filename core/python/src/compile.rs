@@ -23,7 +23,7 @@ const SCAN_FUNCTIONS: [&str; 6] = ["frozenset", "max", "min", "set", "sorted", "
 
 /// Functions whose data a rule gets only if it names them, since passing them costs time and
 /// defeats the cache.
-const OBSERVERS: [&str; 8] = [
+const OBSERVERS: [&str; 9] = [
     "clock",
     "deliveries",
     "fault_count",
@@ -31,6 +31,7 @@ const OBSERVERS: [&str; 8] = [
     "message_count",
     "now",
     "replies",
+    "request_count",
     "requests",
 ];
 

@@ -8,6 +8,7 @@
 mod anysystem;
 mod api;
 mod compile;
+mod history;
 #[cfg(not(target_arch = "wasm32"))]
 mod isolation;
 mod json;
@@ -98,12 +99,17 @@ fn handle_request(
                 environment,
                 rules,
                 processes,
-                observations,
+                mut observations,
             },
             Some(program),
         ) => {
+            if let Some(events) = &mut observations.events
+                && !program.history.borrow_mut().update(events)
+            {
+                return encode(&Response::<()>::HistoryNeeded);
+            }
             api::begin_call(environment, 0);
-            api::set_observations(observations, program.names());
+            api::set_observations(observations, &program);
             encode_answer(program.check_rules(&rules, &processes, vm).map(Ok))
         }
         (

@@ -9,6 +9,7 @@ mod views;
 
 use crate::anysystem::Adapter;
 use crate::compile::SourceFacts;
+use crate::history::History;
 use crate::native::runtime_function;
 use crate::pickle::Pickler;
 use crate::{api, compile, json, limits};
@@ -44,6 +45,8 @@ pub(crate) struct Program {
     has_unseen_writes: bool,
     /// By process.
     live: RefCell<Vec<Option<LiveProcess>>>,
+    /// What its rules have last been able to ask for.
+    pub(crate) history: Rc<RefCell<History>>,
     source: String,
     role: Role,
     /// The debugger's copy, which is loaded when it is first needed.
@@ -200,6 +203,7 @@ impl Program {
             class_attributes: vm
                 .call_method(&object, "class_attributes", ())?
                 .try_into_value(vm)?,
+            history: Rc::default(),
             traced: OnceCell::new(),
             pickler,
             object,

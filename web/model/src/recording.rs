@@ -67,10 +67,13 @@ impl Recording {
         let Request {
             program, mut call, ..
         }: Request = decode(request)?;
-        // A fingerprint stands for its pickle, which is only sent on demand.
+        // Fingerprints stand for pickles and earlier events, which are only sent on demand.
         call.memories_mut()
             .into_iter()
             .for_each(|memory| memory.pickle = None);
+        if let Some(history) = call.history_mut() {
+            history.earlier = None;
+        }
         let call = encode(&call);
         if Request::header(request)?.is_load {
             self.programs.insert(program, xxh64(&call, 0));

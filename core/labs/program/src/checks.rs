@@ -133,6 +133,7 @@ impl StateCheck<Python> for ProgramRuleCheck {
             self.has_evaluated = true;
             findings = self.evaluate(cx.ctx, processes, Some(record.node));
             findings.extend(self.evaluate_assumptions(cx.ctx, processes));
+            self.observer.mark_checked();
         }
 
         if let Some(violation) = self.linearizability.observe(cx, id) {
@@ -461,7 +462,7 @@ impl ProgramRuleCheck {
         if tests.is_none() {
             memories.extend(views.iter().map(|view| stored_process(view).memory));
         }
-        tests.unwrap_or(source).call(
+        tests.unwrap_or(source).call_with_history(
             &Call::Check {
                 environment,
                 rules,
@@ -469,6 +470,7 @@ impl ProgramRuleCheck {
                 observations,
             },
             &memories,
+            &|| self.observer.earlier_events(),
             &ctx.setup.interrupt,
         )
     }

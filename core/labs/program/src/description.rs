@@ -220,7 +220,7 @@ pub(crate) struct Class {
 }
 
 pub(crate) fn needs_events(description: &Description) -> bool {
-    ["requests", "replies", "deliveries"]
+    ["requests", "request_count", "replies", "deliveries"]
         .iter()
         .any(|function| description.observes(function))
 }

@@ -7,8 +7,11 @@ pub(crate) mod memory;
 
 use borsh::BorshDeserialize;
 use lightcone_protocol::{Interrupt, Interruption, InterruptionKind};
-use lightcone_python_rpc::{Call, Failure, Request, Response, Role, StopReason, decode, encode};
+use lightcone_python_rpc::{
+    Call, Failure, ObservedEvent, Request, Response, Role, StopReason, decode, encode,
+};
 use memory::Memory;
+use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -41,11 +44,15 @@ pub fn install_yield_check(should_yield: fn() -> bool) {
 
 /// The cache is emptied when it reaches this size.
 const CACHE_BYTES_MAX: usize = 32 << 20;
+/// Loading a pickle of this size takes about as long as a typical handler.
+const LARGE_MEMORY_BYTES: usize = 2 << 10;
 
 #[derive(Default)]
 struct AnswerCache {
     answers: BTreeMap<Vec<u8>, Vec<u8>>,
     bytes: usize,
+    /// Whether rules have needed pickles since a cached handler was last repeated.
+    have_rules_missed_memory: bool,
 }
 
 thread_local! {
@@ -62,6 +69,27 @@ pub(crate) struct ProgramSource {
 }
 
 impl AnswerCache {
+    /// A script is first played without rules. If its handlers then came from the cache, the
+    /// interpreter would lack their objects, and the rules would load a whole memory at every
+    /// event. So a handler with a large memory is repeated once that happens.
+    fn find<T: BorshDeserialize>(
+        &mut self,
+        key: &[u8],
+        call: &Call,
+        memories: &[&Memory],
+    ) -> Option<Response<T>> {
+        let answer = decode_answer(self.answers.get(key)?);
+        let is_large = |memory: &&Memory| memory.pickle_bytes() >= LARGE_MEMORY_BYTES;
+        if self.have_rules_missed_memory
+            && matches!((call, &answer), (Call::Step(_), Response::Done(_)))
+            && memories.iter().any(is_large)
+        {
+            self.have_rules_missed_memory = false;
+            return None;
+        }
+        Some(answer)
+    }
+
     fn insert(&mut self, key: &[u8], answer: &[u8]) {
         if self.bytes > CACHE_BYTES_MAX {
             *self = AnswerCache::default();
@@ -96,7 +124,9 @@ fn into_result<T>(answer: Response<T>, interrupt: &Interrupt) -> Result<T, Failu
     match answer {
         Response::Done(value) => Ok(value),
         Response::Failed(failure) => Err(failure),
-        Response::NotLoaded | Response::MemoryNeeded => Err(Failure::interpreter_crash(1)),
+        Response::NotLoaded | Response::MemoryNeeded | Response::HistoryNeeded => {
+            Err(Failure::interpreter_crash(1))
+        }
         Response::Stopped(stop, line) => {
             let kind = match stop {
                 StopReason::Pending => InterruptionKind::Pending,
@@ -182,21 +212,42 @@ impl ProgramSource {
         memories: &[&Memory],
         interrupt: &Interrupt,
     ) -> Result<T, Failure> {
+        self.call_with_history(call, memories, &Vec::new, interrupt)
+    }
+
+    /// Like [`ProgramSource::call`], for rules. Their earlier events are only sent on demand too.
+    pub(crate) fn call_with_history<T: BorshDeserialize>(
+        &self,
+        call: &Call,
+        memories: &[&Memory],
+        earlier_events: &dyn Fn() -> Vec<ObservedEvent>,
+        interrupt: &Interrupt,
+    ) -> Result<T, Failure> {
         let request = self.encode_request(call, interrupt.is_enabled());
         let key = Request::cache_key(&request);
-        if let Some(cached) =
-            CACHE.with_borrow(|cache| cache.answers.get(key).map(|answer| decode_answer(answer)))
-        {
+        if let Some(cached) = CACHE.with_borrow_mut(|cache| cache.find(key, call, memories)) {
             return into_result(cached, interrupt);
         }
         let (mut bytes, mut answer) = self.send(&request, interrupt)?;
-        if matches!(answer, Response::MemoryNeeded) {
-            let mut complete = call.clone();
-            complete
-                .memories_mut()
-                .into_iter()
-                .zip(memories)
-                .for_each(|(sent, own)| sent.pickle = Some(own.pickle()));
+        let mut complete = Cow::Borrowed(call);
+        // The interpreter may lack both, and asks for one at a time.
+        for _ in 0..2 {
+            match answer {
+                Response::MemoryNeeded => {
+                    if matches!(call, Call::Check { .. }) {
+                        CACHE.with_borrow_mut(|cache| cache.have_rules_missed_memory = true);
+                    }
+                    for (sent, own) in complete.to_mut().memories_mut().into_iter().zip(memories) {
+                        sent.pickle = Some(own.pickle());
+                    }
+                }
+                Response::HistoryNeeded => {
+                    if let Some(history) = complete.to_mut().history_mut() {
+                        history.earlier = Some(earlier_events());
+                    }
+                }
+                _ => break,
+            }
             (bytes, answer) = self.send(
                 &self.encode_request(&complete, interrupt.is_enabled()),
                 interrupt,

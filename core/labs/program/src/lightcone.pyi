@@ -60,14 +60,17 @@ def chance(percent: float) -> bool:
 def broken(name: str) -> bool:
     """Whether a switch of BREAK is on."""
 
-def requests(process: str | None = None) -> list[Any]:
+def requests(process: str | None = None, *, new: bool = False) -> list[Any]:
     """In a rule: the requests so far, each with process, operation, args, time and delivered."""
 
-def replies(process: str | None = None) -> list[Any]:
+def replies(process: str | None = None, *, new: bool = False) -> list[Any]:
     """In a rule: the values of the replies so far."""
 
-def deliveries(process: str | None = None) -> list[Any]:
+def deliveries(process: str | None = None, *, new: bool = False) -> list[Any]:
     """In a rule: the values that were delivered so far."""
+
+def request_count(process: str | None = None, operation: str | None = None) -> int:
+    """In a rule: the number of requests so far."""
 
 def message_count(kind: str | None = None) -> int:
     """In a rule: the number of messages that were sent so far."""

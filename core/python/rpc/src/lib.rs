@@ -151,6 +151,14 @@ impl Call {
             }
         }
     }
+
+    /// The events that its rules can ask for.
+    pub fn history_mut(&mut self) -> Option<&mut EventHistory> {
+        match self {
+            Call::Check { observations, .. } => observations.events.as_mut(),
+            _ => None,
+        }
+    }
 }
 
 /// What a file is loaded as. All texts are JSON.
@@ -182,7 +190,7 @@ pub struct Step {
 /// What has happened in a run. A part is `None` if no rule asks for it.
 #[derive(Clone, Debug, Default, BorshSerialize, BorshDeserialize)]
 pub struct Observations {
-    pub events: Option<Vec<ObservedEvent>>,
+    pub events: Option<EventHistory>,
     /// For each kind of message, how many were sent.
     pub message_counts: Option<Vec<(String, u64)>>,
     /// The longest time that a message has taken, or has been in transit.
@@ -191,14 +199,32 @@ pub struct Observations {
     pub fault_count: Option<u64>,
 }
 
+/// The requests, replies and deliveries of a run. Like a memory, what the interpreter has seen
+/// before is only named by a fingerprint.
+#[derive(Clone, Debug, BorshSerialize, BorshDeserialize)]
+pub struct EventHistory {
+    /// The number of events before `new`.
+    pub earlier_count: u32,
+    /// That of the last of them, or 0.
+    pub earlier_fingerprint: u64,
+    /// Left out until the interpreter has answered [`Response::HistoryNeeded`].
+    pub earlier: Option<Vec<ObservedEvent>>,
+    /// The events since the safety rules were last evaluated.
+    pub new: Vec<ObservedEvent>,
+}
+
 /// A request, reply or delivery.
 #[derive(Clone, Debug, BorshSerialize, BorshDeserialize)]
 pub struct ObservedEvent {
     /// The name of the function that lists it, such as `replies`.
     pub list: String,
     pub node: u16,
+    /// Set for a request.
+    pub operation: Option<String>,
     /// As JSON.
     pub value: String,
+    /// Of this event and all before it.
+    pub fingerprint: u64,
 }
 
 /// The answer to a [`Call`].
@@ -212,6 +238,8 @@ pub enum Response<T> {
     Failed(Failure),
     /// The call was abandoned at this line, which is 0 outside the program's own code.
     Stopped(StopReason, u32),
+    /// The call has to be repeated with [`EventHistory::earlier`].
+    HistoryNeeded,
 }
 
 impl<T> From<Result<T, Failure>> for Response<T> {

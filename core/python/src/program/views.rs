@@ -80,7 +80,7 @@ impl Program {
         vm: &VirtualMachine,
     ) -> Result<T, Failure> {
         api::begin_call(environment, 0);
-        api::set_observations(Observations::default(), self.names());
+        api::set_observations(Observations::default(), self);
         limits::reset_usage_for_view();
         let mut line = 1;
         let result = self.object.get_attr("views", vm).and_then(|views| {

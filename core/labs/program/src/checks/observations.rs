@@ -5,16 +5,20 @@ use crate::description::{Description, needs_events};
 use crate::protocol::Python;
 use crate::protocol::note::NoteContent;
 use lightcone_base::json::{JsonObject, millis_text};
+use lightcone_base::shared_vec::SharedVec;
 use lightcone_protocol::CheckContext;
-use lightcone_python_rpc::{Observations, ObservedEvent};
+use lightcone_python_rpc::{EventHistory, Observations, ObservedEvent, encode};
 use lightcone_trace::{MessageId, NodeId, Record, RecordKind};
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::rc::Rc;
+use xxhash_rust::xxh64::xxh64;
 
 #[derive(Clone, Default)]
 pub(crate) struct Observer {
-    /// Shared with the snapshots until it grows.
-    events: Rc<Vec<ObservedEvent>>,
+    events: SharedVec<Rc<ObservedEvent>>,
+    /// How many of the events the safety rules have seen.
+    checked_count: usize,
     delivery_counts: BTreeMap<NodeId, u32>,
     message_counts: BTreeMap<&'static str, u64>,
     longest_delay_us: u64,
@@ -72,11 +76,48 @@ impl Observer {
             }
             _ => return,
         };
-        Rc::make_mut(&mut self.events).push(ObservedEvent {
+        let fingerprint = xxh64(
+            &encode(&(list, record.node, &value)),
+            self.fingerprint_of_first(self.events.len()),
+        );
+        let request = note.request.as_ref();
+        self.events.push(Rc::new(ObservedEvent {
             list: list.into(),
             node: record.node,
+            operation: request.map(|request| request.operation.clone()),
             value,
-        });
+            fingerprint,
+        }));
+    }
+
+    /// Called once the safety rules and the assumptions have seen the events so far.
+    pub(crate) fn mark_checked(&mut self) {
+        self.checked_count = self.events.len();
+    }
+
+    fn fingerprint_of_first(&self, count: usize) -> u64 {
+        let last = count.checked_sub(1);
+        last.map_or(0, |position| self.events.at(position).fingerprint)
+    }
+
+    fn copy_events(&self, positions: Range<usize>) -> Vec<ObservedEvent> {
+        positions
+            .map(|position| ObservedEvent::clone(self.events.at(position)))
+            .collect()
+    }
+
+    /// The events that [`Observer::observations`] leaves out.
+    pub(crate) fn earlier_events(&self) -> Vec<ObservedEvent> {
+        self.copy_events(0..self.checked_count)
+    }
+
+    fn history(&self) -> EventHistory {
+        EventHistory {
+            earlier_count: self.checked_count as u32,
+            earlier_fingerprint: self.fingerprint_of_first(self.checked_count),
+            earlier: None,
+            new: self.copy_events(self.checked_count..self.events.len()),
+        }
     }
 
     /// A message counts while it is in transit, since a timeout may expire before it arrives.
@@ -103,7 +144,7 @@ impl Observer {
                 .collect()
         };
         Observations {
-            events: needs_events(description).then(|| self.events.to_vec()),
+            events: needs_events(description).then(|| self.history()),
             message_counts: description.observes("message_count").then(counts),
             longest_delay_us: description
                 .observes("longest_delay")

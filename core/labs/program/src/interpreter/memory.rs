@@ -54,6 +54,10 @@ impl Memory {
         self.buffer.borrow()[..self.length].to_vec()
     }
 
+    pub(crate) fn pickle_bytes(&self) -> usize {
+        self.length
+    }
+
     /// How a call names it.
     pub(crate) fn reference(&self) -> rpc::Memory {
         rpc::Memory {
