@@ -38,6 +38,7 @@ SETTINGS = {
     "multi_writer": False,  # a write first asks for the highest label
 }
 HISTORY = "register"
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-write-back": "A read returns without storing its value."}
 
 
@@ -156,6 +157,8 @@ class Writer(Process):
                 self._query()
             else:  # the only writer knows the highest label
                 self._write(self.label + 1)
+        else:
+            mark_failed()
 
     def _second_phase(self):
         highest_number, _ = self.label
@@ -174,6 +177,8 @@ class Reader(Process):
         if self.request is None:
             self._begin()
             self._query()
+        else:
+            mark_failed()
 
     def _second_phase(self):
         if broken("no-write-back"):
@@ -215,12 +220,14 @@ def always_atomic(processes):
 
 def always_unique_labels(processes, disks):
     """No two writes have the same label."""
-    owner = {}
-    for name, disk in disks.items():
-        for label in disk.get("used", []):
-            if label in owner:
-                return f"{name} reuses {owner[label]}'s label {label}."
-            owner[label] = name
+    used = {name: disk.get("used", []) for name, disk in disks.items()}
+    latest = [labels[-1] for labels in used.values() if labels]
+    for label in latest:  # the others have already been checked
+        owners = []
+        for name, labels in used.items():
+            owners += [name] * labels.count(label)
+        if len(owners) > 1:
+            return f"{owners[1]} reuses {owners[0]}'s label {label}."
     return True
 
 

@@ -37,6 +37,7 @@ SETTINGS = {
 NETWORK = {"delay_ms": 20, "fifo": True}
 MESSAGES_FIRST = True  # an ok that is just on time counts
 FAULTS = ["crash-stop"]
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-halt": "Takes over without halting the lower processes."}
 
 
@@ -79,6 +80,8 @@ class Process:
         if self.coordinator:
             skip = settings["skip_coordinator"]
             self._campaign(self.coordinator if skip else None)
+        else:
+            mark_failed()
 
     def _campaign(self, skipped=None):
         """Challenges the higher processes, or wins if there is none."""
@@ -133,6 +136,8 @@ class Process:
         if sender == self.halted_by or not needs_halt:
             self._follow(sender)
             narrate(f"{me} accepts {sender} as the coordinator.")
+            mark_succeeded("elect")
+            mark_succeeded()  # the winner's own request, if any
 
     def _follow(self, coordinator):
         cancel("wait")

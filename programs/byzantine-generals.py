@@ -37,6 +37,7 @@ SETTINGS = {
     "m": 1,  # the number of traitors to tolerate
     "max_delay_ms": 20,  # a slower message counts as missing
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-relay": "Lieutenants obey without comparing orders."}
 OPPOSITE = {"attack": "retreat", "retreat": "attack"}
 
@@ -81,6 +82,9 @@ class Process:
             narrate(f"{me} becomes a traitor.", "Traitor")
             is_list = isinstance(tells, (list, tuple))
             self.tells = tells if is_list else [str(tells)]
+            mark_succeeded()
+        else:
+            mark_failed()
 
     def _tell_lieutenants(self, order, path):
         receivers = [name for name in self.peers if name not in path]
@@ -114,6 +118,8 @@ class Process:
             return
 
         narrate(f"{me} decides on {order}.", "Decision")
+        if me != "commander":
+            mark_succeeded()  # the command has led to a decision
 
         if order == "attack":
             self.state = "attack"
@@ -130,6 +136,8 @@ class Commander(Process):
             self.orders[()] = order
             self._decide(order)
             self._tell_lieutenants(order, ())
+        else:
+            mark_failed()
 
 
 class Lieutenant(Process):

@@ -32,6 +32,7 @@ SETTINGS = {
     "work_ms": 20,  # how long enter() keeps the lock
     "work_ms_by_process": {},  # exceptions, as in {"client2": 50}
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-queue": "Grants the lock even while it is taken."}
 
 

@@ -21,6 +21,7 @@ NETWORK = {"delay_ms": 20, "fifo": True}
 FAULTS = ["pause", "delay"]
 # One balance for all processes, or one each: {"P1": 600, "P2": 200}.
 SETTINGS = {"balance": 100}
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-channels": "Does not record the money in transit."}
 ROUNDING = 1e-6  # what the rules allow for fractional amounts
 
@@ -47,7 +48,7 @@ class Process:
         # Only the rules need these, and the id of a payment.
         self.sent = {}  # the receiver and amount of each payment
         self.events = []  # the ids of the payments sent or received
-        self.cut = []  # the events before the balance was recorded
+        self.cut = set()  # the events before the balance was recorded
 
     def pay(self, to="P2", amount=10):
         """Transfers money to another process."""
@@ -59,18 +60,22 @@ class Process:
             send(to, "money", amount=amount, id=id)
             narrate(f"{me} pays {to} {amount}, and has {self.balance} "
                     "left.")
+        else:
+            mark_failed()
 
     def snapshot(self):
         """Starts the snapshot, of which each run has only one."""
         if self.recorded is None:
             self.recorded = self.balance
-            self.cut = list(self.events)
+            self.cut = set(self.events)
             self.state = f"saved {self.balance}"
             # Marker-sending rule: on a FIFO channel, the marker
             # separates messages sent before and after recording.
             send(others, "marker")
             narrate(f"{me} records its balance of {self.balance} and "
                     "sends a marker on each channel.")
+        else:
+            mark_failed(request())
 
     def on_marker(self, sender):
         if self.recorded is None:
@@ -83,10 +88,13 @@ class Process:
         # money that was sent after the sender recorded can arrive.
         self.snapshot()
         self.missing = [name for name in self.missing if name != sender]
+        if not self.missing:
+            mark_succeeded("snapshot")
 
     def on_money(self, sender, amount, id):
         self.events.append(id)
         self.balance += amount
+        mark_succeeded()  # the payment has arrived
         narrate(f"{me} gets {amount} from {sender}, and now has "
                 f"{self.balance}.")
         recording = self.recorded is not None and sender in self.missing
@@ -138,10 +146,11 @@ def always_consistent_cut(processes):
     if not is_complete(processes):
         return True
     for name, sender in processes.items():
-        for id, (to, amount) in sender.sent.items():
-            if id in processes[to].cut and id not in sender.cut:
-                return (f"{to} received {id} before the cut, but "
-                        f"{name} sent it after the cut.")
+        for to, receiver in processes.items():
+            for id in receiver.cut - sender.cut:
+                if id in sender.sent:
+                    return (f"{to} received {id} before the cut, but "
+                            f"{name} sent it after the cut.")
     return True
 
 
@@ -149,9 +158,11 @@ def payments_across_cut(processes, source, target):
     """Those that were sent before the cut, but not yet received."""
     sender, receiver = processes[source], processes[target]
     crossing = []
-    for id, (to, amount) in sender.sent.items():
-        if to == target and id in sender.cut and id not in receiver.cut:
-            crossing.append((id, amount))
+    for id in sender.cut - receiver.cut:  # in the order of sending
+        if id in sender.sent:
+            to, amount = sender.sent[id]
+            if to == target:
+                crossing.append((id, amount))
     return crossing
 
 

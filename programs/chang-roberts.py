@@ -31,6 +31,7 @@ SETTINGS = {
 }
 NETWORK = {"delay_ms": 15}
 FAULTS = ["delay", "pause", "reordering"]
+COUNT_ALL_REQUESTS = True
 BREAK = {"forward-all": "Forwards lower numbers as well."}
 
 
@@ -62,6 +63,8 @@ class Process:
             self._forward(self.number)
             narrate(f"{me} starts an election and sends its id to "
                     f"{self.next}.")
+        else:
+            mark_failed()
 
     def _forward(self, number):
         if self.state == "idle":
@@ -76,6 +79,7 @@ class Process:
             send(self.next, "elected", number=number)
             narrate(f"{me}'s own id has come back, so it becomes the "
                     "leader and announces that.", "Leader")
+            mark_succeeded("elect")
         elif number > self.number or broken("forward-all"):
             self._forward(number)
             size = "higher" if number > self.number else "lower"
@@ -96,6 +100,7 @@ class Process:
             send(self.next, "elected", number=number)
             narrate(f"{me} learns that {number} has won, and passes "
                     "that on.")
+            mark_succeeded("elect")
 
 
 # --- Rules ---

@@ -25,6 +25,7 @@ SETTINGS = {
     "stabilize_ms": 2000,  # the time between repairs of the pointers
     "before_key": False,  # never forward to a finger equal to the key
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-fingers": "Forwards every lookup to the successor."}
 
 
@@ -143,6 +144,7 @@ class Process:
             send(sender, "notify")
             narrate(f"{me} joins the ring with {sender} as its "
                     "successor.", "Joined")
+            mark_succeeded("join")
         elif key in starts[1:]:  # only stabilize changes the successor
             self._set_finger(starts.index(key), owner)
         for asked in self.pending.pop(key, []):
@@ -159,6 +161,8 @@ class Process:
             contact = name_of(initial_ring()[0])
             send(contact, "find", key=self.id, path=[self.id])
             narrate(f"{me} asks {contact} to find its successor.")
+        else:
+            mark_failed()
 
     def stabilize(self):
         """Asks the successor whether a node has joined before it."""
@@ -166,6 +170,8 @@ class Process:
             send(name_of(self.fingers[0]), "get_predecessor")
             narrate(f"{me} asks its successor for that node's "
                     "predecessor.", "Stabilize")
+        else:
+            mark_failed(request())
 
     def on_get_predecessor(self, sender):
         send(sender, "predecessor", node=self.predecessor)
@@ -176,6 +182,7 @@ class Process:
             narrate(f"{me} takes {name_of(node)} as its successor.",
                     "Successor")
         send(name_of(self.fingers[0]), "notify")
+        mark_succeeded("stabilize")
 
     def on_notify(self, sender):
         old = self.predecessor

@@ -28,6 +28,7 @@ SETTINGS = {
     "server_ms": 0,  # between a request and its response
     "timeout_ms": 500,
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-half-trip": "Ignores the time that the response takes."}
 ROUNDING_MS = 0.01  # what the rules allow for rounded timestamps
 
@@ -70,6 +71,7 @@ class Process:
 
     def _measure(self, method):
         if me == server():
+            mark_failed()
             return
         # The server returns t1, so that a late response is not
         # mistaken for the response to a later request.
@@ -133,6 +135,7 @@ class Process:
     def _consider(self, t1, offset, round_trip):
         """Keeps a measurement, unless the old one is more accurate."""
         self.received.setdefault((me, t1), now())
+        mark_succeeded()
         # At worst, one of the two messages took only the minimum.
         error = round_trip / 2 - settings["min_delay_ms"]
         narrate(f"{me} measures a round trip of {round_trip:g} ms and "

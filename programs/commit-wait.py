@@ -21,6 +21,7 @@ NETWORK = {"delay_ms": 10}
 CLOCKS = {"P1": {"offset_ms": 15}, "P2": {"offset_ms": -15}}
 FAULTS = ["pause", "duplication", "delay", "reordering"]
 SETTINGS = {"epsilon_ms": 20}  # the bound on every clock's error
+COUNT_ALL_REQUESTS = True
 BREAK = {
     "no-wait": "A write commits without waiting.",
     "read-early": "A shard answers a read before older writes commit.",
@@ -186,15 +187,16 @@ def always_external_consistency(processes):
 
 
 def value_at(process, timestamp):
-    value = 0
-    for written_at, written in sorted(process.writes):
+    for written_at, written in reversed(sorted(process.writes)):
         if written_at <= timestamp:
-            value = written
-    return value
+            return written
+    return 0
 
 
 def always_snapshot(processes):
     """A read sees each shard's last write up to its timestamp."""
+    if not replies(new=True):  # no transaction has just finished
+        return True
     for read in last(processes, "read"):
         for name, value in read["value"].items():
             expected = value_at(processes[name], read["timestamp"])

@@ -24,6 +24,7 @@ FAULTS = ["delay", "duplication", "pause", "reordering", "loss",
           "partition", "crash"]
 SETTINGS = {"resend_ms": 500}
 ROUTINE = ["resend"]
+COUNT_ALL_REQUESTS = True
 BREAK = {"ignore-tags": "Also removes adds that were not observed."}
 
 
@@ -62,6 +63,7 @@ class Process:
         send(others, "merge", counts=self.counts)
         narrate(f"{me} increments its own entry and sends "
                 f"{self.counts}.")
+        mark_succeeded()  # an update waits for no other replica
 
     def on_merge(self, sender, counts):
         before = self.total
@@ -80,6 +82,7 @@ class Process:
         tag = f"{me}#{len(self.added) + 1}"
         self.on_add(me, element, tag)
         send(others, "add", element=element, tag=tag)
+        mark_succeeded()
 
     def on_add(self, sender, element, tag):
         # Tombstones replace the paper's causal delivery.
@@ -99,6 +102,9 @@ class Process:
         if tags:
             self.on_remove(me, element, tags)
             send(others, "remove", element=element, tags=tags)
+            mark_succeeded()
+        else:
+            mark_failed()
 
     def on_remove(self, sender, element, tags):
         self.removed.update(tags)

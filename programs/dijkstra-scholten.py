@@ -37,6 +37,7 @@ SETTINGS = {
 }
 NETWORK = {"delay_ms": 15}
 FAULTS = ["delay", "pause", "reordering"]
+COUNT_ALL_REQUESTS = True
 BREAK = {"signal-early": "Signals its parent despite a deficit."}
 
 
@@ -87,8 +88,11 @@ class Process:
         """Sends a task to a process, if this one is active."""
         if worker not in everybody:
             print("there is no", worker)
+            mark_failed()
         elif self.has_work:
             self._send_tasks([worker])
+        else:
+            mark_failed()
 
     def finish(self):
         """Ends this process's work."""
@@ -97,6 +101,9 @@ class Process:
             self.has_work = False
             cancel("work")
             self._wait_or_leave()
+            mark_succeeded(request())
+        else:
+            mark_failed(request())
 
     def _send_tasks(self, workers):
         send(workers, "task")
@@ -107,6 +114,8 @@ class Process:
     def on_signal(self, sender):
         self.deficit -= 1
         narrate(f"{me} gets a signal from {sender}.")
+        if not self.deficit:
+            mark_succeeded("delegate")
         if self.state == "waiting":
             self._wait_or_leave()
 
@@ -120,6 +129,7 @@ class Process:
             self.state = "done"
             narrate(f"{me} has no deficit, so it declares termination.",
                     "Termination")
+            mark_succeeded("begin")
         else:
             self.state = "neutral"
             narrate(f"{me} signals {self.parent} and leaves the tree, "
@@ -132,6 +142,7 @@ class Root(Process):
     def begin(self):
         """Starts a computation unless one is running."""
         if self.state not in ("neutral", "done"):
+            mark_failed()
             return
 
         if settings["scripted"]:

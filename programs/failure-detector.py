@@ -69,6 +69,7 @@ class Process:
         if peer not in self.suspects:
             narrate(f"{me} has not heard from {peer} in time, and "
                     "suspects it.", "Suspicion")
+            measure("false_suspicions", unless_down=peer)
         self.suspects.setdefault(peer, clock())
         self._show_suspects()
 
@@ -76,7 +77,6 @@ class Process:
         if peer in self.suspects:
             narrate(f"{me} hears from {peer} and no longer suspects "
                     "it.", "Trust")
-            measure("false_suspicions")
             measure("mistake_ms", clock() - self.suspects[peer])
         self.suspects.pop(peer, None)
         self.last_heard[peer] = clock()

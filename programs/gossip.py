@@ -38,6 +38,7 @@ SETTINGS = {
 NETWORK = {"delay_ms": 15}
 FAULTS = ["crash", "pause", "partition", "loss", "duplication",
           "delay", "reordering"]
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-certificate": "Deletes without a death certificate."}
 # As in the paper, the database has a single item: (timestamp, value).
 EMPTY = (0, "")
@@ -88,6 +89,7 @@ class Process:
         self._keep((t, str(value)))
         self.disk["own"] = self.disk["item"]  # for the rules
         narrate(f"{me} sets its copy to “{value}”, with timestamp {t}.")
+        mark_succeeded()  # an update waits for no other site
 
     def delete(self):
         """Replaces the value with a death certificate."""

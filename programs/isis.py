@@ -34,6 +34,7 @@ FAULTS = ["delay", "pause", "reordering"]
 # The highest number that each process has proposed or seen agreed
 # before the run. With {"P1": 14}, P1 first proposes 15, and others 1.
 SETTINGS = {"priorities": {}}
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-wait": "Skips messages whose priority is not final."}
 
 
@@ -151,26 +152,38 @@ def broadcast_by(names):
     return messages
 
 
+def was_broadcast(m):
+    digits = str(m)[1:]
+    count = int(digits) if digits.isdecimal() else 0
+    for name in everybody:
+        if m == message_name(name, count):
+            return 1 <= count <= request_count(name)
+    return False
+
+
 def always_integrity(processes):
     """A process delivers only broadcast messages, and none twice."""
-    known = broadcast_by(everybody)
     for name in everybody:
-        seen = set()
-        for m in deliveries(name):
-            if m not in known:
+        for m in deliveries(name, new=True):
+            if not was_broadcast(m):
                 return f"{name} delivers {m}, which nobody broadcast."
-            if m in seen:
+            if deliveries(name).count(m) > 1:
                 return f"{name} delivers {m} twice."
-            seen.add(m)
     return True
 
 
 def always_total_order(processes):
     """All processes deliver messages in the same order."""
+    new_count = len(deliveries(new=True))
+    if new_count == 0:
+        return True
+
     logs = {name: deliveries(name) for name in everybody}
     ahead = max(logs, key=lambda name: len(logs[name]))
     for name, log in logs.items():
-        for m, other in zip(log, logs[ahead]):
+        # The earlier deliveries have already been compared.
+        for index in range(max(0, len(log) - new_count), len(log)):
+            m, other = log[index], logs[ahead][index]
             if m != other:
                 return f"{name} delivers {m} where {ahead} has {other}."
     return True

@@ -32,6 +32,7 @@ FAULTS = ["pause", "partition", "loss", "duplication", "delay",
 SETTINGS = {
     "skew_ms": 40,  # only for the switch wall-clock
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {
     "wall-clock": "Uses physical clocks, and P1's clock is ahead.",
     "no-maximum": "Ignores the timestamps of incoming messages.",
@@ -65,6 +66,7 @@ class Process:
         self._record()
         narrate(f"{me} has a local event, and its clock advances to "
                 f"{self.clock}.", "Local event")
+        mark_succeeded()
 
     def tell(self, to="P2"):
         """Sends a timestamp to one process, or to a list of them."""
@@ -76,6 +78,8 @@ class Process:
             self._record(receivers)
             narrate(f"{me} advances its clock to {self.clock} and "
                     f"sends that to {listed(receivers)}.", "Send")
+        else:
+            mark_failed()
 
     def on_m(self, sender, timestamp):
         before = self.clock
@@ -84,6 +88,7 @@ class Process:
         narrate(f"{me} receives timestamp {timestamp} from {sender}. "
                 f"Its clock goes from {before} to {self.clock}.",
                 "Receive")
+        mark_succeeded()  # the message has arrived
 
     def _tick(self, timestamp=0):
         """Advances the clock. Only a receive has a timestamp."""
@@ -136,7 +141,8 @@ def always_timestamp_of_send(processes):
     for name, process in processes.items():
         if process.received:
             sender, timestamp = process.received
-            if (name, timestamp) not in processes[sender].sent:
+            latest_first = reversed(processes[sender].sent)
+            if (name, timestamp) not in latest_first:
                 return (f"{name} receives the timestamp {timestamp}, "
                         f"but {sender} sent it nothing at that value.")
     return True

@@ -43,6 +43,7 @@ SETTINGS = {
     "work_ms": 20,  # the time in the critical section
     "work_ms_by_process": {},  # exceptions, as in {"P2": 50}
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {
     "no-inquire": "Never asks for a lock back.",
     "no-queue": "Locks for several requests at once.",
@@ -99,7 +100,6 @@ class Process:
         """Tries to lock every member of this process's quorum."""
         if self.state == "released":
             self.state = "wanted"
-            self.asked_at = now()  # only for the measure
             self.locks = []  # the voters that are locked for us
             self.inquiries = []  # the voters that want a lock back
             self.failed = False
@@ -109,12 +109,14 @@ class Process:
                     f"({', '.join(self.quorum)}) with number "
                     f"{self.highest}.")
             self._send(self.quorum, "request", number=self.highest)
+        else:
+            mark_failed()
 
     def on_locked(self, sender):
         self.locks.append(sender)
         if len(self.locks) == len(self.quorum):
             self.state = "held"
-            measure("latency", now() - self.asked_at)
+            mark_succeeded("enter")
             self.entered_at.append(now())
             narrate(f"{me} has all its votes and enters.", "Entry")
             exceptions = settings["work_ms_by_process"]

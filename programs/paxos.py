@@ -19,6 +19,7 @@ FAULTS = ["crash", "pause", "partition", "loss", "duplication",
           "delay", "reordering"]
 # Proposers use given numbers first, such as {"P1": [5], "P2": [4, 6]}.
 SETTINGS = {"timeout_ms": 200, "numbers": {}}
+COUNT_ALL_REQUESTS = True
 BREAK = {"own-value": "A proposer ignores the values in promises.",
          "forget-promise": "A restart erases an acceptor's promise.",
          "ignore-promise": "An acceptor accepts every proposal."}
@@ -56,7 +57,10 @@ class Process:
         """Proposes a value, and retries until it learns a value."""
         is_proposer = me in with_role("proposer")
         if not is_proposer or self.learned is not None:
+            mark_failed(request())
             return
+        if request() is not None:  # only for a rule
+            self.disk.setdefault("proposed", []).append(value)
         self.wanted = value
         self.promises = {}  # each acceptor's last accepted proposal
         n = self._next_number()
@@ -149,6 +153,7 @@ class Process:
             self.phase = None
             self.state = f"chose {value}"
             cancel("retry")
+            mark_succeeded("propose")  # whichever value is chosen
 
     # Helpers
 
@@ -231,7 +236,9 @@ def always_one_value(processes, disks):
 
 def always_validity(processes, disks):
     """Accepted values were proposed, and learned values are chosen."""
-    proposed = [call.args.get("value", "x") for call in requests()]
+    proposed = []
+    for disk in disks.values():
+        proposed += disk.get("proposed", [])
     for name, process in processes.items():
         for n, value in disks[name].get("accepted", []):
             if value not in proposed:

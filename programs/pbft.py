@@ -40,6 +40,7 @@ SETTINGS = {
     # Without checkpoints the log only grows, so there is a limit.
     "max_requests": 4,  # how many requests a client may make
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {
     "first-reply": "The client believes the first reply.",
     "small-quorum": "A quorum is f + 1 replicas, not 2f + 1.",
@@ -85,8 +86,10 @@ class Client:
         """Adds 1 to the counter, and replies with the new value."""
         if self.state == "waiting":
             print("still waiting")
+            mark_failed()
         elif self.t >= settings["max_requests"]:
             print("max_requests reached")
+            mark_failed()
         else:
             self.state = "waiting"
             self.t += 1

@@ -36,6 +36,7 @@ SETTINGS = {
 }
 ROUTINE = ["ping"]
 HISTORY = "kv"
+COUNT_ALL_REQUESTS = True
 BREAK = {"local-reads": "The primary answers a get without the backup."}
 NO_VIEW = (0, None, None)  # a view is (number, primary, backup)
 NO_DATA = -1  # in place of the view that a server's data is from

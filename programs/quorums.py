@@ -23,6 +23,7 @@ SETTINGS = {
     "w": 2,  # the answers that a write waits for
     "retry_ms": 200,
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"first-answer": "A read returns the first answer it gets."}
 
 
@@ -97,12 +98,16 @@ class Client:
             self._begin("put", version=(clock(), value))
             narrate(f"{me} sends its write of {worded(value)} to the "
                     "replicas.")
+        else:
+            mark_failed()
 
     def read(self):
         """Returns the newest value of R replicas, unless busy."""
         if self.request is None:
             self._begin("get")
             narrate(f"{me} asks the replicas for their values.")
+        else:
+            mark_failed()
 
     def _begin(self, kind, **fields):
         # The id tells this operation's answers from older ones.
@@ -180,11 +185,11 @@ class Client:
 
     def _log_start_of_write(self, value):
         unfinished = float("inf")
-        self.disk["writes"].append([value, now(), unfinished])
+        self.disk["writes"].append((value, now(), unfinished))
 
     def _log_end_of_write(self):
         value, start, _ = self.disk["writes"].pop()
-        self.disk["writes"].append([value, start, now()])
+        self.disk["writes"].append((value, start, now()))
         self.disk["written"] = timestamp_of(self.fields["version"])
 
 
@@ -216,11 +221,11 @@ def assuming_overlap(processes):
 
 def always_no_stale_reads(processes, disks):
     """A read returns a written value not replaced before it began."""
-    writes = [[None, -1, -1]]  # the initial value
+    writes = [(None, -1, -1)]  # the initial value
     for disk in disks.values():
         writes += disk.get("writes", [])  # value, start and end
     for name, disk in disks.items():
-        if "get" not in disk:
+        if "get" not in disk or not replies(name, new=True):
             continue
         began, result = disk["get"]
         # A finished write replaces those that ended before it started.

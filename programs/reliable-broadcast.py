@@ -35,6 +35,7 @@ SETTINGS = {
     "gap_ms": 8,  # between the copies that a broadcast sends
     "relay_back": True,  # also to the process that the copy came from
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {
     "no-relay": "Delivers a message without relaying it.",
     "deliver-copies": "Delivers every copy of a message.",
@@ -107,24 +108,25 @@ class Process:
 
 def broadcast_by(name):
     """The messages that a process was asked to broadcast."""
-    count = len(requests(name))
+    count = request_count(name)
     return [f"{name}#{number}" for number in range(1, count + 1)]
+
+
+def was_broadcast(m):
+    sender, _, number = str(m).partition("#")
+    if sender not in everybody or not number.isdecimal():
+        return False
+    return 1 <= int(number) <= request_count(sender)
 
 
 def always_integrity(processes):
     """A process delivers only broadcast messages, and none twice."""
-    known = set()
     for name in everybody:
-        known.update(broadcast_by(name))
-
-    for name in everybody:
-        seen = set()
-        for m in deliveries(name):
-            if m not in known:
+        for m in deliveries(name, new=True):
+            if not was_broadcast(m):
                 return f"{name} delivers {m}, which nobody broadcast."
-            if m in seen:
+            if deliveries(name).count(m) > 1:
                 return f"{name} delivers {m} twice."
-            seen.add(m)
     return True
 
 

@@ -36,6 +36,7 @@ SETTINGS = {
     "work_ms_by_process": {},  # exceptions, as in {"P2": 50}
     "initial_clocks": {},  # with {"P2": 33}, P2's first number is 34
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {
     "no-defer": "Replies to every request immediately.",
     "own-numbers": "Ignores the sequence numbers that it has seen.",
@@ -80,7 +81,6 @@ class Process:
         """Asks all other processes for permission to enter."""
         if self.state == "released":
             self.state = "wanted"
-            self.asked_at = now()  # only for the measure
             # Queue behind every request that we have replied to.
             self.highest += 1
             self.number = self.highest
@@ -89,6 +89,8 @@ class Process:
             send(others, "request", number=self.number)
             narrate(f"{me} asks the others for permission, with number "
                     f"{self.number}.", "Request")
+        else:
+            mark_failed()
 
     def on_request(self, sender, number):
         if not broken("own-numbers"):
@@ -120,7 +122,7 @@ class Process:
         self.outstanding -= 1
         if self.outstanding == 0:
             self.state = "held"
-            measure("latency", now() - self.asked_at)
+            mark_succeeded("enter")
             self.entries.append((now(), self.number))
             timer("leave", work_ms(me))
             narrate(f"{me} has counted all its replies and enters the "

@@ -40,6 +40,7 @@ SETTINGS = {
     "timeout_ms": 80,  # the client's wait for a result
     "balance": 100,  # the account's balance at the start
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {
     "new-xid": "Every retry gets a new transaction id (xid).",
     "forget": "The server forgets its last results in a crash.",
@@ -124,7 +125,7 @@ class Client:
         cancel("retry")
         procedure, _, caller = self.calls.pop(0)
         self.returned = (me, self.disk["xid"], procedure, result)
-        reply(result, to=caller)
+        reply(result, to=caller, failed=result == "error")
         narrate(f"{me}'s {procedure} returns {result}.")
 
         self.disk["xid"] += 1
@@ -137,6 +138,7 @@ class Server:
     def start(self):
         self.disk.setdefault("balance", settings["balance"])
         self.disk.setdefault("log", [])  # executions, for the rules
+        self.disk.setdefault("xids", {})  # their xids, by client
         if "last" not in self.disk or broken("forget"):
             self.disk["last"] = {}  # each client's last xid and result
         self.state = f"balance {self.disk['balance']}"
@@ -174,6 +176,7 @@ class Server:
         self.state = f"balance {new_balance}"
         self.disk["last"][client] = (xid, new_balance)
         self.disk["log"].append((client, xid, procedure, new_balance))
+        self.disk["xids"].setdefault(client, []).append(xid)
 
 
 # --- Rules ---
@@ -184,19 +187,24 @@ def executions(disks):
     return disks["server"].get("log", [])
 
 
+def executed_xids(client, disks):
+    return disks["server"].get("xids", {}).get(client, [])
+
+
 def assuming_copies_are_filtered(processes, disks):
     """The server filters duplicates, or no call arrives twice."""
     if settings["semantics"] == "at-most-once":
         return True
-    calls = [(client, xid) for client, xid, _, _ in executions(disks)]
-    return len(set(calls)) == len(calls)
+    for client, xid, _, _ in executions(disks)[-1:]:  # the latest
+        if executed_xids(client, disks).count(xid) > 1:
+            return False
+    return True
 
 
 def always_at_most_once(processes, disks):
     """The server executes no more calls than a client has made."""
-    callers = [client for client, _, _, _ in executions(disks)]
     for name, disk in disks.items():
-        if callers.count(name) > disk.get("made", 0):
+        if len(executed_xids(name, disks)) > disk.get("made", 0):
             return f"The server executed {name}'s call twice."
     return True
 
@@ -211,7 +219,7 @@ def always_right_result(processes, disks):
 
     for name in set(processes) - {"server"}:
         returned = processes[name].returned
-        if returned and returned not in log:
+        if returned and returned not in reversed(log):
             _, _, _, result = returned
             if result != "error" or settings["semantics"] != "maybe":
                 return f"No execution gave {name} the result {result}."

@@ -36,6 +36,7 @@ SETTINGS = {
     "gap_ms": 40,  # before a missing message is requested
     "heartbeat_ms": 0,  # of silence before a heartbeat; 0 for none
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-hold-back": "Delivers messages as they arrive."}
 
 
@@ -171,33 +172,40 @@ class Process:
 
 def broadcast_by(name):
     """The messages that a process was asked to broadcast."""
-    count = len(requests(name))
+    count = request_count(name)
     return {f"{name}#{number}" for number in range(1, count + 1)}
+
+
+def was_broadcast(m):
+    sender, _, number = str(m).partition("#")
+    if sender not in everybody or not number.isdecimal():
+        return False
+    return 1 <= int(number) <= request_count(sender)
 
 
 def always_integrity(processes):
     """A process delivers only broadcast messages, and none twice."""
-    known = set()
     for name in everybody:
-        known.update(broadcast_by(name))
-
-    for name in everybody:
-        seen = set()
-        for m in deliveries(name):
-            if m not in known:
+        for m in deliveries(name, new=True):
+            if not was_broadcast(m):
                 return f"{name} delivers {m}, which nobody broadcast."
-            if m in seen:
+            if deliveries(name).count(m) > 1:
                 return f"{name} delivers {m} twice."
-            seen.add(m)
     return True
 
 
 def always_total_order(processes):
     """All processes deliver messages in the same order."""
+    new_count = len(deliveries(new=True))
+    if new_count == 0:
+        return True
+
     logs = {name: deliveries(name) for name in everybody}
     ahead = max(logs, key=lambda name: len(logs[name]))
     for name, log in logs.items():
-        for m, other in zip(log, logs[ahead]):
+        # The earlier deliveries have already been compared.
+        for index in range(max(0, len(log) - new_count), len(log)):
+            m, other = log[index], logs[ahead][index]
             if m != other:
                 return f"{name} delivers {m} where {ahead} has {other}."
     return True

@@ -34,6 +34,7 @@ FAULTS = ["crash"]  # a timeout must mean that a site has crashed
 SETTINGS = {
     "timeout_ms": 45,  # the wait for the answers of one phase
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"recover-alone": "A restarted site decides from its log."}
 
 UNDECIDED = ("wait", "pre-committed")  # the states after a yes vote
@@ -78,6 +79,10 @@ class Process:
         if state in DECIDED:
             for name in ("phase", "poll", "backup", "ask"):
                 cancel(name)
+        if state == "commit":
+            mark_succeeded("commit")
+        elif state == "abort":
+            mark_failed("commit")
 
     # Phase 1: the sites vote.
 
@@ -88,12 +93,17 @@ class Process:
             send(others, "canCommit")
             timer("phase", settings["timeout_ms"])
             narrate(f"{me} asks the sites to vote.", "Phase 1")
+        else:
+            mark_failed()
 
     def abort(self):
         """Aborts the transaction, unless this site has voted."""
         if self.state == "initial":
             self._log("abort")
             narrate(f"{me} has not voted, and aborts.")
+            mark_succeeded(request())
+        else:
+            mark_failed(request())
 
     def on_canCommit(self, sender):
         if self.state == "initial":
@@ -244,7 +254,7 @@ def always_validity(processes, disks):
     if commits and len(logged("wait", disks)) < len(everybody):
         return f"{commits[0]} committed without every site's yes."
 
-    refused = any(call.operation == "abort" for call in requests())
+    refused = request_count(operation="abort") > 0
     is_slow = 2 * longest_delay() >= settings["timeout_ms"]
     if aborts and not (refused or is_slow or fault_count()):
         return f"{aborts[0]} aborted without a no or a fault."

@@ -36,6 +36,7 @@ SETTINGS = {
     "work_ms_by_process": {},  # exceptions, as in {"P2": 50}
     "hop_timeout_ms": 30,  # what the monitor allows for each link
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-probe": "Replaces a late token without checking."}
 
 
@@ -74,9 +75,10 @@ class Process:
         """Waits for the token, then enters the critical section."""
         if self.state == "released":
             self.state = "wanted"
-            self.asked_at = now()  # only for the measure
             narrate(f"{me} wants to enter, and waits for the token.",
                     "Request")
+        else:
+            mark_failed()
 
     def on_token(self, sender, number):
         if number < self.number:
@@ -97,7 +99,7 @@ class Process:
 
         if self.state == "wanted":
             self.state = "held"
-            measure("latency", now() - self.asked_at)
+            mark_succeeded("enter")
             self.entered_at.append(now())
             timer("leave", work_ms(me))
             narrate(f"{me} has the token and enters the critical "

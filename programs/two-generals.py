@@ -32,6 +32,7 @@ SETTINGS = {
     "acks": 2,  # the acknowledgements that follow the proposal
     "wait_ms": 70,  # from the proposal to dawn
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"no-wait": "general1 attacks without an acknowledgement."}
 
 
@@ -65,6 +66,8 @@ class General:
             if settings["acks"] == 0 or broken("no-wait"):
                 self.state = "ready"
                 narrate(f"{me} is ready without any acknowledgement.")
+        else:
+            mark_failed()
 
     def _wait_for(self, dawn):
         self.state = "waiting"
@@ -93,12 +96,15 @@ class General:
         if number + 1 >= settings["acks"]:
             self.state = "ready"
             narrate(f"{me} expects nothing more, and is ready.")
+        if number == settings["acks"]:
+            mark_succeeded()  # both generals are ready
 
     def after_dawn(self):
         self.state = "attacks" if self.state == "ready" else "retreats"
         self.moved_ms = round(now())  # for the rules
         why = "is ready" if self.state == "attacks" else "lacks an ack"
         narrate(f"{me} {why} at dawn, so it {self.state}.")
+        mark_failed("propose")  # unless it has already succeeded
 
 
 # --- Rules ---
@@ -135,8 +141,9 @@ def always_agreement(processes):
 
 def always_validity(processes):
     """No general attacks unless an attack was proposed."""
+    is_proposed = request_count(everybody[0]) > 0
     for name, general in processes.items():
-        if general.state == "attacks" and not requests(everybody[0]):
+        if general.state == "attacks" and not is_proposed:
             return f"{name} attacks, but nobody proposed it."
     return True
 

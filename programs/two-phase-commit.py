@@ -38,6 +38,7 @@ SETTINGS = {
     "timeout_ms": 60,  # the wait for the votes or the decision
     "cooperative_termination": False,  # a site asks all processes
 }
+COUNT_ALL_REQUESTS = True
 BREAK = {"give-up": "A prepared site aborts after a timeout."}
 
 
@@ -93,6 +94,8 @@ class Coordinator(Process):
             send(others, "prepare")
             timer("decision", settings["timeout_ms"])
             narrate(f"{me} asks the sites to vote.", "Phase 1")
+        else:
+            mark_failed()
 
     def on_vote(self, sender, vote):
         if self.state != "voting":
@@ -116,6 +119,10 @@ class Coordinator(Process):
         send(others, decision)
         narrate(f"{me} decides to {decision} and tells the sites.",
                 "Phase 2")
+        if decision == "commit":
+            mark_succeeded("commit")
+        else:
+            mark_failed("commit")
 
 
 class Site(Process):
@@ -126,6 +133,9 @@ class Site(Process):
         if self.state == "working":
             self._log("abort")
             narrate(f"{me} aborts before it has voted.")
+            mark_succeeded()
+        else:
+            mark_failed()
 
     def on_prepare(self, sender):
         if self.state == "working":
@@ -199,7 +209,7 @@ def always_unanimous(processes, disks):
 def always_no_needless_abort(processes, disks):
     """Without faults, the transaction commits if all vote yes."""
     aborts = logged("abort", disks)
-    refused = any(call.operation == "abort" for call in requests())
+    refused = request_count(operation="abort") > 0
     is_slow = 2 * longest_delay() >= settings["timeout_ms"]
     if aborts and not (refused or is_slow or fault_count()):
         return f"{aborts[0]} aborted without a no or a fault."

@@ -125,8 +125,8 @@ fn gallery_programs_measure_what_they_are_known_for() {
             "1",
         ),
         (
-            "quorums\nset network.loss=1\nmeasure unanswered\nworkload read count=2 every=100",
-            "",
+            "quorums\nset network.loss=1\nmeasure unanswered failed\nworkload read count=2 every=100",
+            "1,1",
         ),
     ] {
         assert_eq!(

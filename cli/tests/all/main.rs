@@ -20,6 +20,8 @@ mod import_figure;
 mod interrupt;
 mod maelstrom;
 mod memory_trace;
+#[cfg(feature = "python")]
+mod program_measures;
 mod programming_task;
 mod programs;
 mod programs_data;

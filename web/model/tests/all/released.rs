@@ -125,7 +125,8 @@ fn hash_of_released_edition(tab: &mut Tab) -> String {
     let edition = Edition::of(latest.scenario())
         .and_then(Edition::previous)
         .and_then(Edition::previous)
-        .expect("the program has been edited twice since");
+        .and_then(Edition::previous)
+        .expect("the program has been edited three times since");
     let released = lightcone_core::engine::run(
         edition
             .counterpart(latest.scenario())
