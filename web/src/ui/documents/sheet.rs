@@ -259,35 +259,8 @@ impl Component for SheetDialog {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let on_message = ctx.link().callback(|msg: Msg| msg);
-        let save = |(output, text)| {
-            button(
-                text,
-                output == SheetOutput::Sheets,
-                on_message.reform(move |_| Msg::Save(output)),
-            )
-        };
-        let saving = if self.is_saving {
-            self.sheets.as_ref()
-        } else {
-            None
-        };
-        let buttons = html! {
-            <>
-                { for OUTPUTS.map(save) }
-                if let Some((done, total)) = saving.map(ClassSheets::progress) {
-                    <progress
-                        aria-label="Sheets generated"
-                        value={done.to_string()}
-                        max={total.to_string()}
-                    />
-                    { button("Cancel", false, on_message.reform(|_| Msg::Cancel)) }
-                }
-                if self.undo_spec.is_some() {
-                    { button("Undo", false, on_message.reform(|_| Msg::Undo)) }
-                }
-            </>
-        };
-
+        let saving = self.sheets.as_ref().filter(|_| self.is_saving);
+        let buttons = render_buttons(saving, self.undo_spec.is_some(), &on_message);
         let has_tests = self
             .spec
             .tasks
@@ -320,6 +293,37 @@ impl Component for SheetDialog {
                 }
             </DocumentEditor>
         }
+    }
+}
+
+/// `saving` has the sheets that are being generated for a file.
+fn render_buttons(
+    saving: Option<&ClassSheets>,
+    can_undo: bool,
+    on_message: &Callback<Msg>,
+) -> Html {
+    let save = |(output, text)| {
+        button(
+            text,
+            output == SheetOutput::Sheets,
+            on_message.reform(move |_| Msg::Save(output)),
+        )
+    };
+    html! {
+        <>
+            { for OUTPUTS.map(save) }
+            if let Some((done, total)) = saving.map(ClassSheets::progress) {
+                <progress
+                    aria-label="Sheets generated"
+                    value={done.to_string()}
+                    max={total.to_string()}
+                />
+                { button("Cancel", false, on_message.reform(|_| Msg::Cancel)) }
+            }
+            if can_undo {
+                { button("Undo", false, on_message.reform(|_| Msg::Undo)) }
+            }
+        </>
     }
 }
 
