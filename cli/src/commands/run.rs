@@ -15,6 +15,7 @@ use crate::terminal::{
 };
 use json::RecordStats;
 use lightcone_diagram::{KeyEvent, ResolvedSteps};
+use lightcone_engine::measure::{Measurements, Measurer};
 use lightcone_engine::story::Story;
 use lightcone_engine::{RECORDS_MAX, Run};
 use lightcone_exercises::report::complete_table;
@@ -116,7 +117,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if let Some(path) = &options.table {
         write_file(path, complete_table(&run).csv().as_bytes())?;
     }
-    print_result(&run, &played.stats, options, stream)?;
+    print_result(&run, &played, options, stream)?;
     if let Some(advice) = advice_without_scenarios(&run) {
         print_message(advice);
     }
@@ -205,6 +206,7 @@ fn advice_without_scenarios(run: &Run) -> Option<&'static str> {
 /// Counts the records of a run and writes them to the trace, a batch at a time.
 struct RecordCollector {
     stats: RecordStats,
+    measurer: Measurer,
     trace: Option<Sink>,
     next_id: RecordId,
     /// Whether to warn of the next refused action. In a program's scenario, that is nearly always
@@ -215,6 +217,7 @@ struct RecordCollector {
 impl RecordCollector {
     /// Collects the records since the last call.
     fn collect(&mut self, run: &Run) -> Result<(), Failure> {
+        self.measurer.observe(run);
         let new_ids = self.next_id..run.position();
         self.next_id = new_ids.end;
         for id in new_ids {
@@ -242,6 +245,7 @@ enum Stop {
 
 struct Played {
     stats: RecordStats,
+    measured: Measurements,
     is_out_of_memory: bool,
 }
 
@@ -250,6 +254,7 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<Played, Failure> {
     let keep = options.records_to_keep()?;
     let mut collector = RecordCollector {
         stats: RecordStats::default(),
+        measurer: Measurer::new(run),
         trace: options.trace.as_deref().map(Sink::create).transpose()?,
         next_id: 0,
         warns_of_refusal: run.scenario().lab.spec().program.is_some(),
@@ -303,6 +308,7 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<Played, Failure> {
     }
     Ok(Played {
         stats: collector.stats,
+        measured: collector.measurer.finish(run),
         is_out_of_memory,
     })
 }
@@ -323,7 +329,7 @@ fn story_and_steps(run: &Run) -> (Story, Vec<KeyEvent>) {
 
 fn print_result(
     run: &Run,
-    stats: &RecordStats,
+    played: &Played,
     options: &Options,
     stream: ResultStream,
 ) -> Result<(), Failure> {
@@ -338,8 +344,9 @@ fn print_result(
         options.diagram || stream == ResultStream::Stderr || std::io::stdout().is_terminal();
     if human_readable && !options.json {
         let (story, steps) = story_and_steps(run);
-        let text =
-            diagram + &summary::format_summary(run, &story, &steps, options, width) + &answers.text;
+        let text = diagram
+            + &summary::format_summary(run, &played.measured, &story, &steps, options, width)
+            + &answers.text;
         return if stream == ResultStream::Stdout {
             print_styled(&text)
         } else {
@@ -349,7 +356,7 @@ fn print_result(
     write_stderr(&diagram);
     let with_ids = run.with_ids();
     let (story, steps) = story_and_steps(&with_ids);
-    stream.print(&(json::result_json(&with_ids, stats, &story, &steps, &answers) + "\n"))?;
+    stream.print(&(json::result_json(&with_ids, played, &story, &steps, &answers) + "\n"))?;
     for violation in run.violations() {
         print_message(format!(
             "{} violated at event {}: {}",

@@ -242,7 +242,7 @@ fn a_missing_folder_is_reported_before_the_first_run() {
         // Its run would cause a warning.
         let output = lightcone_with_stdin(
             &[command, "-", option, "nowhere/x.svg"],
-            "lab mesi\nmeasure latency",
+            "lab mesi\nmeasure latency\ncrash C1\nC1 read x",
         );
         let errors = stderr(&output);
         assert!(

@@ -293,6 +293,37 @@ fn keeping_few_records_does_not_change_the_result() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn discarding_records_changes_no_measure() {
+    // Records are discarded after a batch of 65,536.
+    for (lab, loads) in [
+        ("vector-clocks", "workload multicast count=20000 every=5"),
+        ("total-order", "workload multicast count=4000 every=20"),
+        ("causal-multicast", "workload multicast count=10000 every=5"),
+        ("causal-kv", "workload put count=5000 every=30"),
+        ("zk-lock", "workload increment count=1000 every=200"),
+        ("raft-lock", "workload work count=1500 every=200"),
+        (
+            "queue",
+            "workload produce count=1500 every=150 & workload consume count=1500 every=150",
+        ),
+        ("mesi", "workload access count=10000 every=50"),
+    ] {
+        let script = format!("lab {lab}\nat 500: {loads}\nuntil 500000");
+        let [all, few] = ["4000000", "1000"].map(|keep| {
+            stdout_json(&lightcone_with_stdin(
+                &["run", "-", "--keep", keep],
+                &script,
+            ))
+        });
+        assert!(all["events"].as_u64() > Some(70_000), "{lab}");
+        for key in ["measures", "metrics"] {
+            assert_eq!(all[key], few[key], "{lab}");
+        }
+    }
+}
+
+#[test]
 #[cfg(target_os = "linux")]
 fn a_run_that_outgrows_its_memory_keeps_its_result_so_far() {
     let load = r#"{"workload":{"op":"multicast","nodes":["P1"],"count":100000,"every_ms":1}}"#;

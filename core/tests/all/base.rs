@@ -8,5 +8,6 @@ mod json;
 mod json_humanize;
 mod json_repair;
 mod random;
+mod shared_map;
 mod shared_vec;
 mod table;

@@ -1,5 +1,6 @@
 //! The result of a run for programs: one JSON object.
 
+use super::Played;
 use super::questions::Answers;
 use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_diagram::{KeyEvent, ResolvedSteps};
@@ -33,7 +34,9 @@ impl RecordStats {
 /// The whole object, on one line.
 pub(super) fn result_json(
     run: &Run,
-    stats: &RecordStats,
+    Played {
+        stats, measured, ..
+    }: &Played,
     story: &Story,
     steps: &[KeyEvent],
     answers: &Answers,
@@ -73,13 +76,8 @@ pub(super) fn result_json(
                 .end()
         }),
     );
-    // Measures need every record.
-    let measured = (run.trace().first() == 0).then(|| Measurements::of(run));
-    o.raw(
-        "measures",
-        &measured.as_ref().map_or("null".into(), measures_json),
-    );
-    o.raw("metrics", &metrics_json(run, stats, measured.as_ref()))
+    o.raw("measures", &measures_json(measured));
+    o.raw("metrics", &metrics_json(run, stats, measured))
         .list("replies", stats.replies.iter().map(String::as_str));
     o.list("deliveries", stats.deliveries.iter().map(String::as_str));
     let resolved = ResolvedSteps {
@@ -138,7 +136,7 @@ fn measures_json(measured: &Measurements) -> String {
 }
 
 /// These keys were released as integers, so they have the whole part of their measure.
-fn metrics_json(run: &Run, stats: &RecordStats, measured: Option<&Measurements>) -> String {
+fn metrics_json(run: &Run, stats: &RecordStats, measured: &Measurements) -> String {
     let mut o = JsonObject::new();
     o.int("messages", run.trace().message_count());
     for kind in [
@@ -153,7 +151,7 @@ fn metrics_json(run: &Run, stats: &RecordStats, measured: Option<&Measurements>)
         o.int(kind.name(), stats.counts[kind as usize]);
     }
     for (name, value) in run.metrics() {
-        let mut values = measured.iter().flat_map(|measured| &measured.values);
+        let mut values = measured.values.iter();
         let exact = values.find(|(measure, _)| measure.key == name);
         o.int(
             name,

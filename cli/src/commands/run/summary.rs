@@ -16,6 +16,7 @@ const LOAD_MEASURES: usize = 6;
 /// The summary, with ANSI styles, wrapped at `width` columns.
 pub(super) fn format_summary(
     run: &Run,
+    measured: &Measurements,
     story: &Story,
     steps: &[KeyEvent],
     options: &Options,
@@ -41,7 +42,7 @@ pub(super) fn format_summary(
             .map(|(number, step)| format!("{number}. {}", escape_controls(&step.step.says))),
     );
     lines.extend([escape_controls(&story.outcome), String::new()]);
-    lines.extend(load_lines(run));
+    lines.extend(load_lines(run, measured));
     lines.extend(rule_lines(run));
     let wrapping = textwrap::Options::new(width)
         .subsequent_indent("  ")
@@ -58,14 +59,14 @@ pub(super) fn format_summary(
     )
 }
 
-/// The leading measures of a run with a workload, unless it has discarded the records they need.
-fn load_lines(run: &Run) -> Vec<String> {
+/// The leading measures of a run with a workload.
+fn load_lines(run: &Run, measured: &Measurements) -> Vec<String> {
     let mut actions = run.scenario().acts.iter();
     let has_load = actions.any(|planned| matches!(planned.act, Action::Workload(_)));
-    if !has_load || run.trace().first() > 0 {
+    if !has_load {
         return Vec::new();
     }
-    Measurements::of(run)
+    measured
         .texts()
         .take(LOAD_MEASURES)
         .map(|(measure, text)| format!("{}: {text}", measure.name))

@@ -9,7 +9,7 @@ use std::fmt;
 use std::rc::Rc;
 
 /// Larger blocks make the first change after a clone slower, and smaller ones the clone itself.
-const BLOCK_LEN_MAX: usize = if cfg!(test) { 4 } else { 128 };
+const BLOCK_LEN_MAX: usize = 128;
 
 /// Has the methods of `BTreeMap` that the labs use.
 #[derive(Clone)]
@@ -207,43 +207,5 @@ impl<K: Ord + Clone> Extend<K> for SharedSet<K> {
         for key in keys {
             self.insert(key);
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::random::Rng;
-    use std::collections::BTreeMap;
-
-    #[test]
-    fn a_map_and_its_earlier_clones_behave_like_ordinary_maps() {
-        let mut rng = Rng::new(1);
-        let mut map = SharedMap::default();
-        let mut model = BTreeMap::new();
-        let mut clones = Vec::new();
-        for value in 0..3_000 {
-            let key = rng.range(0, 60);
-            match rng.range(0, 40) {
-                0 => {
-                    map.retain(|other, _| other % 7 != key % 7);
-                    model.retain(|other, _| other % 7 != key % 7);
-                }
-                1 => {
-                    map.values_mut().for_each(|value| *value += 1);
-                    model.values_mut().for_each(|value| *value += 1);
-                }
-                2..12 => {
-                    *map.get_or_insert_with(key, || value) += 1;
-                    *model.entry(key).or_insert(value) += 1;
-                }
-                12..24 => assert_eq!(map.insert(key, value), model.insert(key, value)),
-                _ => assert_eq!(map.remove(&key), model.remove(&key)),
-            }
-            assert_eq!((map.get(&key), map.len()), (model.get(&key), model.len()));
-            clones.push((map.clone(), model.clone()));
-        }
-        assert!(clones.iter().any(|(map, _)| map.blocks.len() > 5));
-        assert!(clones.iter().all(|(map, model)| map.iter().eq(model)));
     }
 }

@@ -13,7 +13,8 @@ use lightcone_base::format::{capitalised, format_amount};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::{Answers, Reading};
 use lightcone_scenario::Scenario;
-use lightcone_trace::RecordKind;
+use lightcone_trace::{RecordId, RecordKind};
+use ordering::OrderMeter;
 use requests::Requests;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -134,27 +135,56 @@ pub struct Measurements {
     pub request_keys: Vec<&'static str>,
 }
 
-impl Measurements {
-    /// Measures up to the cursor. Requests and events that the run has
-    /// [discarded](Run::discard_before) are left out.
-    pub fn of(run: &Run) -> Measurements {
+/// Measures a run a batch of records at a time, so that the run may discard them afterwards.
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct Measurer {
+    next_id: RecordId,
+    requests: Requests,
+    counts: [u64; RecordKind::ALL.len()],
+    order_meters: Vec<(&'static str, OrderMeter)>,
+}
+
+impl Measurer {
+    pub fn new(run: &Run) -> Measurer {
+        let listed = run.scenario().lab.script_profile().measures.iter();
+        let order_meters = listed.filter_map(|(key, ..)| Some((*key, OrderMeter::new(key)?)));
+        Measurer {
+            next_id: run.first_position(),
+            requests: Requests::new(run),
+            counts: [0; RecordKind::ALL.len()],
+            order_meters: order_meters.collect(),
+        }
+    }
+
+    /// Reads the records from the last call up to the cursor.
+    pub fn observe(&mut self, run: &Run) {
+        for id in self.next_id..run.position() {
+            let record = run.trace().record(id);
+            self.counts[record.kind as usize] += 1;
+            self.requests.observe(run, id, record);
+            for (_, meter) in &mut self.order_meters {
+                meter.observe(run, id, record);
+            }
+        }
+        self.next_id = run.position();
+    }
+
+    pub fn finish(mut self, run: &Run) -> Measurements {
+        self.observe(run);
+        let Measurer {
+            requests,
+            counts,
+            order_meters,
+            ..
+        } = self;
         let profile = run.scenario().lab.script_profile();
         let trace = run.trace();
-        let mut requests = Requests::new(run);
-        let mut counts = [0; RecordKind::ALL.len()];
-        for id in trace.first()..run.position() {
-            let record = trace.record(id);
-            counts[record.kind as usize] += 1;
-            requests.observe(id, record);
-        }
-
         let mut readings = run.readings();
-        for (key, ..) in profile.measures {
-            readings.extend(ordering::reading(run, key));
-        }
+        readings.extend(order_meters.iter().map(|(key, meter)| meter.reading(key)));
 
         let start_us = requests.start_us;
-        let (requests, uncounted_operations) = requests.finish(profile.answers);
+        let (requests, uncounted_operations) = requests.finish();
         let rates = readings.iter().filter_map(|reading| reading.counted);
         let last_work_us = rates
             .filter(|(count, _)| *count > 0)
@@ -207,6 +237,14 @@ impl Measurements {
             request_keys,
             unfinished: unfinished.map(|reading| reading.key).collect(),
         }
+    }
+}
+
+impl Measurements {
+    /// Measures up to the cursor. Requests and events that the run has
+    /// [discarded](Run::discard_before) are left out.
+    pub fn of(run: &Run) -> Measurements {
+        Measurer::new(run).finish(run)
     }
 
     /// Each measure with its value as people read it.

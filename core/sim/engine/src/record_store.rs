@@ -19,6 +19,8 @@ pub(crate) struct RecordStore {
     pub(crate) machine: Box<dyn DynProtocol>,
     /// The operations of unanswered requests whose records were discarded.
     open_requests: BTreeMap<RecordId, &'static str>,
+    /// The number of records that have been searched for open requests.
+    scanned_count: RecordId,
 }
 
 /// A record in words, and its `data` in an exported trace.
@@ -64,12 +66,15 @@ impl RecordStore {
             details: LargeSharedVec::default(),
             machine,
             open_requests: BTreeMap::new(),
+            scanned_count: 0,
         }
     }
 
     /// Saves requests still open at `before`, since their records will be discarded.
     pub(crate) fn save_open_requests(&mut self, before: RecordId) {
-        for id in self.trace.first()..before {
+        // Records are discarded in blocks, so some earlier ones remain, but without their details.
+        let first = std::mem::replace(&mut self.scanned_count, before);
+        for id in first..before {
             let record = self.trace.record(id);
             match record.kind {
                 RecordKind::Request if let Some(name) = self.operation_name(id) => {

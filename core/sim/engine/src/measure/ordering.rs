@@ -1,69 +1,119 @@
-//! Measures of the order of events. They take a pass of their own, so only a lab that lists them
+//! Measures of the order of events. They cost time at each record, so only a lab that lists them
 //! has them.
 
 use crate::Run;
 use lightcone_protocol::Reading;
-use lightcone_trace::RecordKind;
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
-pub(super) fn reading(run: &Run, key: &'static str) -> Option<Reading> {
-    match key {
-        "hold-back-time" => Some(hold_back_time(run, key)),
-        "concurrent-pairs" => Some(concurrent_pairs(run, key)),
-        "convergence-time" => Some(Reading::new(key, convergence_us(run))),
-        _ => None,
+pub(super) enum OrderMeter {
+    HoldBackTime(HoldBackTime),
+    ConcurrentPairs(ConcurrentPairs),
+    ConvergenceTime(ConvergenceTime),
+}
+
+impl OrderMeter {
+    pub(super) fn new(key: &str) -> Option<OrderMeter> {
+        Some(match key {
+            "hold-back-time" => OrderMeter::HoldBackTime(HoldBackTime::default()),
+            "concurrent-pairs" => OrderMeter::ConcurrentPairs(ConcurrentPairs::default()),
+            "convergence-time" => OrderMeter::ConvergenceTime(ConvergenceTime::default()),
+            _ => return None,
+        })
+    }
+
+    pub(super) fn observe(&mut self, run: &Run, id: RecordId, record: &Record) {
+        match self {
+            OrderMeter::HoldBackTime(meter) => meter.observe(run, id, record),
+            OrderMeter::ConcurrentPairs(meter) => meter.observe(run, record),
+            OrderMeter::ConvergenceTime(meter) => meter.observe(record),
+        }
+    }
+
+    pub(super) fn reading(&self, key: &'static str) -> Reading {
+        match self {
+            OrderMeter::HoldBackTime(meter) => Reading::mean(key, meter.total_us, meter.deliveries),
+            OrderMeter::ConcurrentPairs(meter) => {
+                Reading::percent(key, meter.pairs - meter.ordered, meter.pairs)
+            }
+            OrderMeter::ConvergenceTime(meter) => Reading::new(key, meter.duration_us()),
+        }
     }
 }
 
 /// The mean time from a message's first arrival at a process to its delivery there.
-fn hold_back_time(run: &Run, key: &'static str) -> Reading {
-    let mut arrivals = BTreeMap::new();
-    let mut total_us = 0;
-    let mut deliveries = 0;
-    for id in run.trace().first()..run.position() {
+#[derive(Default)]
+pub(super) struct HoldBackTime {
+    /// By receiver and application message.
+    arrivals_us: BTreeMap<(NodeId, (NodeId, u64)), u64>,
+    total_us: u64,
+    deliveries: u64,
+}
+
+impl HoldBackTime {
+    fn observe(&mut self, run: &Run, id: RecordId, record: &Record) {
         let Some(message) = run.application_message(id) else {
-            continue;
+            return;
         };
-        let record = run.trace().record(id);
         let copy = (record.node, message);
         if record.kind == RecordKind::Receive && !run.discards_item(record) {
-            arrivals.entry(copy).or_insert(record.at_us);
+            self.arrivals_us.entry(copy).or_insert(record.at_us);
         } else if record.kind == RecordKind::Deliver
-            && let Some(arrival_us) = arrivals.remove(&copy)
+            && let Some(arrival_us) = self.arrivals_us.remove(&copy)
         {
-            total_us += record.at_us - arrival_us;
-            deliveries += 1;
+            self.total_us += record.at_us - arrival_us;
+            self.deliveries += 1;
         }
     }
-    Reading::mean(key, total_us, deliveries)
 }
 
 /// The share of the pairs of events in which neither happened before the other.
-fn concurrent_pairs(run: &Run, key: &'static str) -> Reading {
-    let trace = run.trace();
-    // The ticks of each process's events so far. They need not start at 1.
-    let mut ticks = vec![Vec::new(); trace.width()];
-    let mut pairs = 0;
-    let mut ordered = 0;
-    let records = (trace.first()..run.position()).map(|id| trace.record(id));
-    for event in records.filter(|record| record.kind.ticks()) {
-        for (process, earlier) in ticks.iter().enumerate() {
-            let known = trace.component(event, process);
-            pairs += earlier.len() as u64;
-            ordered += earlier.partition_point(|tick| *tick <= known) as u64;
+#[derive(Default)]
+pub(super) struct ConcurrentPairs {
+    /// The first and the last tick of each process so far. They need not start at 1.
+    ticks: BTreeMap<NodeId, (u32, u32)>,
+    pairs: u64,
+    ordered: u64,
+}
+
+impl ConcurrentPairs {
+    fn observe(&mut self, run: &Run, event: &Record) {
+        if !event.kind.ticks() {
+            return;
         }
-        ticks[usize::from(event.node)].push(event.tick);
+        for (&process, &(first, last)) in &self.ticks {
+            let known = run.trace().component(event, usize::from(process));
+            self.pairs += u64::from(last - first) + 1;
+            self.ordered += (u64::from(known.min(last)) + 1).saturating_sub(first.into());
+        }
+        let (_, last) = self.ticks.entry(event.node).or_insert((event.tick, 0));
+        *last = event.tick;
     }
-    Reading::percent(key, pairs - ordered, pairs)
 }
 
 /// The time from the first request, or else crash, to the last reply, delivery or change of state.
-fn convergence_us(run: &Run) -> Option<u64> {
-    use RecordKind::{Crash, Deliver, Reply, Request, State};
-    let mut records = (run.trace().first()..run.position()).map(|id| run.trace().record(id));
-    let first_request = records.clone().find(|record| record.kind == Request);
-    let start = first_request.or_else(|| records.clone().find(|record| record.kind == Crash));
-    let last = records.rfind(|record| matches!(record.kind, Reply | Deliver | State))?;
-    last.at_us
-        .checked_sub(start.map_or(0, |record| record.at_us))
+#[derive(Default)]
+pub(super) struct ConvergenceTime {
+    first_request_us: Option<u64>,
+    first_crash_us: Option<u64>,
+    last_change_us: Option<u64>,
+}
+
+impl ConvergenceTime {
+    fn observe(&mut self, record: &Record) {
+        let now = Some(record.at_us);
+        match record.kind {
+            RecordKind::Request => self.first_request_us = self.first_request_us.or(now),
+            RecordKind::Crash => self.first_crash_us = self.first_crash_us.or(now),
+            RecordKind::Reply | RecordKind::Deliver | RecordKind::State => {
+                self.last_change_us = now
+            }
+            _ => {}
+        }
+    }
+
+    fn duration_us(&self) -> Option<u64> {
+        let start_us = self.first_request_us.or(self.first_crash_us);
+        self.last_change_us?.checked_sub(start_us.unwrap_or(0))
+    }
 }

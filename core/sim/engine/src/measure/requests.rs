@@ -47,8 +47,8 @@ struct Multicast {
     last_delivery_us: u64,
 }
 
-pub(super) struct Requests<'a> {
-    run: &'a Run,
+pub(super) struct Requests {
+    answers: Answers,
     /// When the first request or workload began.
     pub start_us: Option<u64>,
     all: Vec<Request>,
@@ -65,10 +65,10 @@ pub(super) struct Requests<'a> {
     markable: Vec<BTreeMap<&'static str, Vec<RecordId>>>,
 }
 
-impl<'a> Requests<'a> {
-    pub(super) fn new(run: &'a Run) -> Self {
+impl Requests {
+    pub(super) fn new(run: &Run) -> Self {
         Requests {
-            run,
+            answers: run.scenario().lab.script_profile().answers,
             start_us: None,
             all: Vec::new(),
             paused: vec![VecDeque::new(); run.names().len()],
@@ -80,9 +80,11 @@ impl<'a> Requests<'a> {
         }
     }
 
-    pub(super) fn observe(&mut self, id: RecordId, record: &Record) {
+    pub(super) fn observe(&mut self, run: &Run, id: RecordId, record: &Record) {
         match record.kind {
-            RecordKind::Act | RecordKind::Request | RecordKind::Refused => self.issue(id, record),
+            RecordKind::Act | RecordKind::Request | RecordKind::Refused => {
+                self.issue(run, id, record)
+            }
             RecordKind::Crash => {
                 self.running.remove(&record.node);
                 // What the process does after a restart is no answer to these.
@@ -94,24 +96,21 @@ impl<'a> Requests<'a> {
             RecordKind::Restart => {
                 self.running.insert(record.node);
             }
-            RecordKind::Reply => {
-                self.answer(record.cause, record.at_us, self.run.reply_status(record))
-            }
-            RecordKind::Send => self.start_multicast(id, record),
+            RecordKind::Reply => self.answer(record.cause, record.at_us, run.reply_status(record)),
+            RecordKind::Send => self.start_multicast(run, id, record),
             RecordKind::Deliver => {
                 // Some protocols deliver locally before they send.
-                self.start_multicast(id, record);
-                self.deliver(id, record);
+                self.start_multicast(run, id, record);
+                self.deliver(run, id, record);
             }
             _ => {}
         }
         if self.is_program {
-            self.apply_marks(record);
+            self.apply_marks(run, record);
         }
     }
 
-    fn apply_marks(&mut self, record: &Record) {
-        let run = self.run;
+    fn apply_marks(&mut self, run: &Run, record: &Record) {
         for (marked, status) in run.request_marks(record) {
             match marked {
                 MarkedRequests::One(request) => self.answer(*request, record.at_us, *status),
@@ -126,14 +125,18 @@ impl<'a> Requests<'a> {
         }
     }
 
-    fn issue(&mut self, id: RecordId, record: &Record) {
-        let action = self.run.action_of(id);
+    fn issue(&mut self, run: &Run, id: RecordId, record: &Record) {
+        let action = run.action_of(id);
         if matches!(action, Some(Action::Request(_) | Action::Workload(_))) {
             self.start_us.get_or_insert(record.at_us);
         }
         let Some(Action::Request(action)) = action else {
             return;
         };
+        // Without a result to wait for, a long run need not remember its requests.
+        if self.answers == Answers::Never {
+            return;
+        }
         // A request to a paused process gets a second record when that resumes or crashes.
         let paused = &mut self.paused[usize::from(action.node)];
         let may_have_waited =
@@ -165,22 +168,22 @@ impl<'a> Requests<'a> {
         }
     }
 
-    fn message_keys(&self, id: RecordId, record: &Record) -> Vec<MessageKey> {
-        let payloads = match self.run.application_message(id) {
+    fn message_keys(run: &Run, id: RecordId, record: &Record) -> Vec<MessageKey> {
+        let payloads = match run.application_message(id) {
             Some(message) => return vec![MessageKey::Id(message)],
-            None if record.kind == RecordKind::Send => self.run.message_payloads(record.message),
-            None => vec![self.run.label(id)],
+            None if record.kind == RecordKind::Send => run.message_payloads(record.message),
+            None => vec![run.label(id)],
         };
         payloads.into_iter().map(MessageKey::Payload).collect()
     }
 
-    fn start_multicast(&mut self, id: RecordId, record: &Record) {
+    fn start_multicast(&mut self, run: &Run, id: RecordId, record: &Record) {
         if self
             .open
             .get(&record.cause)
             .is_some_and(|&index| self.all[index].is_multicast())
         {
-            for key in self.message_keys(id, record) {
+            for key in Requests::message_keys(run, id, record) {
                 self.multicasts.entry(key).or_insert(Multicast {
                     request: record.cause,
                     delivered_by: BTreeSet::new(),
@@ -190,11 +193,11 @@ impl<'a> Requests<'a> {
         }
     }
 
-    fn deliver(&mut self, id: RecordId, record: &Record) {
+    fn deliver(&mut self, run: &Run, id: RecordId, record: &Record) {
         if self.multicasts.is_empty() {
             return;
         }
-        for key in self.message_keys(id, record) {
+        for key in Requests::message_keys(run, id, record) {
             if let Some(multicast) = self.multicasts.get_mut(&key) {
                 let is_first_delivery = multicast.delivered_by.insert(record.node);
                 if is_first_delivery {
@@ -232,15 +235,14 @@ impl<'a> Requests<'a> {
     }
 
     /// The requests that should get an answer, and the operations for which that is unknown.
-    pub(super) fn finish(mut self, answers: Answers) -> (Vec<Request>, Vec<&'static str>) {
+    pub(super) fn finish(mut self) -> (Vec<Request>, Vec<&'static str>) {
         let answered = self
             .all
             .iter()
             .filter(|request| request.answered_us.is_some());
         let answered = BTreeSet::from_iter(answered.map(|request| request.operation));
         let mut unknown = BTreeSet::new();
-        self.all.retain(|request| match answers {
-            Answers::Never => false,
+        self.all.retain(|request| match self.answers {
             Answers::Replies => true,
             Answers::Deliveries => request.is_multicast(),
             _ if answered.contains(request.operation) => true,
