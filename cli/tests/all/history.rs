@@ -352,3 +352,15 @@ fn textbook_rows_are_not_misread() {
         assert!(stderr(&output).contains(message), "{}", stderr(&output));
     }
 }
+
+#[test]
+fn a_causal_failure_lists_no_order_of_operations() {
+    let history = "P1: W(y)4 W(y)5 W(y)6\nP2: R(y)6 R(y)4";
+    let output =
+        crate::common::lightcone_with_stdin(&["history", "-", "--consistency", "causal"], history);
+    let text = stdout(&output);
+    assert!(
+        text.starts_with("not causally consistent\ncannot be placed: read y → 4, by P2"),
+        "{text}"
+    );
+}

@@ -151,14 +151,19 @@ impl HostState {
         });
 
         // Few logs say that a leader or candidate steps down, but neither outlasts its term.
-        let is_new_term = term.is_some() && (self.term.is_some() || self.is_term_over);
+        // The term after the last known one is that of an election that named none.
+        let is_own_term =
+            self.is_term_over && term == self.term.map(|known| known.saturating_add(1));
+        let is_new_term =
+            term.is_some() && (self.term.is_some() || self.is_term_over) && !is_own_term;
         let campaigns =
             role.as_deref() == Some("candidate") && (role != self.role || stated.is_none());
         let is_advanced = term.is_some_and(|term| term > 0) && term != self.term;
         self.is_term_over = (self.is_term_over || campaigns) && !is_advanced;
         self.role.take_if(|role| {
-            let ends_with_term = is_new_term && role != "follower";
-            ends_with_term || may_end_role(event, role) || roles.is_restart(event, role)
+            // A follower is one in a new term too, and after a restart.
+            let is_over = role != "follower" && (is_new_term || roles.is_restart(event, role));
+            is_over || may_end_role(event, role)
         });
 
         self.term = term.or(self.term);

@@ -136,17 +136,18 @@ fn format_violation(history: &History, result: &CheckResult) -> String {
     } else {
         "operations"
     };
-    let mut out = format!(
-        "longest {} prefix{scope}: {} of {total} {noun}, in this order\n",
-        result.consistency.adjective(),
-        result.order.len(),
-    );
-    for (index, n) in result.order.iter().enumerate() {
-        out += &format!(
-            "  {}. {}\n",
-            index + 1,
-            describe_operation(&history.operations[*n])
+    let mut out = String::new();
+    // Under causal consistency, each process has an order of its own, so there is none to list.
+    if result.consistency != Consistency::Causal {
+        out = format!(
+            "longest {} prefix{scope}: {} of {total} {noun}, in this order\n",
+            result.consistency.adjective(),
+            result.order.len(),
         );
+        for (index, n) in result.order.iter().enumerate() {
+            let operation = describe_operation(&history.operations[*n]);
+            out += &format!("  {}. {operation}\n", index + 1);
+        }
     }
     for n in &result.breaks {
         out += &format!(

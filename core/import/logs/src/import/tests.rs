@@ -324,6 +324,28 @@ fn names_are_neither_parts_of_clocks_nor_ids() {
 }
 
 #[test]
+fn another_list_is_not_blamed_as_a_clock() {
+    for backlog in ["[0, 0] -> [0, 0]", "[7, 9]"] {
+        let imported = import(&format!(
+            "A sends m1 to B, clock [1, 0]\nB backlog changes: {backlog}\n\
+             B delivers m1 from A, clock [1, 1]\nB sends m2 to A, clock [1, 2]\n\
+             A delivers m2 from B, clock [2, 2]"
+        ));
+        assert_eq!(faults(&imported), BTreeSet::new(), "{backlog}");
+    }
+}
+
+#[test]
+fn indented_lines_continue_the_event_above() {
+    let failure =
+        |second| format!("09:00:{second}.000 call failed\n    cause: no route\n    tried: twice\n");
+    let [late, early] = [[21, 24], [11, 14]].map(|seconds| seconds.map(failure).concat());
+    let imported = import_files(&[("node1.log", &late), ("node2.log", &early)]);
+    let events = imported.log.executions[0].events.iter();
+    assert_eq!(Vec::from_iter(events.map(|event| event.host)), [1, 1, 0, 0]);
+}
+
+#[test]
 fn a_few_contradictory_lists_are_not_clocks() {
     let mut text = String::new();
     for (round, event) in ["has next [1 1 1] [0 0 0]", "ticks", "votes", "rests"]

@@ -3,7 +3,7 @@
 use super::builder::{ExecutionBuilder, RawEvent};
 use super::lines::{Lines, LogText};
 use super::parsed_log::ParsedLog;
-use crate::clockless::ProcessRule;
+use crate::clockless::{Action, ProcessRule};
 use crate::corrections::{Corrections, LinePart};
 use crate::format::clock_like_value;
 use crate::matches::ExecutionMatches;
@@ -57,8 +57,19 @@ pub(crate) fn read_lines(source: &LogText<'_>, lines: &mut Lines<'_>) -> ParsedL
     let log = lines.read_executions(source, |lines, hosts| {
         let mut builder = ExecutionBuilder::default();
         let mut lamport_clocks = vec![0; hosts.len()];
+        let mut follows_time = false;
         for line in lines {
+            let is_indented = line.text.starts_with(char::is_whitespace);
+            if line.time.is_some() || !is_indented {
+                follows_time = line.time.is_some();
+            }
             let Some(host) = line.host else { continue };
+            // The lines of a stack trace, or other details of the event above. They are reported
+            // with the lines that are left over.
+            let says_nothing = line.name.is_none() && Action::of(line.text).is_none();
+            if is_indented && line.time.is_none() && follows_time && says_nothing {
+                continue;
+            }
             line.is_used = true;
 
             if let Some(rule) = clock_rule

@@ -411,6 +411,11 @@ impl PrintingHabits {
 /// Sets the change of each sample. Returns whether the clocks count only writes.
 fn follow_clocks(samples: &mut [Sample], columns: &BTreeMap<usize, usize>) -> bool {
     let habits = PrintingHabits::of(samples);
+    let named_count = samples
+        .iter()
+        .filter(|sample| sample.clock.is_named)
+        .count();
+    let names_its_clocks = 2 * named_count > samples.len();
     let mut states: BTreeMap<usize, Vec<u64>> = BTreeMap::new();
     let mut counts = ReceiveCounts::default();
     for sample in samples {
@@ -424,10 +429,15 @@ fn follow_clocks(samples: &mut [Sample], columns: &BTreeMap<usize, usize>) -> bo
 
         let ticks = counters[own] > state[own];
         let is_carried = !ticks && habits.is_message_clock(sample, state);
-        let is_summary = sample.action.is_none()
-            && counters[own].checked_sub(state[own]) != Some(1)
-            && letter_runs(&sample.text).any(|word| SUMMARY_WORDS.contains(word));
-        if *label == Label::Before || is_carried || is_summary {
+        let is_out_of_turn =
+            sample.action.is_none() && counters[own].checked_sub(state[own]) != Some(1);
+        let is_summary = letter_runs(&sample.text).any(|word| SUMMARY_WORDS.contains(word));
+        // A log that calls its clocks clocks may print other lists of the same length.
+        let is_other_list = names_its_clocks && !sample.clock.is_named && !sample.text.is_empty();
+        if *label == Label::Before
+            || is_carried
+            || (is_out_of_turn && (is_summary || is_other_list))
+        {
             continue;
         }
 

@@ -38,6 +38,8 @@ pub(super) struct PrintedClock {
     /// All clocks of the line.
     pub(super) ranges: Vec<Range<usize>>,
     pub(super) has_before: bool,
+    /// Whether the line calls any of them a clock.
+    pub(super) is_named: bool,
 }
 
 /// How a log writes its clocks.
@@ -294,6 +296,7 @@ impl Notation {
             range: ranges[index].clone(),
             ranges: own_ranges,
             has_before,
+            is_named: gaps.iter().any(|gap| is_named(gap)),
         })
     }
 
