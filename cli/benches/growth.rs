@@ -17,8 +17,8 @@ const GROWTH_MAX: f64 = 15.0;
 /// Smaller costs are mostly noise, and count as these.
 const SECONDS_MIN: f64 = 0.02;
 const MEGABYTES_MIN: f64 = 2.0;
-/// A tenth of the most steps that a scenario can have.
-const SLIDES: usize = 20;
+/// Under a tenth of the most slides, since the start-up may get one too.
+const SLIDES: usize = 19;
 const GAP_MS: usize = 200;
 
 struct Case {

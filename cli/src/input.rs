@@ -4,6 +4,7 @@ use crate::terminal::{Context, Failure, bail, did_you_mean, input_error, shell_q
 use lightcone_base::decode::{BYTES_MAX, Decoder, check_size};
 use lightcone_base::json::repair;
 use lightcone_diagram::svg::extract_scenario;
+use lightcone_diagram::unmatched_labels;
 use lightcone_export::picture::source::decode_source;
 use lightcone_file_kind::{FileKind, is_script_file, may_be_script};
 use lightcone_labs::BUILT_IN;
@@ -11,6 +12,7 @@ use lightcone_labs::{PROGRAMMABLE, find};
 use lightcone_log_import::{LogFormat, ShivizFile};
 use lightcone_protocol::{Lab, Language};
 use lightcone_scenario::Scenario;
+use lightcone_script::Suggestion;
 use lightcone_script::experiment::{Experiment, detach_program, is_experiment};
 use lightcone_spec::{BuiltinScenario, DisabledScenario, LabSpec};
 use std::io::Read;
@@ -387,16 +389,26 @@ fn parse_scenario(name: &str, source: String) -> Result<Scenario, Failure> {
 
 fn compile_script(name: &str, source: &str) -> Result<Scenario, Failure> {
     let program = named_program(name, source)?;
-    let compiled = match lightcone_script::compile(BUILT_IN, source, program.as_ref()) {
+    let mut compiled = match lightcone_script::compile(BUILT_IN, source, program.as_ref()) {
         Ok(compiled) => compiled,
         Err(error) => match lightcone_script::correct(BUILT_IN, source, program.as_ref(), &error) {
             Some(correction) => bail!(
                 "{name}: {error}; the nearest line that works is: {}",
                 correction.line
             ),
-            None => bail!("{name}: {error}"),
+            None if error.examples.is_empty() => bail!("{name}: {error}"),
+            None => {
+                let examples = format!("These lines run:\n{}\n", error.examples.join("\n"));
+                return Err(Failure::WithChoices(format!("{name}: {error}"), examples));
+            }
         },
     };
+    for unmatched in unmatched_labels(&compiled.scenario) {
+        match unmatched.line {
+            Some(line) => compiled.suggest(Suggestion::line(unmatched.note, line)),
+            None => compiled.notes.push(unmatched.note),
+        }
+    }
 
     warn_about(
         name,
@@ -457,7 +469,7 @@ pub(crate) fn find_builtin(name: &str) -> Result<Option<&'static BuiltinScenario
         format!("{name}: the {lab} lab has no such scenario{hint}")
     };
     let choices = format_scenario_list(lab, spec);
-    Err(Failure::MissingArgument(problem, choices))
+    Err(Failure::WithChoices(problem, choices))
 }
 
 fn format_scenario_list(lab: &str, spec: &LabSpec) -> String {

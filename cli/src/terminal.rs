@@ -23,8 +23,8 @@ pub(crate) enum Failure {
     Violated,
     /// The input is unusable: status 2.
     Input(String),
-    /// An argument is missing: status 2. The second text lists the choices.
-    MissingArgument(String, String),
+    /// An argument is missing, or the input unusable: status 2. The second text lists the choices.
+    WithChoices(String, String),
     /// A signal stopped the command: status 128 plus its number, as in shells.
     Interrupted(u8),
 }
@@ -36,7 +36,7 @@ impl Failure {
             Failure::Violated => return ExitCode::from(1),
             Failure::Interrupted(signal) => return ExitCode::from(128 + signal),
             Failure::Input(problem) => warn(problem),
-            Failure::MissingArgument(problem, choices) => {
+            Failure::WithChoices(problem, choices) => {
                 warn(problem);
                 write_stderr(&format!("\n{choices}"));
             }

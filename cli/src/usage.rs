@@ -74,7 +74,7 @@ pub(crate) fn parse(mut parser: Command) -> Result<Option<ArgMatches>, Failure> 
             return print_styled(&error.render().ansi().to_string()).map(|()| None);
         }
         (ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand, _) => {
-            return Err(Failure::MissingArgument(
+            return Err(Failure::WithChoices(
                 "no command was given".into(),
                 error.render().to_string(),
             ));

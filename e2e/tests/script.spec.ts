@@ -76,3 +76,16 @@ test('an empty line offers commands, and a click on its time makes it overlap', 
   await page.keyboard.press('ControlOrMeta+z');
   await expect(scriptText(page)).toHaveValue('lab raft-lock\ntimeout S1\ntimeout S2');
 });
+
+test('an unknown route shows lines that run, and a note inserts its line', async ({ page }) => {
+  await start(page);
+  await page.keyboard.press('`');
+  await scriptText(page).fill('curl localhost:8001/lock/status');
+  const examples = page.locator('.script-error .examples code');
+  await expect(examples.first()).toHaveText('lab raft-lock');
+  await clean(page, 'the script with examples');
+
+  await scriptText(page).fill([...(await examples.allTextContents()), 'curl localhost:8002/locks'].join('\n'));
+  await button(page, 'Apply: set servers=3').click();
+  await expect(scriptText(page)).toHaveValue(/^lab raft-lock\nset servers=3\ncurl/);
+});

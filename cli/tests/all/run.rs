@@ -648,3 +648,41 @@ fn a_written_table_has_the_rows_that_the_page_leaves_out() {
         211
     );
 }
+
+#[test]
+fn a_process_has_one_status_in_json() {
+    let output = lightcone_with_stdin(&["run", "-"], "lab queue\nwait 1");
+    assert!(!stdout(&output).contains(r#""status":"up","status""#));
+    let broker = &stdout_json(&output)["state"]["b1"];
+    assert_eq!(
+        [&broker["status"], &broker["process_status"]],
+        ["member", "up"]
+    );
+}
+
+#[test]
+fn a_rule_that_only_returns_false_blames_nobody() {
+    let program = r#"PROCESSES = 3
+
+class Process:
+    def broadcast(self):
+        send(everybody, "message")
+
+    def on_message(self, sender):
+        if me != "P2":
+            deliver("a")
+
+def finally_delivered(processes):
+    """Everybody delivers P1's message."""
+    return len(deliveries()) == 3 * len(requests())
+
+def scenario_once():
+    """P1 broadcasts."""
+    at(10, "P1", "broadcast")
+"#;
+    let file = temp_file("boolean_rule.py", program);
+    let violation = &stdout_json(&lightcone(&["run", &file, "--settle"]))["violations"][0];
+    assert_eq!(violation["events"], serde_json::json!([violation["id"]]));
+    let report = stdout(&lightcone(&["test", &file]));
+    assert!(report.contains("P1 and P3 have delivered “a”"), "{report}");
+}

@@ -63,6 +63,20 @@ fn tex_and_typst_exports_contain_the_whole_scene() {
 }
 
 #[test]
+fn no_record_has_a_key_twice() {
+    for lab in lightcone_labs::LABS.iter() {
+        for scenario in lab.spec().scenarios {
+            let run = crate::figures::views::play(lab.spec().id, scenario.id);
+            for data in run.trace().ids().map(|id| run.data(id)) {
+                // Our reader refuses a repeated key, unlike most.
+                let object = lightcone_base::json::JsonValue::parse(&data).unwrap();
+                assert!(object.object().is_ok(), "{}: {data}", scenario.id);
+            }
+        }
+    }
+}
+
+#[test]
 fn json_lines_and_csv_have_a_line_for_each_record() {
     for_sampled_scenarios(|name, run, index| {
         let half_us = run.scenario().until_us / 2;

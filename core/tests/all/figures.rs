@@ -257,7 +257,7 @@ fn filters_keep_relevant_records_and_hide_unrelated_lanes() {
         "no event in this run mentions \"nowhere\""
     );
     // These are words of the trace's format, and no keys of the store.
-    for word in ["id", "data", "kind", "send"] {
+    for word in ["id", "data", "kind", "send", "key", "value", "put"] {
         assert!(RecordFilter::key(&run, word).is_err(), "{word}");
     }
     let (run, _) = run_builtin_with_index("raft-lock", "first-election");

@@ -57,6 +57,8 @@ pub struct ScriptView {
     pub translation: Option<String>,
     /// Sentences about the script, and the result of the current line.
     pub notes: Vec<String>,
+    /// The changes that notes name, by the notes' positions.
+    pub suggestions: Vec<Option<Correction>>,
     /// Counted from 1.
     pub current_line: Option<usize>,
     pub starts: Rc<[LineStart]>,

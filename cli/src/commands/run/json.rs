@@ -175,7 +175,12 @@ fn state_json(run: &Run) -> String {
     let mut o = JsonObject::new();
     for process in &frame.processes {
         let mut p = JsonObject::new();
-        p.text("status", process.status.name());
+        // A lab's own `status` is the one that parsers have always returned.
+        let has_own_status = process.fields.iter().any(|field| field.name == "status");
+        if !has_own_status {
+            p.text("status", process.status.name());
+        }
+        p.text("process_status", process.status.name());
         for field in &process.fields {
             p.text(&field.name, &field.value);
         }

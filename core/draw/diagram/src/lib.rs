@@ -75,7 +75,7 @@ pub use sources::log::{
 };
 pub use sources::run::{is_dense, lay_out, readable_height, ring_upcoming_event, visible_records};
 pub use transcript::{Transcript, TranscriptArrow, TranscriptNote, record_note};
-pub use words::{Phrase, PhraseLog, Words};
+pub use words::{Phrase, PhraseLog, UnmatchedLabel, Words, unmatched_labels};
 
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;

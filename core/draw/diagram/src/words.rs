@@ -1,5 +1,9 @@
 //! Writes a figure in the user's words, and finds where each of its texts stands.
 
+mod unmatched;
+
+pub use unmatched::{UnmatchedLabel, unmatched_labels};
+
 use crate::DiagramView;
 use crate::defects::footprint_of;
 use crate::scene::{Rect, Scene, SceneItem, Shape};

@@ -184,6 +184,12 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.phrases = lightcone_lab_common::peers::PHRASES;
     profile.process_nouns = &[("process|node", "P")];
     profile.textbook_settings = &[("text_amounts", "true")];
+    profile.near_miss = Some(|setup, text| {
+        let is_read =
+            setup.fields.explicit_value("text_amounts") == Some(&lightcone_spec::Value::Bool(true));
+        let meant = crate::protocol::account::without_other_words(text).filter(|_| is_read)?;
+        Some(("leaves the balance alone", meant))
+    });
     profile.message_names = &["Multicast", "Ack", "Order", "Message"];
     profile.examples = &[
         include_str!("../scripts/concurrent.lightcone"),

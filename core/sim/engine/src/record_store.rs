@@ -30,33 +30,33 @@ pub(crate) struct RecordDescription {
 }
 
 impl RecordDescription {
-    /// Whether the label or a value is `key`. The names of the data's own fields do not count.
-    /// Those of nested objects do, because such an object may be a map from keys to values.
-    pub(crate) fn mentions_key(&self, key: &str) -> bool {
+    /// Whether one of the lab's `key_fields` has `key`. Where a lab declares none, as a program
+    /// does, the label and any value count.
+    pub(crate) fn mentions_key(&self, key: &str, key_fields: &[&str]) -> bool {
         let data = JsonValue::parse(&self.data_json);
-        self.label == key || data.is_ok_and(|data| has_key_in_fields(&data, key))
+        (key_fields.is_empty() && self.label == key)
+            || data.is_ok_and(|data| has_key(&data, key, key_fields, false))
     }
 }
 
-fn has_key_in_fields(value: &JsonValue<'_>, key: &str) -> bool {
-    let Ok(mut object) = value.object() else {
-        return false;
-    };
-    let names = object.keys();
-    let mut fields = names.iter().filter_map(|name| object.take(name));
-    fields.any(|field| has_key(&field, key))
-}
-
-/// Whether a value is `key`, contains it, or is a map with an entry for it.
-fn has_key(value: &JsonValue<'_>, key: &str) -> bool {
+/// `holds_keys` says whether the value is that of a field for keys.
+fn has_key(value: &JsonValue<'_>, key: &str, key_fields: &[&str], holds_keys: bool) -> bool {
     if value.is_string() {
-        return value.string().is_ok_and(|text| text == key);
+        return holds_keys && value.string().is_ok_and(|text| text == key);
     }
-    if let Ok(mut map) = value.object() {
-        return map.take(key).is_some() || has_key_in_fields(value, key);
-    }
-    let items = value.list().unwrap_or_default();
-    items.iter().any(|item| has_key(item, key))
+    let Ok(mut object) = value.object() else {
+        let items = value.list().unwrap_or_default();
+        return items
+            .iter()
+            .any(|item| has_key(item, key, key_fields, holds_keys));
+    };
+    object.keys().iter().any(|name| {
+        // Only a declared field is known to be a map, and not a record with fields of its own.
+        let is_entry = holds_keys && !key_fields.is_empty() && name == key;
+        let is_for_keys = key_fields.is_empty() || key_fields.contains(&name.as_str());
+        let field = object.take(name);
+        is_entry || field.is_some_and(|field| has_key(&field, key, key_fields, is_for_keys))
+    })
 }
 
 impl RecordStore {

@@ -40,6 +40,7 @@ use lightcone_protocol::{
 };
 use lightcone_scenario::Scenario;
 use lightcone_spec::RuleKind;
+use lightcone_trace::Violation;
 use lightcone_trace::{Action, ActionTime, NodeId, PlannedAction, RecordId, RecordKind, Trace};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -548,7 +549,25 @@ impl Run {
             id,
             rule: violation.rule,
             explain: self.explain_violation(violation),
-            events: violation.events.clone(),
+            events: self.shown_records(id, violation),
+        }
+    }
+
+    /// The records that show the violation with this id.
+    ///
+    /// A program's rule that only returns false is reported by its own description, and the
+    /// processes that this names are no evidence. Their records are part of released trace hashes,
+    /// so they are left out only here.
+    fn shown_records(&self, id: RecordId, violation: &Violation) -> Vec<RecordId> {
+        let rule = self.scenario.lab.spec().rule(violation.rule);
+        let quoted = rule.filter(|rule| {
+            let description = format!("“{}”", rule.says.trim_end_matches('.'));
+            self.is_program() && violation.explain.starts_with(&description)
+        });
+        match quoted.map(|rule| rule.sort) {
+            Some(RuleKind::Liveness) => vec![id],
+            Some(_) => Vec::from_iter(violation.events.last().copied()),
+            None => violation.events.clone(),
         }
     }
 

@@ -69,7 +69,14 @@ pub struct ScriptProfile {
     pub setting_units: &'static [(&'static str, &'static str)],
     /// Whether it has [`Presentation::routine_period_us`](crate::Presentation::routine_period_us).
     pub reports_routine: bool,
+    pub near_miss: Option<NearMiss>,
+    /// The fields of the records' data that hold a key, a list of keys, or a map from keys.
+    pub key_fields: &'static [&'static str],
 }
+
+/// For an argument that is plain text to the lab although it nearly has a meaning: what it does,
+/// as in "leaves the balance alone", and a text that has that meaning.
+type NearMiss = fn(&lightcone_spec::Setup, &str) -> Option<(&'static str, String)>;
 
 impl ScriptProfile {
     pub const DEFAULT: ScriptProfile = ScriptProfile {
@@ -96,6 +103,8 @@ impl ScriptProfile {
         whole_run_measures: &[],
         setting_units: &[],
         reports_routine: false,
+        near_miss: None,
+        key_fields: &[],
     };
 }
 

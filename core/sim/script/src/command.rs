@@ -6,7 +6,7 @@ use crate::messages::{MessageFate, MessageQuery};
 use crate::names::{check_arguments, is_doubtful};
 use crate::phrases::rephrase;
 use crate::vocabulary::{MESSAGE_VERBS, VERBS, Vocabulary, command_keywords, literal, usage};
-use crate::words::{Word, cite, find_meaning, is_any, join, join_words};
+use crate::words::{Word, cite, find_meaning, implied, is_any, join, join_words};
 use crate::{Result, ScriptError};
 use lightcone_base::json::{JsonValue, list, quote};
 use lightcone_scenario::console::{self, Keyword};
@@ -248,6 +248,10 @@ impl Command {
             words[0].span.end -= 1;
         }
         let verb = find_verb(&mut words, vocabulary);
+        // The first process is one of the servers in every lab that takes HTTP requests.
+        if verb == Verb::Http && words.get(1).is_some_and(|word| word.text.starts_with('/')) {
+            words.insert(1, implied(&words[1], vocabulary.id(0)));
+        }
         let has_preposition = words.iter().any(|word| word.is("as") || word.is("to"));
         let mut command = Command {
             verb,
@@ -438,6 +442,9 @@ impl Command {
                 if vocabulary.find(&first.whole_value()).is_none()
                     && vocabulary.role(first).is_none() =>
             {
+                if vocabulary.is_demo && !vocabulary.is_process_like(first) {
+                    return crate::curl::refuse_command(first, vocabulary);
+                }
                 return first.error(format!(
                     "{} is neither a process ({}) nor a command ({}); to use your own names, add \
                      a line such as: {}",

@@ -1,4 +1,4 @@
-//! Keeps the runs of scripts in links and saved files from the language's first edition.
+//! Keeps the runs of scripts in links and saved files from the language's earlier editions.
 
 use crate::parse::Script;
 use crate::source::{LineKind, body, fragments, lines};
@@ -10,6 +10,27 @@ use lightcone_split::split_point;
 /// The textbook settings that the first edition did not have.
 const ADDED_SETTINGS: [&str; 2] = ["stay_candidate", "text_amounts"];
 
+/// How calls of curl are read. The first edition had none, and reads them as the second does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Edition {
+    /// Addresses may merge, the first client sends every anonymous request, an ack comes from a
+    /// message's first consumer, and parts of a shell's line may be skipped.
+    Second,
+    Third,
+}
+
+/// Like [`compile`](crate::compile), with the trace hash that a link with `edition=2` has had.
+#[split_point("script")]
+pub fn compile_second_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
+    if let Some(translated) = notation::compile(labs, text, None) {
+        return translated;
+    }
+    let script = Script::parse_edition(labs, text, None, Edition::Second)?;
+    let mut compiled = schedule::schedule(&script, None)?;
+    compiled.scenario.set_script(Some(text.into()));
+    Ok(compiled)
+}
+
 /// Like [`compile`](crate::compile), without the corrections that would change the trace hash of a
 /// link that holds only a script.
 #[split_point("script")]
@@ -18,7 +39,7 @@ pub fn compile_first_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
         return translated;
     }
     let schedule = |script| schedule_first_edition(script, text);
-    let corrected = Script::parse(labs, text, None).and_then(schedule);
+    let corrected = Script::parse_edition(labs, text, None, Edition::Second).and_then(schedule);
     // The first edition had no curl.
     if body(&lines(text)).any(|line| curl::command_of(line.whole).is_some()) {
         return corrected;
@@ -32,7 +53,7 @@ pub fn compile_first_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
     {
         return corrected;
     }
-    let note = "a link without edition=2 takes punctuation and words such as \"it\" literally";
+    let note = "a link without edition=3 takes punctuation and words such as \"it\" literally";
     literal.notes.push(note.into());
     Ok(literal)
 }

@@ -1,13 +1,17 @@
 //! Reads the `curl` commands of an assignment's demo as a lab's HTTP requests. Nothing is sent.
 
+mod assumptions;
 pub(crate) mod demo;
+pub(crate) mod routes;
 mod shell;
 
 use crate::Result;
 use crate::cleanup::{plain, scale};
 use crate::command::Command;
+use crate::compat::Edition;
 use crate::parse::Statement;
-use crate::vocabulary::Vocabulary;
+use crate::source::{body, classify_all};
+use crate::vocabulary::{Vocabulary, literal};
 use crate::words::{Dialect, Fragment, Word, cite};
 use lightcone_base::json::JsonValue;
 use lightcone_trace::ActionTime;
@@ -97,6 +101,81 @@ pub(crate) fn whole_command<'a>(text: &'a str, line: Fragment<'a>) -> Option<Fra
 /// Whether a line of a demo only prints a text.
 pub(crate) fn is_echo(line: Fragment<'_>) -> bool {
     line.split_first().0 == "echo" && !line.text.contains("curl ")
+}
+
+/// Whether a line calls curl and ends in `&`, so that a shell would not wait for it.
+pub(crate) fn is_in_background(line: Fragment<'_>, edition: Edition) -> bool {
+    let Some(before) = line.text.strip_suffix('&') else {
+        return false;
+    };
+    let is_read = before.ends_with(' ') || (edition == Edition::Third && !before.ends_with('&'));
+    is_read && command_of(line).is_some()
+}
+
+/// The error for a word that starts a shell's command.
+pub(crate) fn refuse_command<T>(program: &Word, vocabulary: &Vocabulary) -> Result<T> {
+    let node = literal(vocabulary.name(0));
+    program.error(format!(
+        "a script runs no shell, so it cannot run {}; remove that, or write a line of its own such \
+         as crash {node}, restart {node}, partition {node} or wait 500",
+        cite(&program.whole_value())
+    ))
+}
+
+/// Refuses what a shell would do, but a script would skip or read as something else.
+pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Result<()> {
+    for line in body(&classify_all(text)) {
+        let echo = Some(line.whole).filter(|line| line.split_first().0 == "echo");
+        let Some(command) = command_of(line.whole).or(echo) else {
+            continue;
+        };
+        // An apostrophe in a text to print is harmless, and reading a call reports its quotes.
+        let tokens = shell::tokens(command).unwrap_or_default();
+        let is_call = |word: &Word| PROGRAMS.contains(&word.text.as_str());
+        for (i, part) in tokens.split(Token::separates_commands).enumerate() {
+            let Some((program, rest)) = part.split_first() else {
+                continue;
+            };
+            let program = program.word();
+            let follows_or = tokens
+                .windows(2)
+                .any(|pair| pair[0].word().is("||") && pair[1].word().span == program.span);
+            if is_call(program) && i > 0 && (echo.is_some() || follows_or) {
+                return program.error("put this request on a line of its own");
+            } else if is_call(program) {
+                refuse_hidden_arguments(rest, command)?;
+            } else if !program.is("echo") && !(follows_or && program.is("true")) {
+                return refuse_command(program, vocabulary);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Refuses a redirection that would be read as a part of an argument, or that would hide some.
+fn refuse_hidden_arguments(tokens: &[Token], command: Fragment<'_>) -> Result<()> {
+    let mut is_redirected = false;
+    let mut awaits_file = false;
+    for token in tokens.iter().take_while(|token| !token.word().is("|")) {
+        match token {
+            Token::Operator(sign) => {
+                is_redirected = true;
+                awaits_file = !sign.is("2>&1");
+            }
+            Token::Argument(_) if awaits_file => awaits_file = false,
+            Token::Argument(word) if is_redirected => {
+                return word.error("this would be skipped; move it before the >");
+            }
+            Token::Argument(word) if shell::has_redirection(typed(word, command)) => {
+                return word.error(
+                    "a shell would read this < or > as a redirection; put a space before it, or \
+                     quotes around the whole argument",
+                );
+            }
+            Token::Argument(_) => {}
+        }
+    }
+    Ok(())
 }
 
 /// Reads a shell's `sleep 2`, which counts seconds.

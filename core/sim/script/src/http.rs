@@ -1,17 +1,13 @@
-//! Connects HTTP requests with the rest of a script: the user's names, and earlier messages.
+//! Connects HTTP requests with the rest of a script: the user's names, and the lines around them.
 
-use crate::Result;
-use crate::command::{Command, Effect, Verb};
+use crate::command::{Command, Verb};
 use crate::curl::demo::split_port;
 use crate::parse::Statement;
-use crate::vocabulary::Vocabulary;
-use crate::words::{Word, cite, implied, join};
+use crate::vocabulary::{Vocabulary, command_keywords};
+use crate::words::{Fragment, Word, join};
 use lightcone_base::json::{JsonObject, JsonValue, list, quote};
-use lightcone_lab_common::lab_names::QUEUE_PARAM;
-use lightcone_spec::{HttpRoute, HttpTarget, LabSpec, ParamType, Values};
-use lightcone_trace::{Action, NodeId};
+use lightcone_spec::{HttpRoute, HttpTarget, LabSpec, ParamType};
 use percent_encoding::percent_decode_str;
-use std::collections::{BTreeMap, VecDeque};
 
 /// Assignments agree on the routes of a causal store, but not on these keys.
 const KEY_SPELLINGS: [(&str, &str); 4] = [
@@ -24,8 +20,9 @@ const KEY_SPELLINGS: [(&str, &str); 4] = [
 const PROCESS_COLLECTIONS: [&str; 2] = ["vector", "voters"];
 /// Enough to consume and process a message with the usual settings.
 const CALL_GAP_US: u64 = 100_000;
-/// More would not fit into a sentence.
-const LISTED_IDS_MAX: usize = 10;
+/// Without limits, each unclosed bracket would read the whole script again and again.
+const BODY_BYTES_MAX: usize = 20_000;
+const BODY_OBJECTS_MAX: usize = 16;
 
 pub(crate) fn find_route(spec: &LabSpec, method: &str, target: &str) -> Option<&'static HttpRoute> {
     spec.http
@@ -33,7 +30,7 @@ pub(crate) fn find_route(spec: &LabSpec, method: &str, target: &str) -> Option<&
         .find(|route| route.method == method && route.matches_path(target))
 }
 
-fn route_of(words: &[Word], vocabulary: &Vocabulary) -> Option<&'static HttpRoute> {
+pub(crate) fn route_of(words: &[Word], vocabulary: &Vocabulary) -> Option<&'static HttpRoute> {
     find_route(
         vocabulary.machine.spec(),
         &words[0].text,
@@ -41,7 +38,7 @@ fn route_of(words: &[Word], vocabulary: &Vocabulary) -> Option<&'static HttpRout
     )
 }
 
-fn body_text(body: &Word, key: &str) -> Option<String> {
+pub(crate) fn body_text(body: &Word, key: &str) -> Option<String> {
     let value = JsonValue::parse(&body.text)
         .ok()?
         .object()
@@ -189,139 +186,49 @@ pub(crate) fn use_ids(words: &mut [Word], vocabulary: &Vocabulary) {
     }
 }
 
-/// What the lines so far do to the queues, if nothing goes wrong.
-#[derive(Default)]
-struct Ledger {
-    /// How many messages each producer has produced.
-    counts: BTreeMap<NodeId, u32>,
-    /// The ids of each queue's messages that have not been consumed.
-    ready: BTreeMap<String, VecDeque<String>>,
-    /// The consumer of each other message, by the message's id.
-    consumers: BTreeMap<String, NodeId>,
-    latest_consumer: Option<NodeId>,
-    /// Only the run knows the messages of a workload.
-    has_workload: bool,
-}
-
-impl Ledger {
-    fn record(&mut self, action: &Action, vocabulary: &Vocabulary) {
-        self.has_workload |= matches!(action, Action::Workload(_));
-        let Action::Request(request) = action else {
-            return;
-        };
-        let name = request.operation.name;
-        if !["produce", "consume", "drain"].contains(&name) {
-            return;
-        }
-        let queue = Values::new(request.operation.args, &request.args).text(QUEUE_PARAM);
-        let ready = self.ready.entry(queue.to_string()).or_default();
-        if name == "produce" {
-            let count = self.counts.entry(request.node).or_default();
-            *count += 1;
-            ready.push_back(format!("{}-{count}", vocabulary.id(request.node)));
-            return;
-        }
-        self.latest_consumer = Some(request.node);
-        let taken = if name == "drain" {
-            ready.len()
-        } else {
-            ready.len().min(1)
-        };
-        self.consumers
-            .extend(ready.drain(..taken).map(|id| (id, request.node)));
+/// Extends a line such as `POST /acquire` to the end of a body that follows it in `text`.
+pub(crate) fn with_body<'a>(text: &'a str, line: Fragment<'a>) -> Option<Fragment<'a>> {
+    if !["POST", "PUT"].contains(&line.split_first().0) || line.text.ends_with('}') {
+        return None;
     }
-
-    fn check_id(&self, id: &String, body: &Word) -> Result<()> {
-        if self.has_workload
-            || self.consumers.contains_key(id)
-            || self.ready.values().any(|ready| ready.contains(id))
-        {
-            return Ok(());
-        }
-        let ids = self
-            .consumers
-            .keys()
-            .take(LISTED_IDS_MAX)
-            .map(|id| quote(id));
-        let advice = if self.consumers.is_empty() {
-            "no earlier line consumes one".into()
-        } else {
-            format!(
-                "use {}, or leave out message_id for the latest",
-                join(ids, " or ")
-            )
-        };
-        body.error(format!("there is no message {}; {advice}", cite(id)))
-    }
-}
-
-/// Checks the id of each `/ack`, and lets the message's consumer send one from curl that names
-/// nobody. Returns a note about these consumers, if there was a choice.
-pub(crate) fn resolve_acks(
-    statements: &mut [Statement],
-    vocabulary: &Vocabulary,
-) -> Result<Option<String>> {
-    let is_ack = |command: &Command| {
-        command.verb == Verb::Http
-            && route_of(&command.words, vocabulary)
-                .is_some_and(|route| route.body.iter().any(|key| key.name == "message_id"))
+    let start = match line.text.find('{') {
+        Some(start) => line.offset + start,
+        None => text.len() - text[line.span().end..].trim_start().len(),
     };
-    if !statements
-        .iter()
-        .any(|statement| is_ack(&statement.command))
-    {
-        return Ok(None);
-    }
+    let rest = &text[start..text.floor_char_boundary(start + BODY_BYTES_MAX)];
+    let mut ends = rest.match_indices('}').take(BODY_OBJECTS_MAX);
+    let body = ends.find_map(|(end, _)| {
+        let body = &rest[..=end];
+        Some((body, JsonValue::parse(body).ok()?.object().ok()?))
+    });
+    let (body, mut object) = body?;
 
-    let mut ledger = Ledger::default();
-    let mut choices = Vec::new();
-    for Statement { command, .. } in statements {
-        let effect = command.read_without_roles(vocabulary);
-        if !is_ack(command) {
-            match effect {
-                Ok(Effect::Actions(actions)) => ledger.record(&actions[0], vocabulary),
-                Ok(_) => {}
-                // Stop, so that this line's error is reported and not one that it causes later.
-                Err(_) => break,
-            }
-            continue;
+    // A line of JSON with one key may be an action of its own, as in `{"crash": {"node": "b2"}}`.
+    let is_action = match &object.keys()[..] {
+        [key] if !body.contains('\n') => {
+            key == "http"
+                || command_keywords().any(|keyword| keyword == key)
+                || object.take(key).is_some_and(|value| value.is_object())
         }
+        _ => false,
+    };
+    (!is_action).then(|| line.with_text(&text[line.offset..start + body.len()]))
+}
 
-        let id = command
-            .words
-            .get(3)
-            .and_then(|body| body_text(body, "message_id"));
-        // Released scripts may acknowledge an id that nobody has, to show the refusal.
-        if let Some(id) = &id
-            && (command.is_curl || effect.is_err())
-        {
-            ledger.check_id(id, &command.words[3])?;
-        }
-
-        let holder = id.and_then(|id| ledger.consumers.get(&id).copied());
-        if command.is_curl
-            && named_client(command, vocabulary).is_none()
-            && let Some(consumer) = holder.or(ledger.latest_consumer)
-        {
-            set_consumer(&mut command.words, vocabulary.id(consumer));
-            if ledger.consumers.values().any(|other| *other != consumer) {
-                choices.push(format!(
-                    "{} sends line {}",
-                    vocabulary.name(consumer),
-                    command.words[0].line
-                ));
-            }
-        }
-    }
-
-    if choices.is_empty() {
-        return Ok(None);
-    }
-    choices.truncate(LISTED_IDS_MAX);
-    Ok(Some(format!(
-        "without a consumer_id, {}",
-        choices.join(", ")
-    )))
+/// A note about the first request that names no node.
+pub(crate) fn find_implied_node(
+    statements: &[Statement],
+    vocabulary: &Vocabulary,
+) -> Option<String> {
+    let requests = statements.iter().map(|statement| &statement.command);
+    let mut requests = requests.filter(|command| command.verb == Verb::Http && !command.is_curl);
+    let node =
+        requests.find_map(|command| command.words.get(1).filter(|node| node.span.is_empty()))?;
+    let name = vocabulary.name(0);
+    Some(format!(
+        "line {} names no node before its path, so {name} gets it",
+        node.line
+    ))
 }
 
 /// Keeps curl from waiting for the visibility timeout between a demo's `/consume` and its `/ack`.
@@ -341,13 +248,4 @@ pub(crate) fn pace_deliveries(statements: &mut [Statement], vocabulary: &Vocabul
             statements[i].next_in_us = Some(CALL_GAP_US);
         }
     }
-}
-
-fn set_consumer(words: &mut Vec<Word>, id: &str) {
-    if words.len() == 3 {
-        words.push(implied(&words[2], "{}"));
-    }
-    let rest = words[3].text[1..].trim_start();
-    let comma = if rest == "}" { "" } else { "," };
-    words[3].text = format!("{{\"consumer_id\":{}{comma}{rest}", quote(id));
 }

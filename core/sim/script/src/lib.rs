@@ -36,11 +36,12 @@ mod reference;
 mod rows;
 mod schedule;
 mod source;
+mod suggestion;
 mod timing;
 mod vocabulary;
 mod words;
 
-pub use compat::compile_first_edition;
+pub use compat::{compile_first_edition, compile_second_edition};
 pub use complete::{common_commands, complete};
 pub use correction::{Correction, correct};
 pub use detect::{is_program_file, is_script, lab_id, title};
@@ -49,6 +50,7 @@ pub use messages::{MessageFate, describe_message, describe_obstacle, message_com
 pub use placement::Placement;
 pub use print::{action_command, leader_command, print};
 pub use reference::reference;
+pub use suggestion::Suggestion;
 pub use timing::{Start, StartChoice};
 
 use lightcone_scenario::words::TextError;
@@ -68,6 +70,8 @@ pub struct ScriptError {
     pub line: usize,
     pub column: usize,
     pub message: String,
+    /// Lines that run, for an error about a call of curl.
+    pub examples: Vec<String>,
     /// The bytes of the command that cannot happen, if the script would make sense without it.
     command: Option<Range<usize>>,
 }
@@ -94,6 +98,7 @@ impl From<TextError> for ScriptError {
             line: error.line,
             column: error.column,
             message,
+            examples: Vec::new(),
             command: None,
         }
     }
@@ -109,6 +114,7 @@ pub struct CompiledScript {
     pub placements: Vec<Placement>,
     /// Clauses about what was ignored or refused, and about readings that were chosen.
     pub notes: Vec<String>,
+    suggestions: Vec<Suggestion>,
     labs: Labs,
     ending: schedule::Ending,
     lookaheads: Vec<schedule::Lookahead>,
@@ -149,7 +155,9 @@ fn compile_reusing(
     previous: Option<&Scenario>,
     earlier: Option<&CompiledScript>,
 ) -> Result<CompiledScript> {
-    let mut compiled = schedule::schedule(&parse::Script::parse(labs, text, previous)?, earlier)?;
+    let mut compiled = parse::Script::parse(labs, text, previous)
+        .and_then(|script| schedule::schedule(&script, earlier))
+        .map_err(|error| curl::routes::with_examples(error, labs, text))?;
     if let Some(previous) = previous.filter(|previous| previous.lab == compiled.scenario.lab) {
         compiled.scenario.set_own_steps(previous.own_steps());
         compiled

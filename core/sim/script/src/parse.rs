@@ -4,6 +4,7 @@ use crate::Result;
 use crate::anchor::{self, Anchor};
 use crate::cleanup::{self, convert_unit};
 use crate::command::{Command, Effect, Verb, list_members};
+use crate::compat::Edition;
 use crate::curl::{self, demo::Demo};
 use crate::experiment::directives;
 use crate::header::{Header, read_event_name, read_sentence, textbook_scenario};
@@ -12,6 +13,7 @@ use crate::names;
 use crate::phrases::{OPENING_WORDS, split_instant, split_sequence};
 use crate::rows::{Rows, is_row_verb};
 use crate::source::{Line, LineKind, body, lines, with_keyword};
+use crate::suggestion::{self, Suggestion};
 use crate::vocabulary::{Vocabulary, usage};
 use crate::words::{Dialect, Fragment, Word, find_keyword, is_any, span_of};
 use lightcone_base::format::with_thousands;
@@ -91,12 +93,25 @@ pub(crate) struct Script {
     pub(crate) event_names: BTreeMap<EventKey, String>,
     /// Remarks for the user, such as a name that is probably a slip.
     pub(crate) notes: Vec<String>,
+    pub(crate) suggestions: Vec<Suggestion>,
 }
 
 impl Script {
     pub(crate) fn parse(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<Script> {
+        Script::parse_edition(labs, text, previous, Edition::Third)
+    }
+
+    pub(crate) fn parse_edition(
+        labs: Labs,
+        text: &str,
+        previous: Option<&Scenario>,
+        edition: Edition,
+    ) -> Result<Script> {
         let lines = lines(text);
-        let mut script = Script::without_statements(labs, &lines, previous)?;
+        let mut script = Script::header_of_edition(labs, &lines, previous, edition)?;
+        if edition == Edition::Third && script.vocabulary.is_demo {
+            curl::refuse_skipped_parts(text, &script.vocabulary)?;
+        }
 
         // Refuse an experiment's keyword, unless a program has a process with that name.
         if let Some((keyword, line)) = directives(&lines).first()
@@ -118,11 +133,13 @@ impl Script {
         } = &mut script;
         notes.extend(names::find_payloads(statements));
         notes.extend(names::resolve(statements)?);
-        notes.extend(http::resolve_acks(statements, vocabulary)?);
+        notes.extend(http::find_implied_node(statements, vocabulary));
         http::pace_deliveries(statements, vocabulary);
 
         // Point out what is valid, but probably not what the user meant.
         notes.extend(names::find_ambiguities(statements, vocabulary));
+        let near_miss = suggestion::for_near_miss(&script.statements, &script.scenario);
+        script.suggestions.extend(near_miss);
         anchor::resolve(&mut script)?;
         script.notes.extend(names::find_late_interruption(&script));
         Ok(script)
@@ -187,7 +204,7 @@ impl Script {
                         self.add_command(statement, line)?;
                     }
                     follows_background_call =
-                        curl::command_of(line.whole).is_some() && line.whole.text.ends_with(" &");
+                        curl::is_in_background(line.whole, self.vocabulary.edition);
                 }
                 LineKind::Sentence => {
                     let slot = match latest {
@@ -256,6 +273,15 @@ impl Script {
         lines: &[Line<'_>],
         previous: Option<&Scenario>,
     ) -> Result<Script> {
+        Script::header_of_edition(labs, lines, previous, Edition::Third)
+    }
+
+    fn header_of_edition(
+        labs: Labs,
+        lines: &[Line<'_>],
+        previous: Option<&Scenario>,
+        edition: Edition,
+    ) -> Result<Script> {
         if let Some(excess) = lines.get(LINES_MAX) {
             return excess.whole.error(format!(
                 "a script can have at most {} lines",
@@ -273,9 +299,14 @@ impl Script {
             starts_outside,
         } = Mentions::find(lines, &rows, &header);
         let demo = Demo::find(lines);
-        let addresses = demo.assign_nodes(&header)?;
+        demo.check_routes(labs, header.scenario.lab)?;
+        let addresses = demo.assign_nodes(&header, edition)?;
         named.extend(addresses.values().cloned());
         header.grow_to_include(named.clone());
+        if edition == Edition::Third {
+            demo.add_concurrent_clients(&mut header);
+        }
+        let suggestions = demo.assumptions(&header, &addresses, &named);
         let mut notes = demo.complete_header(&mut header, &addresses, named)?;
         header.leave_outside(&starts_outside);
 
@@ -285,6 +316,8 @@ impl Script {
             labs,
             vocabulary: Vocabulary {
                 addresses,
+                is_demo: !demo.text.is_empty(),
+                edition,
                 ..Vocabulary::of(&scenario)
             },
             scenario,
@@ -293,6 +326,7 @@ impl Script {
             opening_sentence: None,
             event_names: BTreeMap::new(),
             notes,
+            suggestions,
         })
     }
 }
@@ -505,7 +539,7 @@ pub(crate) fn read_statements(
         }
         return curl::read_statements(command, time, vocabulary);
     }
-    if !vocabulary.addresses.is_empty()
+    if vocabulary.is_demo
         && let Some(wait) = curl::read_sleep(line, vocabulary)
     {
         return Ok(vec![wait]);

@@ -11,6 +11,7 @@
 
 mod memo;
 mod perform;
+mod senders;
 
 pub(crate) use memo::Lookahead;
 
@@ -305,7 +306,7 @@ impl<'a> Scheduler<'a> {
         self.perform_instant(instant, at_us)?;
         // Explain only a wait for an earlier command. Users expect the wait for the start-up.
         if follows_command {
-            self.placements[first].waited_for = self.describe_wait();
+            self.placements[first].waited_for = self.describe_wait(first)?;
         }
 
         self.next = if only_configures && self.next == Next::AfterStartUp {
@@ -320,17 +321,24 @@ impl<'a> Scheduler<'a> {
         Ok(())
     }
 
-    fn describe_wait(&self) -> Option<String> {
-        let name = |node| self.script.vocabulary.name(node);
-        match self.wait_reason? {
-            WaitReason::DelayedMessage { from, to } => Some(format!(
+    /// Why the command with this placement starts late.
+    fn describe_wait(&mut self, placement: usize) -> Result<Option<String>> {
+        let vocabulary = &self.script.vocabulary;
+        let name = |node| vocabulary.name(node);
+        let reason = self.wait_reason;
+        Ok(match reason {
+            Some(WaitReason::DelayedMessage { from, to }) => Some(format!(
                 "a delayed message from {} to {}",
                 name(from),
                 name(to)
             )),
-            WaitReason::Timeout(node) => Some(format!("a timeout at {}", name(node))),
+            Some(WaitReason::Timeout(node)) if self.is_waiting(node, placement)? => Some(format!(
+                "the retries of {}, whose request has no answer yet",
+                name(node)
+            )),
+            Some(WaitReason::Timeout(node)) => Some(format!("a timeout at {}", name(node))),
             _ => None,
-        }
+        })
     }
 
     /// Whether an instant is meant for the initial state that the settings give, and so must come
@@ -600,14 +608,19 @@ impl<'a> Scheduler<'a> {
         self.event_names.extend(self.script.event_names.clone());
         scenario.set_event_names(self.event_names);
         scenario.set_sentences(self.sentences);
-        Ok(CompiledScript {
+        let mut compiled = CompiledScript {
             labs: self.script.labs,
             scenario,
             placements: self.placements,
             notes: self.notes,
+            suggestions: Vec::new(),
             ending,
             lookaheads: self.memo.lookaheads,
-        })
+        };
+        for suggestion in &self.script.suggestions {
+            compiled.suggest(suggestion.clone());
+        }
+        Ok(compiled)
     }
 }
 

@@ -6,6 +6,7 @@ use crate::cleanup::{
 };
 use crate::curl;
 use crate::header::lab_named;
+use crate::http;
 use crate::rows::is_row_verb;
 use crate::words::{Dialect, Fragment, find_keyword, leading_key};
 
@@ -85,8 +86,9 @@ pub(crate) fn fragments<'a>(text: &'a str) -> impl Iterator<Item = Fragment<'a>>
         .filter(is_content)
 }
 
-/// Classifies each line. A call of curl becomes one line, even if it spans several in the text.
-fn classify_all(text: &str) -> Vec<Line<'_>> {
+/// Classifies each line. A call of curl, or a request with its body, becomes one line, even if it
+/// spans several in the text.
+pub(crate) fn classify_all(text: &str) -> Vec<Line<'_>> {
     let mut lines = Vec::new();
     let mut call_end = None;
     for typed in fragments(text) {
@@ -94,7 +96,7 @@ fn classify_all(text: &str) -> Vec<Line<'_>> {
             continue;
         }
         let line = classify(typed);
-        match curl::whole_command(text, line.whole) {
+        match curl::whole_command(text, line.whole).or_else(|| http::with_body(text, line.whole)) {
             Some(whole) => {
                 call_end = Some(whole.span().end);
                 lines.push(Line {
@@ -106,16 +108,14 @@ fn classify_all(text: &str) -> Vec<Line<'_>> {
             None => lines.push(line),
         }
     }
-
-    let has_curl = call_end.is_some();
-    if has_curl {
-        lines.retain(|line| !curl::is_echo(line.whole));
-    }
     lines
 }
 
 pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
     let mut lines = classify_all(text);
+    if body(&lines).any(|line| curl::command_of(line.whole).is_some()) {
+        lines.retain(|line| !curl::is_echo(line.whole));
+    }
 
     // If the user has called a process "Lab", a line that starts with exactly that spelling is a
     // command and not a header line.

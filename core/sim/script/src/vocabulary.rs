@@ -2,6 +2,7 @@
 
 use crate::cleanup::{fold, is_number};
 use crate::command::Verb;
+use crate::compat::Edition;
 use crate::source::HEADER_KEYWORDS;
 use crate::words::{Word, find_keyword, unknown};
 use crate::{MessageFate, Result};
@@ -153,6 +154,9 @@ pub(crate) struct Vocabulary {
     pub(crate) is_literal: bool,
     /// The id of the node at each address that a `curl` line has.
     pub(crate) addresses: BTreeMap<String, String>,
+    /// Whether a line calls curl, so that others may be meant for a shell too.
+    pub(crate) is_demo: bool,
+    pub(crate) edition: Edition,
 }
 
 impl Vocabulary {
@@ -164,6 +168,8 @@ impl Vocabulary {
             is_program: scenario.lab.language().is_some(),
             is_literal: false,
             addresses: BTreeMap::new(),
+            is_demo: false,
+            edition: Edition::Third,
         }
     }
 
@@ -293,6 +299,13 @@ impl Vocabulary {
             self.id_for(&word.text).is_some()
         };
         word.key.is_none() && (is_known || self.role(word).is_some())
+    }
+
+    /// Whether a word differs from an id only in its number, as `S12` does.
+    pub(crate) fn is_process_like(&self, word: &Word) -> bool {
+        let mut ids = self.machine.names().iter();
+        word.key.is_none()
+            && ids.any(|id| id_prefix(id).eq_ignore_ascii_case(id_prefix(&word.text)))
     }
 
     /// The first client uses the first server, the second the second, and so on.

@@ -3,6 +3,7 @@
 use super::*;
 use lightcone_core::script::edit::rename_process;
 use lightcone_core::script::{is_script, print};
+use lightcone_script::compile_second_edition;
 
 fn post(url: &str, body: &str) -> String {
     format!("curl -X POST http://localhost:{url} \\\n  -H 'Accept: */*' \\\n  -d '{body}'\n")
@@ -179,4 +180,279 @@ fn a_half_typed_call_does_not_panic() {
 fn a_process_may_still_be_called_curl() {
     assert_same_run("curl -> api: GET /x", "A -> B: GET /x");
     assert_same_run("names curl\ncurl send P2 a/b", "P1 send P2 a/b");
+}
+
+/// The names of the processes that have records of this kind, in their order.
+fn actors(run: &Run, kind: RecordKind) -> Vec<&str> {
+    let name = |id| &*run.display_names()[usize::from(run.trace().record(id).node)];
+    records(run, kind).map(name).collect()
+}
+
+#[test]
+fn different_addresses_are_different_nodes() {
+    for (addresses, nodes) in [
+        (["node2.local", "node1.local", "node10.local"], "2 1 3"),
+        (
+            ["localhost:8010", "localhost:8020", "127.0.0.1:8010"],
+            "1 2 1",
+        ),
+        (
+            ["localhost:8001", "localhost:9001", "localhost:7001"],
+            "2 3 1",
+        ),
+        (["a1:80", "b1:80", "a1:81"], "1 3 2"),
+        (["localhost:8003", "cache3", "127.0.0.1:8003"], "3 3 3"),
+    ] {
+        let calls = addresses.map(|address| format!("curl {address}/read/x\n"));
+        let plain = nodes.split(' ').map(|node| format!("C{node} read x\n"));
+        assert_same_run(
+            &format!("lab mesi\n{}", calls.concat()),
+            &format!("lab mesi\n{}", String::from_iter(plain)),
+        );
+    }
+}
+
+#[test]
+fn anonymous_requests_do_not_queue_behind_each_other() {
+    let put = |node: u8| format!(r#"curl node{node}/put -d '{{"key":"x","value":{node}}}'"#);
+    assert_same_run(
+        &format!("{} &\n{}&\n{}\n{}", put(1), put(2), put(3), put(2)),
+        "lab causal-kv\nclient1 put node1 x 1 & client2 put node2 x 2 & client3 put node3 x 3\n\
+         client1 put node2 x 2",
+    );
+
+    let acquire = |name: &str, lock: &str| {
+        post(
+            "8001/acquire",
+            &format!(r#"{{"resource_id":"{lock}","client_id":"{name}"}}"#),
+        )
+    };
+    let calls = [
+        acquire("cook", "pan"),
+        acquire("chef", "pot"),
+        acquire("cook", "pot"),
+    ];
+    let text = calls.concat() + "curl localhost:8001/locks";
+    assert_eq!(
+        actors(&run(&text), RecordKind::Reply),
+        ["cook", "chef", "client_C"]
+    );
+    assert_eq!(
+        Vec::from_iter(compiled(&text).waits()),
+        ["line 10 waited for the retries of cook, whose request has no answer yet"]
+    );
+}
+
+#[test]
+fn an_ack_comes_from_the_consumer_that_got_the_message_last() {
+    let consume = |name| {
+        post(
+            "9001/consume",
+            &format!(r#"{{"queue":"q","consumer_id":"{name}"}}"#),
+        )
+    };
+    let start = post("9001/produce", r#"{"queue":"q","message":1}"#) + &consume("ann");
+    let second = consume("bo");
+    for (rest, sender) in [
+        (
+            format!(
+                "crash ann\nsleep 3\n{second}{}",
+                post("9001/ack", r#"{"message_id":"p1-1"}"#)
+            ),
+            "bo",
+        ),
+        // The second consumer gets nothing.
+        (format!("{second}{}", post("9001/ack", "{}")), "ann"),
+    ] {
+        let run = run(&format!("{start}{rest}"));
+        assert_eq!(actors(&run, RecordKind::Reply).last(), Some(&sender));
+        let reply = records(&run, RecordKind::Reply).last().unwrap();
+        assert!(
+            run.data(reply).contains(r#""ok":true"#),
+            "{}",
+            run.data(reply)
+        );
+    }
+}
+
+#[test]
+fn no_part_of_a_line_is_skipped() {
+    for (line, error) in [
+        (
+            "echo x && docker stop node1",
+            "column 11: a script runs no shell",
+        ),
+        ("echo x; sleep 2", "column 9: a script runs no shell"),
+        ("docker stop lock3", "column 1: a script runs no shell"),
+        (
+            "curl node1/get/x || docker stop node1",
+            "column 21: a script runs no shell",
+        ),
+        (
+            "curl node1/get/x || curl node2/get/x",
+            "column 21: put this request",
+        ),
+        ("echo x && curl node1/get/x", "column 11: put this request"),
+        ("curl node1/get/x>out.json", "column 6: a shell would read"),
+        (
+            "curl node1/get/x > out -X DELETE",
+            "column 24: this would be skipped",
+        ),
+    ] {
+        assert_error(
+            &format!("curl node1/get/y\n{line}"),
+            &format!("line 2, {error}"),
+        );
+    }
+    let error = compile("curl node1/get/y\ndocker stop node1", None).unwrap_err();
+    assert!(error.message.contains("crash node1"), "{error}");
+    assert_same_run(
+        "echo it's a test\necho a && echo b | tr a b\ncurl 'node1/get/a>b' >> out 2>&1 || true",
+        "lab causal-kv\nclient1 get node1 \"a>b\"",
+    );
+}
+
+#[test]
+fn a_body_may_follow_its_request() {
+    let plain = "lab raft-lock\nclient_A acquire oven via=S1\ncrash S2";
+    for request in [
+        "POST /acquire\n{\n  \"resource_id\": \"oven\"\n}",
+        "POST S1 /acquire {\n  \"resource_id\": \"oven\"\n}",
+        "POST S1 /acquire\n\n{\"resource_id\": \"oven\"}",
+    ] {
+        assert_same_run(&format!("lab raft-lock\n{request}\ncrash S2"), plain);
+    }
+    assert_same_run(
+        "lab queue\nPOST b3 /leave\n{\"crash\": {\"node\": \"b3\"}}",
+        "lab queue\nPOST b3 /leave\ncrash b3",
+    );
+}
+
+#[test]
+fn the_first_error_shows_lines_that_run() {
+    for (text, lab) in [
+        (
+            r#"curl localhost:8001/lock/acquire -d '{"resource": "a"}'"#,
+            "raft-lock",
+        ),
+        (
+            "BASE=http://localhost:9001\ncurl $BASE/queue/orders/enqueue",
+            "queue",
+        ),
+        (
+            r#"curl localhost:5001/kv/x -X PUT -d '{"val": 1}'"#,
+            "causal-kv",
+        ),
+        (
+            "curl localhost:8001/status\ncurl localhost:8001/cache/x",
+            "mesi",
+        ),
+        (
+            r#"curl localhost:8001/acquire -d '{"lock": "a"}'"#,
+            "raft-lock",
+        ),
+    ] {
+        let examples = compile(text, None).unwrap_err().examples;
+        assert_eq!(examples[0], format!("lab {lab}"), "{text}");
+        let run = run(&examples.join("\n"));
+        assert_eq!(
+            records(&run, RecordKind::Reply).count(),
+            examples.len() - 1,
+            "{lab}"
+        );
+    }
+    let examples = compile("curl localhost:8001/foo", None)
+        .unwrap_err()
+        .examples;
+    assert_eq!(
+        examples
+            .iter()
+            .filter(|line| line.starts_with("lab "))
+            .count(),
+        4
+    );
+
+    assert_error(
+        "curl s1/locks\ncurl b1/produce -d '{}'",
+        "line 2, column 8: POST /produce belongs to the lab queue, but GET /locks in line 1 to \
+         raft-lock; a script runs one service, so split the file",
+    );
+}
+
+#[test]
+fn each_assumption_comes_with_the_line_that_changes_it() {
+    for (text, changed) in [
+        (
+            "curl s1/locks\ncurl s2/locks\ncurl s3/locks",
+            "set servers=3\ncurl s1/locks\n",
+        ),
+        (
+            "lab queue\n# First\np1 produce q 1\ncurl b1/consume -d '{\"queue\":\"q\"}'",
+            "lab queue\nset auto_ack=false\n# First\n",
+        ),
+        (
+            r#"curl node2/replicate -d '{"key":"x","value":1,"sender":"node1","vector":[2,0,0]}'"#,
+            "break no-anti-entropy\n",
+        ),
+        (
+            "lab total-order\nP1 multicast \"apply 5% interest\"\nP2 multicast \"room 5\"",
+            "lab total-order\nP1 multicast \"5% interest\"\n",
+        ),
+    ] {
+        let follow = |script: &CompiledScript| {
+            Vec::from_iter(
+                script
+                    .notes
+                    .iter()
+                    .filter_map(|note| script.follow_note(note)),
+            )
+        };
+        let [change] = &follow(&compiled(text))[..] else {
+            panic!("{text}");
+        };
+        assert!(change.text.starts_with(changed), "{}", change.text);
+        assert_eq!(follow(&compiled(&change.text)), []);
+        assert_ne!(run(&change.text).hash(), run(text).hash());
+    }
+}
+
+#[test]
+fn links_of_the_second_edition_keep_their_hashes() {
+    for (text, hash) in [
+        (
+            r#"curl localhost:8010/locks
+curl localhost:8020/locks
+echo x && docker stop lock1"#,
+            0x7de981e9b0556d9d,
+        ),
+        (
+            r#"curl localhost:5001/put -d '{"key":"x","value":1}' &
+curl localhost:5002/put -d '{"key":"x","value":2}'
+curl localhost:5001/get/x>out.json"#,
+            0x6c65aef6bf674608,
+        ),
+        (
+            r#"curl b1/produce -d '{"queue":"q","message":1}'
+curl b1/consume -d '{"queue":"q","consumer_id":"ann"}'
+crash ann
+sleep 3
+curl b1/consume -d '{"queue":"q","consumer_id":"bo"}'
+curl b1/ack -d '{"message_id":"p1-1"}'"#,
+            0x64619041c670ed10,
+        ),
+        (
+            r#"curl b1/produce -d '{"queue":"q","message":1}'
+curl b1/consume -d '{"queue":"q","consumer_id":"ann"}'
+curl b1/consume -d '{"queue":"q","consumer_id":"bo"}'
+curl -X POST b1/ack"#,
+            0x866f14d7aab8af93,
+        ),
+    ] {
+        let script = compile_second_edition(lightcone_labs::BUILT_IN, text).unwrap();
+        assert_eq!(
+            lightcone_engine::run(script.scenario).hash(),
+            hash,
+            "{text}"
+        );
+    }
 }

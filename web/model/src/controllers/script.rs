@@ -11,9 +11,10 @@ use crate::script::{LineStart, ScriptCommand, ScriptView};
 use crate::session::Session;
 use crate::storage::{Storage, StorageArea};
 use lightcone_base::format::{pluralize, shorten};
+use lightcone_diagram::unmatched_labels;
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::Scenario;
-use lightcone_script::{self as script, Correction, ScriptError};
+use lightcone_script::{self as script, Correction, ScriptError, Suggestion};
 use lightcone_split::split_point;
 use std::rc::Rc;
 
@@ -103,10 +104,12 @@ fn shown_view(page: &Page) -> ScriptView {
     };
 
     let mut notes = Vec::new();
+    let mut suggestions = Vec::new();
     if let Ok(script) = s.script()
         && error.is_none()
     {
         notes.extend(script.notes.iter().map(|note| to_sentence(note)));
+        suggestions.extend(script.notes.iter().map(|note| script.follow_note(note)));
     }
     if draft.is_none()
         && let Some(wait) = s.script().ok().and_then(|script| script.waits().next())
@@ -130,6 +133,7 @@ fn shown_view(page: &Page) -> ScriptView {
         error,
         correction: draft.and_then(|draft| draft.correction.clone()),
         notes,
+        suggestions,
         current_line: command.map(|command| command.line),
         history: Rc::clone(&page.script.history),
         focus_requests: page.script.focus_requests,
@@ -257,6 +261,12 @@ fn edit(page: &mut Page, text: String) {
     // The notice's undo button would now undo the wrong step.
     page.notices.dismiss();
     compiled.notes.extend(compiled.scenario.warnings());
+    for unmatched in unmatched_labels(&compiled.scenario) {
+        match unmatched.line {
+            Some(line) => compiled.suggest(Suggestion::line(unmatched.note, line)),
+            None => compiled.notes.push(unmatched.note),
+        }
+    }
     let is_translated = compiled.text() != text;
     let lab = compiled.scenario.lab;
     if lab != page.store.read().lab() {

@@ -513,6 +513,7 @@ fn session_from_link(platform: &dyn Platform, hash: &str) -> LinkResult {
     let link = Link::parse(platform.labs(), hash);
     let compile = |text: &str| match link.value("edition").as_deref() {
         None | Some("1") => script::compile_first_edition(platform.labs(), text),
+        Some("2") => script::compile_second_edition(platform.labs(), text),
         Some(_) => script::compile(platform.labs(), text, None),
     };
     match &link.target {

@@ -39,6 +39,28 @@ fn assert_text_gives_the_run(tab: &Tab) {
 }
 
 #[test]
+fn a_label_that_misses_its_words_gets_a_note() {
+    let mut tab = started("P1 local");
+    let script =
+        "lab raft-lock\nlabel leader chef\nlabel Candidate Kandidat\nlabel Boss Chef\ncrash leader";
+    type_text(&mut tab, script);
+    let view = panel(&tab);
+    assert_eq!(
+        view.notes[..2],
+        [
+            "The label \"leader\" does not match \"Leader\"; to change that, add: label \"Leader\" \"Chef\".",
+            "The label \"Boss\" matches no words of the diagram or its steps."
+        ]
+    );
+    type_text(&mut tab, &view.suggestions[0].as_ref().unwrap().text);
+    assert_contains(
+        &tab.session().script_text(),
+        "Boss Chef\nlabel \"Leader\" \"Chef\"\n",
+    );
+    assert_eq!(panel(&tab).suggestions, [None]);
+}
+
+#[test]
 fn an_error_comes_with_a_text_that_corrects_it() {
     let mut tab = started("P1 local");
     type_text(&mut tab, "P2 sned P1 hi\nP1 local");

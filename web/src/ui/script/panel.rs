@@ -60,7 +60,21 @@ pub(crate) fn ScriptPanel(
                     if let Some(error) = &view.error {
                         { render_error(view, error, on_command) }
                     }
-                    { for view.notes.iter().map(|note| html! { <p>{ note }</p> }) }
+                    for (index, note) in view.notes.iter().enumerate() {
+                        <p>
+                            { note }
+                            if let Some(Some(change)) = view.suggestions.get(index) {
+                                { " " }
+                                <button
+                                    class="link inline"
+                                    aria-label={format!("Apply: {}", change.line)}
+                                    onclick={send(on_command, ScriptCommand::Edit(change.text.clone()))}
+                                >
+                                    { "Apply" }
+                                </button>
+                            }
+                        </p>
+                    }
                 </div>
                 if let Some(translation) = &view.translation {
                     <p class="translation">
@@ -115,6 +129,14 @@ fn render_error(view: &ScriptView, error: &ScriptError, on_command: &Callback<Co
             >
                 { "Discard this edit" }
             </button>
+            if !error.examples.is_empty() {
+                <span class="examples" tabindex="0">
+                    { "These lines run:" }
+                    for line in &error.examples {
+                        <code>{ line }</code>
+                    }
+                </span>
+            }
         </p>
     }
 }

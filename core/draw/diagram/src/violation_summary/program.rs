@@ -2,6 +2,7 @@
 //! variables that they changed.
 
 use super::{CauseSearch, join_explanations, merge_into_one_sentence};
+use lightcone_engine::story::Story;
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_trace::causality::{related_message, step_input};
 use lightcone_trace::debugger::Handler;
@@ -88,6 +89,21 @@ pub(super) fn summary_steps(
             .reduce(|a, b| join_explanations(run, &a, &b))
     };
     let nothing = |sentence: &str| Explanation::new(last, sentence.into(), &[]);
+    // Where the rule points to no event, the latest handlers would seem to be at fault.
+    if violation.events == [violation.id] {
+        let outcome = Story::of_part(run, 0..violation.id).outcome;
+        if !outcome.is_empty() {
+            let fault = search
+                .find_switch(violation)
+                .or_else(|| search.find_fault());
+            let start = fault.unwrap_or_else(|| nothing("The run comes to rest."));
+            return [
+                start,
+                nothing(&merge_into_one_sentence(run, &outcome)),
+                verdict,
+            ];
+        }
+    }
     [
         join(early).unwrap_or_else(|| nothing("The processes start.")),
         join(late).unwrap_or_else(|| nothing("No other event changes a variable.")),

@@ -94,6 +94,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.example_twins = &[None, None, Some("concurrent")];
     profile.common_requests = &[("put", "put $key = $value"), ("get", "get $key")];
+    profile.key_fields = &["key", "keys", "values", "writes"];
     profile.subject = Some(("key", "Key"));
     profile.timer_names = &[("check", "buffer check"), ("wait", "dependency wait")];
     profile.experiments = &[

@@ -59,6 +59,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.example_twins = &[Some("intro"), Some("eviction"), Some("two-upgrades")];
     profile.common_requests = &[("read", "read $key"), ("write", "write $value to $key")];
+    profile.key_fields = &["key", "keys", "line", "waits_for", "memory"];
     profile.subject = Some(("key", "Address"));
     profile.has_sequential_requests = true;
     profile.timer_names = &[("turn", "bus phase")];

@@ -360,18 +360,13 @@ pub(crate) fn describe_note(
         }
         Note::Stands(status_note) => Some(describe_status(ctx, status_note, data)),
         Note::Replied(reply) => Some(describe_reply(ctx, reply, data, quoting)),
+        // The message's own data has its count and the queue's levels.
         Note::Came {
-            latency_us,
-            late,
-            levels: depth_and_lag,
-            count,
+            latency_us, late, ..
         } => {
-            data.bool("late", *late).int("receive_count", *count);
+            data.bool("late", *late);
             if let Some(us) = latency_us {
                 data.int("latency_us", *us);
-            }
-            if let Some((depth, lag)) = depth_and_lag {
-                data.int("depth", *depth).int("lag", *lag);
             }
             None
         }
@@ -391,9 +386,8 @@ pub(crate) fn describe_note(
             data.text("failed", &id_text(ctx, *id)).text("queue", queue);
             Some(format!("fails to process {}", id_text(ctx, *id)))
         }
-        Note::AckAnswered { id, result } => {
-            data.text("message_id", &id_text(ctx, *id))
-                .bool("ok", result.is_ok());
+        Note::AckAnswered { id, .. } => {
+            data.text("message_id", &id_text(ctx, *id));
             None
         }
         Note::Nothing => None,

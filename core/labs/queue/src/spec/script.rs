@@ -92,6 +92,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("leave", "leave the ring"),
     ];
     profile.automatic_request = Some(("auto_ack", "Acknowledge automatically", "ack"));
+    profile.key_fields = &["queue"];
     profile.subject = Some(("queue", "Queue"));
     profile.timer_names = &[
         ("disk", "disk write"),

@@ -88,6 +88,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("acquire", "acquire lock $resource_id"),
         ("release", "release lock $resource_id"),
     ];
+    profile.key_fields = &["resource_id", "resource_ids"];
     profile.subject = Some(("resource_id", "Lock"));
     profile.timer_names = &[
         ("quorum", "quorum check"),

@@ -135,6 +135,18 @@ fn parse_text(text: &str) -> Result<Option<BalanceChange>, String> {
     }
 }
 
+/// For an ordinary message such as "apply 5% interest", the words of it that would be a change.
+pub(crate) fn without_other_words(text: &str) -> Option<String> {
+    let is_change = |text: &str| matches!(parse_text(text), Ok(Some(_)));
+    // A word is known if it can stand in some change, as an amount or beside one.
+    let is_known = |word: &&str| {
+        let with = |rest| parse_text(&format!("{word} {rest}")) != Ok(None);
+        with("add") || with("add 1")
+    };
+    let known = Vec::from_iter(text.split_whitespace().filter(is_known)).join(" ");
+    (parse_text(text) == Ok(None) && is_change(&known)).then_some(known)
+}
+
 /// Parses `2.5` as 250.
 fn parse_hundredths(text: &str) -> Option<i64> {
     let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));

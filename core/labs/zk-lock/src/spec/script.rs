@@ -108,6 +108,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("unlock", "release the lock"),
         ("increment", "increment the counter"),
     ];
+    profile.key_fields = &["path", "created", "changed"];
     profile.subject = Some(("path", "Lock"));
     profile.timer_names = &[
         ("decide", "election result"),

@@ -12,8 +12,8 @@ impl Run {
     pub fn explain(&self, id: RecordId) -> Option<Explanation> {
         let record = self.trace().record(id);
         if let Some(violation) = self.store.violation(record) {
-            let arrows: Vec<_> = violation
-                .events
+            let arrows: Vec<_> = self
+                .shown_records(id, violation)
                 .iter()
                 .rev()
                 .map(|&event| related_message(self.trace(), event))

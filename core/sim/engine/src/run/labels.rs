@@ -147,11 +147,16 @@ Some((text.into(), timer.source))
     /// Whether the lab names `key` in a record or in a message that the record sends.
     pub fn mentions_key(&self, id: RecordId, key: &str) -> bool {
         let record = self.store.trace.record(id);
-        if self.store.describe(record).mentions_key(key) {
+        let fields = self.scenario().lab.script_profile().key_fields;
+        if self.store.describe(record).mentions_key(key, fields) {
             return true;
         }
         let mut messages = record.sent_messages();
-        messages.any(|message| self.store.describe_message(message).mentions_key(key))
+        messages.any(|message| {
+            self.store
+                .describe_message(message)
+                .mentions_key(key, fields)
+        })
     }
 
     /// The application message of a send, receive or deliver record: origin and sequence number.

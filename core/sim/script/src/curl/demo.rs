@@ -1,15 +1,15 @@
-//! Works out what a demo leaves unsaid: its lab, and the process behind each address and name.
+//! Works out the process behind each address and name of a demo.
 
-use super::{Call, command_of, read_calls};
+use super::{Call, command_of, is_in_background, read_calls};
 use crate::Result;
+use crate::compat::Edition;
 use crate::header::Header;
 use crate::http::{client_name, find_route};
 use crate::source::{Line, body};
-use crate::words::{cite, join};
+use crate::words::cite;
 use lightcone_base::json::quote;
 use lightcone_protocol::Lab;
 use lightcone_protocol::episodes::join_with_and;
-use lightcone_scenario::Labs;
 use lightcone_spec::{HttpRoute, HttpTarget};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
@@ -17,50 +17,58 @@ use std::net::Ipv4Addr;
 /// A demo that acknowledges its messages needs the time to do so.
 const ACK_SETTINGS: [(&str, &str); 2] = [("auto_ack", "false"), ("visibility_ms", "2000")];
 
-/// The well-formed calls of curl in a script.
-pub(crate) struct Demo(Vec<Call>);
+/// Names of the machine on which a demo runs.
+const OWN_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "0.0.0.0"];
+
+/// The calls of curl in a script.
+pub(crate) struct Demo {
+    /// The well-formed ones.
+    pub(super) calls: Vec<Call>,
+    /// The text of all.
+    pub(crate) text: String,
+    pub(super) has_malformed_call: bool,
+}
 
 pub(crate) fn split_port(address: &str) -> (&str, &str) {
     address.rsplit_once(':').unwrap_or((address, ""))
 }
 
-fn route_of(call: &Call, lab: &dyn Lab) -> Option<&'static HttpRoute> {
+/// The port and the host of an address. The host is `None` for the demo's own machine.
+fn endpoint(address: &str) -> (Option<&str>, &str) {
+    let (host, port) = split_port(address);
+    (Some(host).filter(|host| !OWN_HOSTS.contains(host)), port)
+}
+
+pub(super) fn route_of(call: &Call, lab: &dyn Lab) -> Option<&'static HttpRoute> {
     find_route(lab.spec(), &call.method.text, &call.target.text)
 }
 
 impl Demo {
     pub(crate) fn find(lines: &[Line<'_>]) -> Demo {
-        let commands = body(lines).filter_map(|line| command_of(line.whole));
-        Demo(commands.flat_map(read_calls).flatten().collect())
-    }
-
-    /// The lab that has the most of these routes.
-    pub(crate) fn lab(&self, labs: Labs) -> Result<Option<&'static dyn Lab>> {
-        let Some(first) = self.0.first() else {
-            return Ok(None);
+        let mut demo = Demo {
+            calls: Vec::new(),
+            text: String::new(),
+            has_malformed_call: false,
         };
-        let count = |lab: &&dyn Lab| {
-            self.0
-                .iter()
-                .filter_map(|call| route_of(call, *lab))
-                .count()
-        };
-        let mut fitting = labs.native.to_vec();
-        let most = fitting.iter().map(count).max();
-        fitting.retain(|lab| !lab.spec().http.is_empty() && Some(count(lab)) == most);
-        if let [only] = fitting[..] {
-            return Ok(Some(only));
+        let mut follows_background_call = false;
+        for line in body(lines) {
+            if let Some(command) = command_of(line.whole) {
+                demo.text.extend([command.text, "\n"]);
+                let mut calls = read_calls(command).unwrap_or_default();
+                demo.has_malformed_call |= calls.is_empty();
+                if let Some(first) = calls.first_mut() {
+                    first.is_simultaneous = follows_background_call;
+                }
+                demo.calls.extend(calls);
+            }
+            follows_background_call = is_in_background(line.whole, Edition::Third);
         }
-        let choices = fitting.iter().map(|lab| format!("lab {}", lab.spec().id));
-        first.target.error(format!(
-            "the paths do not say which lab this is; add one of these lines: {}",
-            join(choices, ", ")
-        ))
+        demo
     }
 
     /// For each call, the number at the end of its host, or else the last digit of its port.
     fn numbers(&self) -> Vec<Option<usize>> {
-        let addresses = self.0.iter().map(|call| split_port(&call.address.text));
+        let addresses = self.calls.iter().map(|call| split_port(&call.address.text));
         let hosts: BTreeSet<&str> = addresses.clone().map(|(host, _)| host).collect();
         let ports: BTreeSet<&str> = addresses.clone().map(|(_, port)| port).collect();
         let is_ip = |host: &str| host.parse::<Ipv4Addr>().is_ok();
@@ -78,24 +86,57 @@ impl Demo {
         addresses.map(number).collect()
     }
 
+    /// Whether each address has a number, and no other address of its kind has the same. A host's
+    /// name and a port of the demo's own machine may well lead to one container.
+    fn are_told_apart(&self, numbers: &[Option<usize>]) -> bool {
+        let mut owners = BTreeMap::new();
+        self.calls.iter().zip(numbers).all(|(call, number)| {
+            let endpoint @ (host, _) = endpoint(&call.address.text);
+            let owner = owners.entry((host.is_some(), *number)).or_insert(endpoint);
+            number.is_some() && *owner == endpoint
+        })
+    }
+
+    /// For each call, the position of its address among all in their natural order, from 1.
+    fn ranks(&self) -> Vec<Option<usize>> {
+        let keys = self.calls.iter().map(|call| {
+            let (host, port) = endpoint(&call.address.text);
+            (host.map(str::len), host, port.len(), port)
+        });
+        let sorted = BTreeSet::from_iter(keys.clone());
+        keys.map(|key| Some(sorted.range(..=key).count())).collect()
+    }
+
     /// The id of the node at each address.
-    pub(crate) fn assign_nodes(&self, header: &Header) -> Result<BTreeMap<String, String>> {
+    pub(crate) fn assign_nodes(
+        &self,
+        header: &Header,
+        edition: Edition,
+    ) -> Result<BTreeMap<String, String>> {
         let mut addresses = BTreeMap::new();
-        let Some(first) = self.0.first() else {
+        let Some(first) = self.calls.first() else {
             return Ok(addresses);
         };
         let Some(route) = header.scenario.lab.spec().http.first() else {
             return first.method.error("this lab takes no HTTP requests; remove the lab line, and the paths choose the lab");
         };
         let ids = header.possible_ids_of(route.at);
-        let numbers = self.numbers();
+        let mut numbers = self.numbers();
+        let is_by_rank = edition == Edition::Third && !self.are_told_apart(&numbers);
+        if is_by_rank {
+            numbers = self.ranks();
+        }
         let lowest = if numbers.contains(&Some(0)) { 0 } else { 1 };
-        for (call, number) in self.0.iter().zip(&numbers) {
+        for (call, number) in self.calls.iter().zip(&numbers) {
             let address = &call.address;
             let Some(number) = number else {
                 return address.error("expected a host or a port that ends in the node's number, as in: localhost:8001");
             };
             let Some(id) = ids.get(number - lowest) else {
+                if is_by_rank {
+                    let problem = format!("the run has only {} nodes for all addresses", ids.len());
+                    return address.error(problem);
+                }
                 return address.error(format!(
                     "{} ends in {number}, but the nodes have the numbers {lowest} to {}",
                     cite(&address.text),
@@ -107,6 +148,29 @@ impl Demo {
         Ok(addresses)
     }
 
+    /// Adds clients until each of the calls that are joined by `&` can have its own.
+    pub(crate) fn add_concurrent_clients(&self, header: &mut Header) {
+        for instant in self.calls.chunk_by(|_, next| next.is_simultaneous) {
+            // For each role, the number of its calls, and whether one names no client.
+            let mut roles = BTreeMap::<&str, (usize, bool)>::new();
+            for call in instant {
+                if let Some(route) = route_of(call, header.scenario.lab)
+                    && let HttpTarget::Client { role, key } = route.performer
+                {
+                    let (count, has_anonymous) = roles.entry(role).or_default();
+                    *count += 1;
+                    *has_anonymous |= client_name(key, &call.target, call.body.as_ref()).is_none();
+                }
+            }
+            for (role, (count, has_anonymous)) in roles {
+                if has_anonymous && count > 1 {
+                    let ids = header.possible_ids_of(&[role]);
+                    header.grow_to_include(ids.into_iter().take(count).collect());
+                }
+            }
+        }
+    }
+
     /// Gives each new name in a body to a client that is not `in_use`. Returns clauses that say so.
     fn assign_clients(
         &self,
@@ -114,7 +178,7 @@ impl Demo {
         mut in_use: BTreeSet<String>,
     ) -> Result<Vec<String>> {
         let mut clients = Vec::new();
-        for call in &self.0 {
+        for call in &self.calls {
             if let Some(route) = route_of(call, header.scenario.lab)
                 && let HttpTarget::Client { role, key } = route.performer
                 && !route.at.contains(&role)
@@ -162,7 +226,7 @@ impl Demo {
         addresses: &BTreeMap<String, String>,
         in_use: BTreeSet<String>,
     ) -> Result<Vec<String>> {
-        if self.0.is_empty() {
+        if self.calls.is_empty() {
             return Ok(Vec::new());
         }
         let lab = header.scenario.lab;
@@ -170,7 +234,7 @@ impl Demo {
             .iter()
             .map(|(address, id)| format!("{address} is {id}"));
         let mut note = format!(
-            "curl is simulated in {}; by the last number, {}",
+            "curl is simulated in {}, where {}",
             lab.spec().id,
             join_with_and(nodes)
         );
@@ -182,7 +246,7 @@ impl Demo {
 
         let is_ack =
             |call: &&Call| route_of(call, lab).is_some_and(|route| route.operation == "ack");
-        let Some(ack) = self.0.iter().find(is_ack) else {
+        let Some(ack) = self.calls.iter().find(is_ack) else {
             return Ok(notes);
         };
         let mut added = Vec::new();

@@ -21,6 +21,11 @@ impl Token {
         let (Token::Argument(word) | Token::Operator(word)) = self;
         word
     }
+
+    /// Whether another command starts after it, other than one that gets the output.
+    pub(super) fn separates_commands(&self) -> bool {
+        matches!(self, Token::Operator(sign) if ["&", "&&", "||", ";"].contains(&sign.text.as_str()))
+    }
 }
 
 /// What follows the first `len` bytes, which may include line breaks.
@@ -107,6 +112,25 @@ pub(super) fn has_variable(typed: &str) -> bool {
                 chars.next();
             }
             (_, '$') if chars.as_str().starts_with(starts_name) => return true,
+            (None, _) => closing = closing_quote(c),
+            _ => {}
+        }
+    }
+    false
+}
+
+/// Whether an argument, as typed, has a `<` or `>` outside quotes.
+pub(super) fn has_redirection(typed: &str) -> bool {
+    let mut closing = None;
+    let mut chars = typed.chars();
+    while let Some(c) = chars.next() {
+        match (closing, c) {
+            (Some(quote), _) if c == quote => closing = None,
+            (None | Some('"'), '\\') => {
+                // Skip the escaped character.
+                chars.next();
+            }
+            (None, '<' | '>') => return true,
             (None, _) => closing = closing_quote(c),
             _ => {}
         }

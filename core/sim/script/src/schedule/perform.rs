@@ -16,7 +16,7 @@ use lightcone_spec::DELAY_US_MIN;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, ActionTime, MessageChange, NodeId, PlannedAction};
 
-/// Refusals are noted only up to this many notes, because later ones usually have the same cause.
+/// Single lines get notes only up to this many, because later ones usually have the same cause.
 const NOTES_MAX: usize = 5;
 /// Equal commands in one instant are told apart among this many.
 const SIMULTANEOUS_MAX: usize = 64;
@@ -54,11 +54,19 @@ impl Scheduler<'_> {
                     .error("name the process itself here, or use at in place of after");
             }
         }
-        statement.command.read(
+        let effect = statement.command.read(
             vocabulary,
             &|word| resolve(word, vocabulary, run),
             statement.number,
-        )
+        );
+        self.with_sender(statement, effect)
+    }
+
+    /// Adds a note about one line, unless there are many already.
+    pub(super) fn note(&mut self, note: String) {
+        if self.notes.len() < NOTES_MAX {
+            self.notes.push(note);
+        }
     }
 
     /// The deadline and the name of a running timer; by default, of the process's next one.
@@ -142,8 +150,8 @@ impl Scheduler<'_> {
             .map(|id| *run.trace().record(id))
             .filter(|record| record.kind.ticks());
 
-        if self.notes.len() < NOTES_MAX {
-            self.notes.extend(refusal);
+        if let Some(refusal) = refusal {
+            self.note(refusal);
         }
         if let Some(name) = &statement.command.event_name {
             let Some(event) = event else {
