@@ -211,13 +211,21 @@ fn nothing_waits_below_its_delivery() {
 
 #[test]
 fn an_earlier_send_comes_in_from_the_edge() {
-    let excerpt = FigureRequest {
-        steps: Some((3, 5)),
-        ..HALF
+    let start_and_plot = |orientation| {
+        let excerpt = FigureRequest {
+            steps: Some((3, 5)),
+            orientation: Some(orientation),
+            ..HALF
+        };
+        let scene = scene(OVERTAKEN, excerpt);
+        let question = scene.arrows.iter().find(|arrow| arrow.message == 1);
+        (question.unwrap().from, scene.plot.unwrap())
     };
-    let scene = scene(OVERTAKEN, excerpt);
-    let question = scene.arrows.iter().find(|arrow| arrow.message == 1);
-    assert_eq!(question.unwrap().from.1, scene.plot.unwrap().y);
+    let (start, plot) = start_and_plot(Orientation::Down);
+    assert_eq!(start.1, plot.y);
+    // Along an axis, the plot clips the arrow.
+    let (start, plot) = start_and_plot(Orientation::Right);
+    assert!(start.0 <= plot.x, "{start:?}");
 }
 
 #[test]

@@ -9,7 +9,8 @@ use crate::layout::routing::{CLEARANCE, route};
 use crate::scene::{ArrowHitbox, Point, Rect};
 
 /// The places that a chip tries, nearest first: pixels along its lane, and shares of its height
-/// across it. At 0.4 it still touches the lane.
+/// across it. At 0.4 it still touches the lane. It never moves back, where it would precede its
+/// cause.
 const CHIP_SHIFTS: [(f32, f32); 11] = [
     (8.0, 0.0),
     (0.0, 0.4),
@@ -57,20 +58,14 @@ impl RunRow<'_> {
                     && !is_crossed(place)
                     && others.all(|(_, other)| !other.overlaps(place))
             };
-            let shifted = CHIP_SHIFTS.iter().flat_map(|&(along, across)| {
+            let mut shifted = CHIP_SHIFTS.iter().flat_map(|&(along, across)| {
                 [-across, across].map(|share| Rect {
                     x: area.x + along,
                     y: area.y + share * area.h,
                     ..area
                 })
             });
-            // Last, a chip that directly follows its event goes to that event's other side.
-            let gap = area.x - self.spots[i].x;
-            let mirrored = (0.0..area.h).contains(&gap).then(|| Rect {
-                x: self.spots[i].x - gap - area.w,
-                ..area
-            });
-            if let Some(place) = shifted.chain(mirrored).find(is_free) {
+            if let Some(place) = shifted.find(is_free) {
                 self.spots[i].at.0 += place.x - area.x;
                 self.spots[i].at.1 += place.y - area.y;
                 self.painter.placer.reserve(place);
