@@ -72,6 +72,10 @@ pub struct ScriptProfile {
     pub near_miss: Option<NearMiss>,
     /// The fields of the records' data that hold a key, a list of keys, or a map from keys.
     pub key_fields: &'static [&'static str],
+    /// The operations whose routes an error shows, in an order in which they make sense.
+    pub http_example_operations: &'static [&'static str],
+    /// The keys of those examples, each with its value as JSON.
+    pub http_example_values: &'static [(&'static str, &'static str)],
 }
 
 /// For an argument that is plain text to the lab although it nearly has a meaning: what it does,
@@ -105,6 +109,8 @@ impl ScriptProfile {
         reports_routine: false,
         near_miss: None,
         key_fields: &[],
+        http_example_operations: &[],
+        http_example_values: &[],
     };
 }
 

@@ -94,6 +94,8 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.example_twins = &[None, None, Some("concurrent")];
     profile.common_requests = &[("put", "put $key = $value"), ("get", "get $key")];
+    profile.http_example_operations = &["put", "get", "delete", "status"];
+    profile.http_example_values = &[("key", "\"x\""), ("value", "1"), ("client_id", "\"alice\"")];
     profile.key_fields = &["key", "keys", "values", "writes"];
     profile.subject = Some(("key", "Key"));
     profile.timer_names = &[("check", "buffer check"), ("wait", "dependency wait")];

@@ -59,6 +59,8 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.example_twins = &[Some("intro"), Some("eviction"), Some("two-upgrades")];
     profile.common_requests = &[("read", "read $key"), ("write", "write $value to $key")];
+    profile.http_example_operations = &["read", "write", "status", "metrics"];
+    profile.http_example_values = &[("key", "\"x\""), ("value", "1")];
     profile.key_fields = &["key", "keys", "line", "waits_for", "memory"];
     profile.subject = Some(("key", "Address"));
     profile.has_sequential_requests = true;

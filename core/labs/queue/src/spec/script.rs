@@ -92,6 +92,12 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("leave", "leave the ring"),
     ];
     profile.automatic_request = Some(("auto_ack", "Acknowledge automatically", "ack"));
+    profile.http_example_operations = &["produce", "consume", "ack", "status"];
+    profile.http_example_values = &[
+        ("queue", "\"jobs\""),
+        ("message", "\"hello\""),
+        ("consumer_id", "\"worker\""),
+    ];
     profile.key_fields = &["queue"];
     profile.subject = Some(("queue", "Queue"));
     profile.timer_names = &[

@@ -88,6 +88,12 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("acquire", "acquire lock $resource_id"),
         ("release", "release lock $resource_id"),
     ];
+    profile.http_example_operations = &["acquire", "release", "locks", "metrics"];
+    profile.http_example_values = &[
+        ("resource_id", "\"printer\""),
+        ("lock_type", "\"exclusive\""),
+        ("client_id", "\"alice\""),
+    ];
     profile.key_fields = &["resource_id", "resource_ids"];
     profile.subject = Some(("resource_id", "Lock"));
     profile.timer_names = &[

@@ -11,24 +11,6 @@ use lightcone_scenario::Labs;
 use lightcone_spec::{HttpKey, HttpRoute};
 use std::collections::BTreeSet;
 
-/// The keys that examples have, with their JSON. A route that needs another gets no example.
-const SAMPLES: [(&str, &str); 9] = [
-    ("resource_id", "\"printer\""),
-    ("lock_type", "\"exclusive\""),
-    ("client_id", "\"alice\""),
-    ("queue", "\"jobs\""),
-    ("message", "\"hello\""),
-    ("consumer_id", "\"worker\""),
-    ("key", "\"x\""),
-    ("keys", "[\"x\"]"),
-    ("value", "1"),
-];
-/// The operations of assignments, which also make sense one after the other.
-const SHOWN_OPERATIONS: [&str; 13] = [
-    "acquire", "release", "locks", "produce", "consume", "ack", "put", "get", "delete", "read",
-    "write", "status", "metrics",
-];
-
 fn http_labs(labs: Labs) -> impl Iterator<Item = &'static dyn Lab> + Clone {
     let all = labs.native.iter().copied();
     all.filter(|lab| !lab.spec().http.is_empty())
@@ -137,18 +119,14 @@ impl Demo {
     }
 }
 
-fn sample(key: &str) -> Option<&'static str> {
-    let (_, json) = SAMPLES.iter().find(|(name, _)| *name == key)?;
-    Some(json)
-}
-
-/// A call of a route, if there are samples for all that it needs.
-fn example(route: &HttpRoute) -> Option<String> {
+/// A call of a route, if there are values for all that it needs.
+fn example(route: &HttpRoute, values: &[(&str, &'static str)]) -> Option<String> {
+    let sample = |key: &str| Some(values.iter().find(|(name, _)| *name == key)?.1);
     let bare = |key: &str| Some(sample(key)?.trim_matches('"'));
-    let mut url = format!(
-        "http://localhost:8001{}",
-        route.path.replace("{key}", bare("key")?)
-    );
+    let mut url = format!("http://localhost:8001{}", route.path);
+    if url.contains("{key}") {
+        url = url.replace("{key}", bare("key")?);
+    }
     if let Some(key) = route.query.first() {
         url = format!("'{url}?{}={}'", key.name, bare(key.name)?);
     }
@@ -163,14 +141,19 @@ fn example(route: &HttpRoute) -> Option<String> {
 /// A script with one call of each of the lab's usual operations.
 fn examples(lab: &dyn Lab) -> Vec<String> {
     let spec = lab.spec();
-    let calls = SHOWN_OPERATIONS.iter().filter_map(|operation| {
-        let routes = spec
-            .http
-            .iter()
-            .filter(|route| route.operation == *operation);
-        // Of two routes for one operation, "/status" says more than "/".
-        example(routes.min_by_key(|route| route.path == "/")?)
-    });
+    let profile = lab.script_profile();
+    let calls = profile
+        .http_example_operations
+        .iter()
+        .filter_map(|operation| {
+            let routes = spec
+                .http
+                .iter()
+                .filter(|route| route.operation == *operation);
+            // Of two routes for one operation, "/status" says more than "/".
+            let route = routes.min_by_key(|route| route.path == "/")?;
+            example(route, profile.http_example_values)
+        });
     [format!("lab {}", spec.id)]
         .into_iter()
         .chain(calls)
