@@ -384,12 +384,14 @@ impl Check<CausalKv> for SessionGuarantee {
     }
 }
 
+/// All writes to one key, grouped by origin, in sequence order.
+type WritesByOrigin = Vec<SharedVec<Arc<Version>>>;
+
 /// No value read is older than a dependency of another value in the same read, or of anything that
 /// the client wrote or read earlier.
 #[derive(Clone, Debug, Default)]
 struct ConsistentReads {
-    /// All writes to each key, grouped by origin, in sequence order.
-    writes: SharedMap<Arc<str>, Rc<Vec<SharedVec<Arc<Version>>>>>,
+    writes: SharedMap<Arc<str>, Rc<WritesByOrigin>>,
     /// The highest rank that each client has written or read for each key. `SessionGuarantee`
     /// reports reads below it.
     highest_ranks: SharedMap<(NodeId, Arc<str>), (u64, NodeId)>,

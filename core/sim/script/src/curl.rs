@@ -140,11 +140,12 @@ pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Resul
             let follows_or = tokens
                 .windows(2)
                 .any(|pair| pair[0].word().is("||") && pair[1].word().span == program.span);
+            let has_no_effect = program.is("echo") || (follows_or && program.is("true"));
             if is_call(program) && i > 0 && (echo.is_some() || follows_or) {
                 return program.error("put this request on a line of its own");
             } else if is_call(program) {
                 refuse_hidden_arguments(rest, command)?;
-            } else if !program.is("echo") && !(follows_or && program.is("true")) {
+            } else if !has_no_effect {
                 return refuse_command(program, vocabulary);
             }
         }

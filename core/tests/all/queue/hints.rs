@@ -12,10 +12,9 @@ fn hints_of(scenario_id: &str) -> (Vec<Hint>, Vec<TrackHint>) {
     let mut hints = Vec::new();
     let mut tracks = Vec::new();
     for id in run.trace().ids() {
-        let changes = run.trace().bands.iter_from(0);
+        let mut changes = run.trace().bands.iter_from(0);
         let last = changes
-            .filter(|change| change.record <= id && change.node == run.trace().record(id).node)
-            .last();
+            .rfind(|change| change.record <= id && change.node == run.trace().record(id).node);
         let changes_band = last.is_some_and(|change| change.record == id);
         let record = HintedRecord {
             id,

@@ -418,12 +418,12 @@ impl Adversary<'_> {
     fn new_leader(&mut self, run: &Run) -> Option<NodeId> {
         let bands = &run.trace().bands;
         let first = std::mem::replace(&mut self.next_band_change, bands.len());
-        let leaders = bands.iter_from(first).filter(|change| {
+        let latest = bands.iter_from(first).rfind(|change| {
             change
                 .band
                 .is_some_and(|b| Some(b.word) == self.leader_band)
         });
-        leaders.last().map(|change| change.node)
+        latest.map(|change| change.node)
     }
 
     fn inject_fault(&mut self, run: &mut Run, action: Action) {
