@@ -7,6 +7,9 @@ pub use crate::released::view::{DiagramView, figure_view, lay_out};
 pub use lightcone_diagram::{Axis, DiagramIndex, FigurePreset};
 
 #[doc(hidden)]
+pub use crate::released::overview::{Overview, lay_out_overview};
+
+#[doc(hidden)]
 pub use crate::released::view::{
     AxisScale, FigureRequest, Framing, Transcript, fit_figure, fit_story_figure, is_dense,
     key_events_view, ring_upcoming_event, visible_records,
@@ -17,11 +20,11 @@ pub use lightcone_diagram::{
     Arrow, CutLine, DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigureSize, Highlights,
     HistoryFigure, HistoryGeometry, HistoryViewport, IdleGap, ImportedFigure, KeyEvent, KeyMoment,
     LINK_LAYER, LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LOGICAL_STEP, LogCut, LogCutReport,
-    LogFigure, LogGeometry, LogViewport, Orientation, Overview, Phase, RecordFilter, ResolvedSteps,
+    LogFigure, LogGeometry, LogViewport, Orientation, Phase, RecordFilter, ResolvedSteps,
     TranscriptArrow, TranscriptNote, automatic_steps, axis_range, default_view, display_event_name,
     event_name, fit_highlights, kind_of_message, landing_time_us, lane_order, lay_out_history,
-    lay_out_log, lay_out_overview, message_kind_of_record, message_style_index, range_with_margins,
-    record_note, step_at, tear_edges, trim_judgements,
+    lay_out_log, message_kind_of_record, message_style_index, range_with_margins, record_note,
+    step_at, tear_edges, trim_judgements,
 };
 
 /// A picture as a list of shapes.
@@ -83,7 +86,7 @@ pub mod search {
 
 #[doc(hidden)]
 pub mod time_series {
-    pub use lightcone_diagram::time_series::{BUCKETS, Chart, ChartLine, charts, csv};
+    pub use lightcone_analysis::time_series::{BUCKETS, Chart, ChartLine, charts, csv};
 }
 
 #[doc(hidden)]
@@ -96,5 +99,5 @@ pub mod tooltips {
 
 #[doc(hidden)]
 pub mod violation_summary {
-    pub use lightcone_diagram::violation_summary::{summary_steps, violation_lane_order};
+    pub use lightcone_analysis::violation_summary::{summary_steps, violation_lane_order};
 }

@@ -1,6 +1,7 @@
 //! The former crate that held diagrams, exports, exercises and the guide language.
 
 pub mod diagram {
+    pub use crate::released::overview::{Overview, lay_out_overview};
     pub use crate::released::view::{
         AxisScale, DiagramView, FigureRequest, Framing, Transcript, figure_view, fit_figure,
         fit_story_figure, is_dense, key_events_view, lay_out, ring_upcoming_event, visible_records,
@@ -11,11 +12,11 @@ pub mod diagram {
         FigurePreset, FigureSize, Highlights, HistoryFigure, HistoryGeometry, HistoryViewport,
         IdleGap, ImportedFigure, KeyEvent, KeyMoment, LINK_LAYER, LOG_LABELLED_STEP_PX,
         LOG_LANE_PX, LOG_STEP_PX, LOGICAL_STEP, LogCut, LogCutReport, LogFigure, LogGeometry,
-        LogViewport, Orientation, Overview, Phase, RecordFilter, ResolvedSteps, TranscriptArrow,
+        LogViewport, Orientation, Phase, RecordFilter, ResolvedSteps, TranscriptArrow,
         TranscriptNote, automatic_steps, axis_range, default_view, display_event_name, event_name,
         fit_highlights, kind_of_message, landing_time_us, lane_order, lay_out_history, lay_out_log,
-        lay_out_overview, message_kind_of_record, message_style_index, range_with_margins,
-        record_note, step_at, tear_edges, trim_judgements,
+        message_kind_of_record, message_style_index, range_with_margins, record_note, step_at,
+        tear_edges, trim_judgements,
     };
 
     // Former names.
@@ -195,10 +196,10 @@ pub mod export {
 }
 
 pub mod failure {
-    pub use lightcone_diagram::violation_summary::{summary_steps, violation_lane_order};
+    pub use lightcone_analysis::violation_summary::{summary_steps, violation_lane_order};
 
     // Former names.
-    pub use lightcone_diagram::violation_summary::{
+    pub use lightcone_analysis::violation_summary::{
         summary_steps as steps, violation_lane_order as lanes,
     };
 }
@@ -237,10 +238,10 @@ pub mod report {
 }
 
 pub mod series {
-    pub use lightcone_diagram::time_series::{BUCKETS, Chart, ChartLine, charts, csv};
+    pub use lightcone_analysis::time_series::{BUCKETS, Chart, ChartLine, charts, csv};
 
     // Former names.
-    pub use lightcone_diagram::time_series::ChartLine as Line;
+    pub use lightcone_analysis::time_series::ChartLine as Line;
 }
 
 pub use crate::diagram::time_series;

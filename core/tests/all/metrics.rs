@@ -9,10 +9,10 @@ mod zookeeper;
 
 use crate::common::{parse_scenario, parsed_trace_lines, sampled_cases, scaled_cases};
 use expected::{Event, Expected};
+use lightcone_analysis::time_series::charts;
 use lightcone_core::engine::{Run, explore::random_scenario, run};
 use lightcone_core::labs::LABS;
 use lightcone_core::scenario::Scenario;
-use lightcone_diagram::time_series::charts;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

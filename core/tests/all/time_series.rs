@@ -1,9 +1,9 @@
 //! Checks delivery latency and hold-back time against values derived in the comments.
 
 use crate::common::parse_scenario;
+use lightcone_analysis::time_series::{Chart, charts, csv};
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::find;
-use lightcone_diagram::time_series::{Chart, charts, csv};
 
 fn run_lab(lab: &str, rest: &str) -> Run {
     run(parse_scenario(&format!(

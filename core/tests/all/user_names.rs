@@ -3,11 +3,11 @@
 use crate::common::{
     builtin_scenario, for_sampled_scenarios, preset_figure, scene_texts, trace_lines,
 };
+use lightcone_analysis::violation_summary::summary_steps;
 use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::Action;
-use lightcone_diagram::violation_summary::summary_steps;
 use lightcone_diagram::{
     Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
     FigureSize, ResolvedSteps, fit_story_figure, lay_out, tooltips,

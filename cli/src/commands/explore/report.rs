@@ -3,8 +3,8 @@
 use super::Shard;
 use crate::input;
 use crate::terminal::{Context, Failure, file_error};
+use lightcone_analysis::violation_summary::summary_steps;
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, quote};
-use lightcone_diagram::violation_summary::summary_steps;
 use lightcone_engine::explore::{Coverage, FailingRun, Limits, Search};
 use lightcone_engine::shrink::{MinimisedRun, RunSize};
 use lightcone_engine::{Run, ViolationReport};

@@ -1,9 +1,7 @@
 //! Former names of methods, and released functions that nothing here calls, for code outside this
 //! repository.
 
-mod histogram;
 pub(crate) mod moments;
-pub(crate) mod overview;
 
 use crate::legend::LegendSymbol;
 use crate::scene::{Point, Rect, Scene, Shape};

@@ -138,7 +138,7 @@ pub struct DiagramIndex {
 }
 
 /// Whether a record is drawn as a mark on a lane, unless it is hidden.
-pub(super) fn has_mark(kind: RecordKind) -> bool {
+pub fn has_mark(kind: RecordKind) -> bool {
     !matches!(
         kind,
         RecordKind::Drop

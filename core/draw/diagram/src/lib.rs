@@ -3,8 +3,7 @@
 //! [`DiagramIndex`] grows with the run and answers time range queries. [`lay_out`] turns a
 //! [`DiagramView`] of a run into shapes. [`svg`] writes them to a file; the page paints the same
 //! scene on a canvas. [`RunFigure`] adds a caption, counts the [`Defects`] and breaks it into
-//! pages. [`time_series`] and [`violation_summary`] compute the charts and captions
-//! that accompany a diagram.
+//! pages.
 //!
 //! Drawing never affects a run, so floats are safe here. This crate depends on no particular lab:
 //! labs declare what to show in their specs and frames.
@@ -37,21 +36,18 @@ mod sheet;
 mod sources;
 pub mod svg;
 pub mod theme;
-pub mod time_series;
 pub mod tooltips;
 mod transcript;
-pub mod violation_summary;
 mod words;
 
 pub use axis::{Axis, LOGICAL_STEP};
 pub use caption::{Caption, FigureText, OmittedTexts, PartText};
 pub use compat::moments::KeyMoment;
-pub use compat::overview::{Overview, lay_out_overview};
 pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
 pub use defects::Defects;
 pub use figure::RunFigure;
 pub use geometry::Orientation;
-pub use index::{Arrow, DiagramIndex, IdleGap, Phase};
+pub use index::{Arrow, DiagramIndex, IdleGap, Phase, has_mark};
 pub use message_kinds::{
     LINK_LAYER, drawn_message, kind_of_message, message_kind_of_record, message_style_index,
 };

@@ -112,7 +112,7 @@ fn square(centre: Point, r: f32) -> Vec<Point> {
 }
 
 /// The two strokes of a cross that reaches `r` pixels from its centre.
-pub(crate) fn cross(centre: Point, r: f32, width: f32) -> [Shape; 2] {
+pub fn cross(centre: Point, r: f32, width: f32) -> [Shape; 2] {
     let (x, y) = centre;
     [r, -r].map(|rise| Shape::Line {
         from: (x - r, y - rise),

@@ -1,8 +1,8 @@
 //! Turns a failing run into a result that a student can replay.
 
 use crate::{FailingRun, TestStatus};
+use lightcone_analysis::violation_summary::summary_steps;
 use lightcone_base::format::identifier_to_words;
-use lightcone_diagram::violation_summary::summary_steps;
 use lightcone_engine::shrink::MinimisedRun;
 use lightcone_engine::{Run, ViolationReport, run};
 use lightcone_program::examples::STARTER_PROGRAM;

@@ -1,6 +1,7 @@
 //! "Why?" and the three steps of a violation, over all built-in scenarios.
 
 use crate::common::builtin_scenario;
+use lightcone_analysis::violation_summary;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::trace::RecordKind;
@@ -9,7 +10,6 @@ use lightcone_core::trace::explanation::{
 };
 use lightcone_core::trace::frame::{Ballot, Cell, CellStyle, Chip, ChipStyle, Highlight, Panel};
 use lightcone_diagram::tooltips::describe_message;
-use lightcone_diagram::violation_summary;
 use std::collections::BTreeSet;
 
 /// Records to check per scenario, and moments at which to check its views.

@@ -1,6 +1,6 @@
 //! Events of the JSON trace, and the plainest way to compute each kind of chart line from them.
 
-use lightcone_diagram::time_series::BUCKETS;
+use lightcone_analysis::time_series::BUCKETS;
 use serde_json::Value;
 use std::collections::BTreeMap;
 

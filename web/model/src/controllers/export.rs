@@ -21,7 +21,7 @@ use crate::page::{NO_WORKERS_MESSAGE, Page, Progress, SAVE_FILE_BUTTON, WorkerRo
 use crate::platform::Worker;
 use crate::session::Session;
 use crate::share_link::WRITTEN_CHARS_MAX;
-use lightcone_diagram::time_series;
+use lightcone_analysis::time_series;
 use lightcone_split::split_point;
 
 /// An export in progress.

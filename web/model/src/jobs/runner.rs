@@ -3,7 +3,7 @@
 use super::{FailingRunSummary, Job, ShrinkProgress, TestJob, WorkerMessage};
 use crate::export::RecordSelection;
 use crate::history_check::MultiLevelCheck;
-use lightcone_diagram::violation_summary;
+use lightcone_analysis::violation_summary;
 use lightcone_engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
 use lightcone_engine::explore::{
     BATCH_SIZE, FailingRun, Limits, RunResult, Search, run_and_settle,

@@ -4,7 +4,7 @@ use super::lookahead::{LOOKAHEAD_RECORDS_MAX, blocking_interruption, last_signif
 use super::playback::Course;
 use super::{OpenQuestion, Session};
 use crate::command::SessionCommand;
-use lightcone_diagram::violation_summary;
+use lightcone_analysis::violation_summary;
 use lightcone_protocol::InterruptionKind;
 use lightcone_trace::RecordId;
 

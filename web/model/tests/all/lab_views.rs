@@ -2,9 +2,9 @@
 
 use crate::helpers::{assert_contains, pause_at_ms};
 use crate::tab::Tab;
+use lightcone_analysis::time_series;
+use lightcone_analysis::time_series::Chart;
 use lightcone_core::trace::frame::{Highlight, Panel};
-use lightcone_diagram::time_series;
-use lightcone_diagram::time_series::Chart;
 use lightcone_model::command::Command;
 use lightcone_model::export::QuickExport;
 

@@ -3,8 +3,8 @@
 use crate::guides::player;
 use crate::helpers::{assert_contains, view_table};
 use crate::tab::Tab;
+use lightcone_analysis::violation_summary::summary_steps;
 use lightcone_diagram::scene::Shape;
-use lightcone_diagram::violation_summary::summary_steps;
 use lightcone_model::clock_table::related_events;
 use lightcone_model::command::Command;
 use lightcone_model::guide::GuideCommand;

@@ -1,6 +1,6 @@
 //! A violation in three steps. Clicking a step highlights it in the diagram.
 
-use lightcone_diagram::violation_summary;
+use lightcone_analysis::violation_summary;
 use lightcone_engine::ViolationReport;
 use lightcone_model::Model;
 use lightcone_model::command::{Command, ViewCommand};

@@ -3,7 +3,7 @@
 use super::play;
 use crate::presentation::panels::charts::SERIES;
 use crate::spec::SPEC;
-use lightcone_diagram::time_series::charts;
+use lightcone_analysis::time_series::charts;
 use lightcone_engine::Run;
 use lightcone_engine::explore::{random_scenario, run_and_settle};
 use lightcone_spec::{Aggregation, Sample, Setup};

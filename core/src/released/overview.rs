@@ -1,12 +1,13 @@
 //! The overview strip: event density, faults and the visible range of a whole run.
 
-use super::histogram::Histogram;
-use crate::index::{DiagramIndex, has_mark};
-use crate::marks::cross;
-use crate::scene::{Rect, Scene, SceneItem, Shape};
-use crate::search::Search;
-use crate::theme::ColourRole;
-use crate::{Axis, LOGICAL_STEP};
+mod histogram;
+
+use histogram::Histogram;
+use lightcone_diagram::marks::cross;
+use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
+use lightcone_diagram::search::Search;
+use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::{Axis, DiagramIndex, LOGICAL_STEP, has_mark};
 use lightcone_engine::Run;
 use lightcone_trace::{RecordId, RecordKind};
 
@@ -142,7 +143,7 @@ impl OverviewLayout<'_> {
             histogram.add(match self.view.axis {
                 Axis::Time => self.run.trace().record(id).at_us,
                 Axis::Logical => u64::from(self.index.step(id)),
-                Axis::Story => self.index.compressed_axis.position(id) as u64,
+                Axis::Story => self.index.units(Axis::Story, self.run.trace(), id) as u64,
             });
         }
         histogram.resample(self.column_count(), self.histogram_end())
@@ -335,7 +336,7 @@ impl OverviewLayout<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::search::Query;
+    use lightcone_diagram::search::Query;
     use lightcone_engine::run;
 
     #[test]

@@ -2,6 +2,7 @@
 //! variables that they changed.
 
 use super::{CauseSearch, join_explanations, merge_into_one_sentence};
+use lightcone_diagram::tooltips::describe_event;
 use lightcone_engine::story::Story;
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_trace::causality::{related_message, step_input};
@@ -185,7 +186,7 @@ fn explain_handler(run: &Run, handler: &Handler) -> Explanation {
     let event = match run.trace().record(input).kind {
         RecordKind::Timeout => format!("{name} handles its {}", run.screen_label(input)),
         RecordKind::Request => format!("{name} is asked to {}", run.screen_label(input)),
-        _ => without_long_fields(crate::tooltips::describe_event(run, input)),
+        _ => without_long_fields(describe_event(run, input)),
     };
     let changes = handler.describe_changes();
     let sentence = if changes.is_empty() {

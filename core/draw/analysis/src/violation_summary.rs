@@ -6,9 +6,9 @@
 
 mod program;
 
-use crate::tooltips::describe_event;
 use lightcone_base::format::format_ms;
 use lightcone_base::json::JsonValue;
+use lightcone_diagram::tooltips::describe_event;
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_spec::RuleKind;
 use lightcone_trace::causality::{
