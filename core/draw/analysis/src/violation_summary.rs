@@ -1,14 +1,14 @@
 //! Summarises a violation in three steps: how it begins, what goes wrong, and the contradiction.
 //!
 //! The first two steps share up to three facts, in order of time: the event that the check cites,
-//! the decisive fault, and the step that the lab calls broken on purpose. Where these are missing,
-//! the violation's direct causes fill in.
+//! the decisive fault, and the switch that breaks the protocol. Where these are missing, the
+//! violation's direct causes fill in. The words for an event are those of the run's story.
 
 mod program;
 
 use lightcone_base::format::format_ms;
-use lightcone_base::json::JsonValue;
 use lightcone_diagram::tooltips::describe_event;
+use lightcone_engine::story::{Story, describe_action_record, handler_of};
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_spec::RuleKind;
 use lightcone_trace::causality::{
@@ -17,9 +17,7 @@ use lightcone_trace::causality::{
 use lightcone_trace::explanation::{Explanation, first_sentence};
 use lightcone_trace::{Action, MessageId, NodeId, RecordId, RecordKind};
 
-/// How every lab begins the explanation of a step that a switch has changed.
-const BROKEN_PREFIX: &str = "Broken on purpose";
-/// Records to search for faults and broken steps.
+/// Records to search for faults.
 const LOOK_BACK_RECORDS: u32 = 20_000;
 /// Messages to search for one that is late.
 const RECENT_MESSAGES: usize = 64;
@@ -45,13 +43,12 @@ pub fn summary_steps(run: &Run, violation: &ViolationReport) -> [Explanation; 3]
         return program::summary_steps(search, violation);
     }
 
-    // Three facts must share two steps, so two of them are joined. A broken step that comes first
-    // keeps its own sentence.
-    let mut facts = collect_facts(search, violation);
+    let story = story_before(run, violation);
+    let mut facts = collect_facts(search, &story, violation);
+    // Three facts must share two steps. The last one, which says what goes wrong, keeps its own.
     if facts.len() == 3 {
-        let first = usize::from(facts[0].sentence.starts_with(BROKEN_PREFIX));
-        let second = facts.remove(first + 1);
-        facts[first] = join_explanations(run, &facts[first], &second);
+        let second = facts.remove(1);
+        facts[0] = join_explanations(run, &facts[0], &second);
     }
 
     let arrows: Vec<_> = violation
@@ -61,7 +58,11 @@ pub fn summary_steps(run: &Run, violation: &ViolationReport) -> [Explanation; 3]
         .map(|&id| related_message(trace, id))
         .collect();
     let mut facts = facts.into_iter();
-    let mut next = || facts.next().unwrap_or_else(|| explain_record(run, last));
+    let mut next = || {
+        facts
+            .next()
+            .unwrap_or_else(|| explain_record(run, &story, last))
+    };
     [
         next(),
         next(),
@@ -73,8 +74,20 @@ pub fn summary_steps(run: &Run, violation: &ViolationReport) -> [Explanation; 3]
     ]
 }
 
+/// The story up to a violation. It is empty if the run has discarded records.
+fn story_before(run: &Run, violation: &ViolationReport) -> Story {
+    if run.trace().first() > 0 {
+        return Story::default();
+    }
+    Story::of_part(run, 0..violation.id)
+}
+
 /// Up to three facts that lead to a violation, in order of time.
-fn collect_facts(search: CauseSearch, violation: &ViolationReport) -> Vec<Explanation> {
+fn collect_facts(
+    search: CauseSearch,
+    story: &Story,
+    violation: &ViolationReport,
+) -> Vec<Explanation> {
     let run = search.run;
     let cited = violation
         .events
@@ -82,13 +95,11 @@ fn collect_facts(search: CauseSearch, violation: &ViolationReport) -> Vec<Explan
         .copied()
         .find(|&id| id < search.offending);
     let found = [
-        search
-            .find_broken_step()
-            .or_else(|| search.find_switch(violation)),
+        search.find_switch(violation),
         search
             .find_fault()
             .or_else(|| search.find_late_message(cited)),
-        cited.map(|id| explain_record(run, id)),
+        cited.map(|id| explain_record(run, story, id)),
     ];
 
     let mut facts = Vec::new();
@@ -98,7 +109,7 @@ fn collect_facts(search: CauseSearch, violation: &ViolationReport) -> Vec<Explan
     // Direct causes only fill the steps that would stay empty.
     for id in search.direct_causes() {
         if facts.len() < 2 {
-            insert_fact(run, &mut facts, explain_record(run, id));
+            insert_fact(run, &mut facts, explain_record(run, story, id));
         }
     }
     facts
@@ -133,7 +144,7 @@ pub fn violation_lane_order(run: &Run, violation: &ViolationReport) -> Vec<NodeI
 
 /// A sentence as a later clause of another.
 fn as_clause(run: &Run, sentence: &str) -> String {
-    let mut clause = sentence.replacen(&format!("{BROKEN_PREFIX}:"), "(broken on purpose)", 1);
+    let mut clause = sentence.to_string();
 
     // A name keeps its capital letter. A word with another capital, such as RequestVote, is one.
     let word = sentence.split(' ').next().unwrap_or_default();
@@ -198,69 +209,22 @@ fn join_explanations(run: &Run, first: &Explanation, second: &Explanation) -> Ex
     Explanation::new(second.event, sentence, &arrows)
 }
 
-/// A request's operation and its first text argument, which names what it is about.
-fn describe_request(run: &Run, label: &str) -> String {
-    let (operation, args) = label.split_once(' ').unwrap_or((label, ""));
-    let subject = JsonValue::parse(args).ok().and_then(|doc| {
-        let mut args = doc.object().ok()?;
-        args.keys().iter().find_map(|key| {
-            args.take(key)?
-                .string()
-                .ok()
-                .filter(|text| !run.display_names().contains(text))
-        })
-    });
-    operation.replace('_', " ")
-        + &subject
-            .map(|text| format!(" \"{text}\""))
-            .unwrap_or_default()
+/// What the story says about a record, or else about the nearest one of the same handler.
+fn told_sentence(run: &Run, story: &Story, id: RecordId) -> Option<String> {
+    let handler = handler_of(run.trace(), id);
+    let steps = story.steps.iter().filter(|step| !step.is_folded);
+    let clause = steps
+        .flat_map(|step| &step.clauses)
+        .filter(|clause| handler.contains(&clause.record))
+        .min_by_key(|clause| clause.record.abs_diff(id))?;
+    Some(first_sentence(&clause.text()).into())
 }
 
 /// A record as a sentence.
-fn explain_record(run: &Run, id: RecordId) -> Explanation {
-    let record = run.trace().record(id);
-    let label = run.quoted_label(id);
-    let name = run
-        .display_names()
-        .get(usize::from(record.node))
-        .map_or("", String::as_str);
-    if matches!(record.kind, RecordKind::State | RecordKind::Drop)
-        && let Some(found) = run.explain(id)
-    {
-        return found;
-    }
-    let sentence = match record.kind {
-        RecordKind::Deliver if label.starts_with("deliver ") => {
-            format!("{}.", describe_event(run, id))
-        }
-        RecordKind::State | RecordKind::Deliver => {
-            let reason = run
-                .rule_for_event(id)
-                .map(|(reason, _)| first_sentence(&reason).to_string());
-            // An explanation without an actor makes sense only next to its event.
-            let has_actor = |reason: &String| {
-                run.display_names().iter().any(|name| {
-                    reason.starts_with(name) || reason.contains(&format!(", so {name} "))
-                })
-            };
-            let verb = if record.kind == RecordKind::Deliver {
-                "applies"
-            } else {
-                "records"
-            };
-            reason
-                .filter(has_actor)
-                .unwrap_or_else(|| format!("{name} {verb} “{label}”."))
-        }
-        RecordKind::Request => format!("{name} is asked to {}.", describe_request(run, &label)),
-        RecordKind::Persist => format!("{name} writes to its disk: {label}."),
-        RecordKind::Reply => format!("{name} reports the result: {label}."),
-        RecordKind::Timeout => format!(
-            "{name}'s {} timer expires.",
-            run.timer_name(run.timer_of(record).unwrap_or_default())
-        ),
-        _ => format!("{}.", describe_event(run, id)),
-    };
+fn explain_record(run: &Run, story: &Story, id: RecordId) -> Explanation {
+    let sentence = told_sentence(run, story, id)
+        .or_else(|| describe_action_record(run, id))
+        .unwrap_or_else(|| format!("{}.", describe_event(run, id)));
     Explanation::new(id, sentence, &[related_message(run.trace(), id)])
 }
 
@@ -307,29 +271,7 @@ impl CauseSearch<'_> {
             || happened_before(trace, id, self.offending)
     }
 
-    fn find_broken_step(self) -> Option<Explanation> {
-        self.records()
-            .filter(|&id| self.can_influence(id))
-            .find_map(|id| {
-                let (reason, _) = self.run.rule_for_event(id)?;
-                let (before, broken) = reason.split_at(reason.find(BROKEN_PREFIX)?);
-                // Later in a text, the sentence may refer to the process by a pronoun.
-                let name = self.name(self.run.trace().record(id).node);
-                let mut sentence = first_sentence(broken).to_string();
-                if !before.is_empty() {
-                    sentence = sentence
-                        .replacen(": it ", &format!(": {name} "), 1)
-                        .replacen(": its ", &format!(": {name}'s "), 1);
-                }
-                Some(Explanation::new(
-                    id,
-                    sentence,
-                    &[related_message(self.run.trace(), id)],
-                ))
-            })
-    }
-
-    /// The switch behind a violation, for labs that do not point out the step that it changes.
+    /// The switch behind a violation.
     fn find_switch(self, violation: &ViolationReport) -> Option<Explanation> {
         let scenario = self.run.scenario();
         let enabled = || {
@@ -353,7 +295,7 @@ impl CauseSearch<'_> {
             .and_then(|&id| related_message(self.run.trace(), id));
         Some(Explanation::new(
             self.offending,
-            format!("{BROKEN_PREFIX}: {description}"),
+            format!("Broken on purpose: {description}"),
             &[arrow],
         ))
     }

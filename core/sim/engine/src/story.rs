@@ -14,7 +14,7 @@ mod summary;
 mod survivors;
 
 pub(crate) use actions::explain_action;
-pub(crate) use division::handler_of;
+pub use division::handler_of;
 
 use crate::Run;
 use causal::CausalNarrator;

@@ -1,9 +1,8 @@
 //! Tells how a user's program came to violate a rule, by the messages that it handled and the
 //! variables that they changed.
 
-use super::{CauseSearch, join_explanations, merge_into_one_sentence};
+use super::{CauseSearch, join_explanations, merge_into_one_sentence, story_before};
 use lightcone_diagram::tooltips::describe_event;
-use lightcone_engine::story::Story;
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_trace::causality::{related_message, step_input};
 use lightcone_trace::debugger::Handler;
@@ -92,7 +91,7 @@ pub(super) fn summary_steps(
     let nothing = |sentence: &str| Explanation::new(last, sentence.into(), &[]);
     // Where the rule points to no event, the latest handlers would seem to be at fault.
     if violation.events == [violation.id] {
-        let outcome = Story::of_part(run, 0..violation.id).outcome;
+        let outcome = story_before(run, violation).outcome;
         if !outcome.is_empty() {
             let fault = search
                 .find_switch(violation)

@@ -31,7 +31,7 @@ pub(super) fn input_of(trace: &Trace, id: RecordId) -> RecordId {
 }
 
 /// The input that made a record, and all its effects.
-pub(crate) fn handler_of(trace: &Trace, id: RecordId) -> RangeInclusive<RecordId> {
+pub fn handler_of(trace: &Trace, id: RecordId) -> RangeInclusive<RecordId> {
     let input = input_of(trace, id);
     let later = (id + 1..trace.len()).take_while(|&next| input_of(trace, next) == input);
     input..=later.last().unwrap_or(id)
