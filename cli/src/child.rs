@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use signal_hook::low_level::exit;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::{self, ChildStdin, Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -22,10 +23,15 @@ use std::time::Duration;
 const TIMEOUT_DEFAULT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The interpreter's watchdog exits with this status, after a sentence on standard error.
-const WATCHDOG_STATUS: i32 = 2;
+/// After an error, the last line on standard error is its sentence.
+const ERROR_STATUS: i32 = 2;
 const TIME_STATUS: i32 = 3;
 const MEMORY_STATUS: i32 = 4;
+/// After the interpreter's watchdog, that line is the cause.
+const WATCHDOG_STATUS: i32 = 5;
+
+/// Whether this process is a child.
+static HAS_PARENT: AtomicBool = AtomicBool::new(false);
 
 #[derive(Clone, Copy, clap::Args, Serialize, Deserialize)]
 pub(crate) struct Limits {
@@ -55,8 +61,11 @@ pub(crate) enum Stop {
     Memory {
         megabytes: u64,
     },
-    /// The watchdog's sentence, without the full stop.
-    Watchdog(String),
+    Watchdog {
+        cause: String,
+    },
+    /// A sentence without its full stop.
+    Error(String),
     Crash,
 }
 
@@ -73,10 +82,8 @@ impl Stop {
                     "{subject} was stopped at {megabytes} MB of memory; --max-memory allows more"
                 )
             }
-            Stop::Watchdog(sentence) => match sentence.strip_prefix("Stopped: ") {
-                Some(cause) => format!("{subject} was stopped because {cause}"),
-                None => sentence.clone(),
-            },
+            Stop::Watchdog { cause } => format!("{subject} was stopped because {cause}"),
+            Stop::Error(sentence) => sentence.clone(),
             Stop::Crash => format!("{subject} crashed or ran out of memory"),
         }
     }
@@ -148,18 +155,14 @@ impl Child {
     }
 
     fn stop_reason(&mut self) -> Stop {
+        let last_line = || self.last_error_line.recv().unwrap_or_default();
         match self.process.wait().ok().and_then(|status| status.code()) {
             Some(TIME_STATUS) => Stop::Time(self.limits.time()),
             Some(MEMORY_STATUS) => Stop::Memory {
                 megabytes: self.limits.max_megabytes,
             },
-            Some(WATCHDOG_STATUS) => Stop::Watchdog(
-                self.last_error_line
-                    .recv()
-                    .unwrap_or_default()
-                    .trim_end_matches('.')
-                    .into(),
-            ),
+            Some(WATCHDOG_STATUS) => Stop::Watchdog { cause: last_line() },
+            Some(ERROR_STATUS) => Stop::Error(last_line().trim_end_matches('.').into()),
             _ => Stop::Crash,
         }
     }
@@ -186,6 +189,7 @@ pub(crate) struct Parent {
 impl Parent {
     /// Reads the limits and starts to enforce them.
     pub(crate) fn connect() -> Result<Parent, Failure> {
+        HAS_PARENT.store(true, Ordering::Relaxed);
         let (sender, requests) = channel();
         std::thread::spawn(move || {
             let _ = lines(io::stdin()).try_for_each(|line| sender.send(line));
@@ -225,6 +229,15 @@ impl Parent {
     /// The failure for a message that no parent sends.
     pub(crate) fn misuse() -> Failure {
         input_error("--worker is only for Lightcone's own use")
+    }
+}
+
+/// If this process is a child, tells its parent why the watchdog has stopped it, and exits.
+#[cfg(feature = "python")]
+pub(crate) fn report_watchdog_to_parent(cause: &str) {
+    if HAS_PARENT.load(Ordering::Relaxed) {
+        crate::terminal::print_message(cause);
+        exit(WATCHDOG_STATUS);
     }
 }
 

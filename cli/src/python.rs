@@ -1,5 +1,6 @@
 //! Connects the Python interpreter and its watchdog.
 
+use crate::child::report_watchdog_to_parent;
 use crate::terminal::{print_message, show_progress};
 use lightcone_labs::program;
 use lightcone_labs::program::Interpreter;
@@ -16,6 +17,7 @@ pub(crate) fn install() {
         static FIRST: Mutex<()> = Mutex::new(());
         let _first = FIRST.lock();
         show_progress("");
+        report_watchdog_to_parent(&reason.cause(line));
         print_message(format!("{}.", reason.describe(line)));
         // `std::process::exit` would run the destructors of an interpreter that is in the middle of
         // a call.

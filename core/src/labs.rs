@@ -268,14 +268,15 @@ pub mod mesi {
 
 #[doc(hidden)]
 pub mod program {
+    pub use crate::released::program::parse_error_report;
     pub use lightcone_labs::program::{
         Edition, FoundViolation, Interpreter, LAB, NO_ERRORS, PYTHON, Programs, TestCase,
         TestOptions, VARIABLES_VIEW, error_in_tests, install, install_yield_check, outline_tests,
-        parse_error_report, public_tests, test_cases, variable_rank,
+        public_tests, test_cases, variable_rank,
     };
 
     // Former names.
-    pub use lightcone_labs::program::parse_error_report as error_in;
+    pub use crate::released::program::parse_error_report as error_in;
 
     pub mod examples {
         pub use lightcone_labs::program::examples::{

@@ -18,5 +18,5 @@ pub use figure::{FigureRequest, FigureSize, figure_view, fit_figure, fit_story_f
 pub use filter::RecordFilter;
 pub use framing::{Framing, LaneChoice};
 pub use highlights::Highlights;
-pub use steps::{KeyEvent, ResolvedSteps};
+pub use steps::{KeyEvent, ResolvedSteps, ScriptedSteps};
 pub use time_range::axis_range;

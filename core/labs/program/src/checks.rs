@@ -56,6 +56,8 @@ pub(crate) struct ProgramRuleCheck {
     are_assumptions_finished: bool,
     /// The fingerprint of the run so far, if the tests file has a recorded verdict.
     fingerprint: Option<u64>,
+    /// The first exception outside a tests file.
+    raised_error: Option<ProgramError>,
 }
 
 impl StateCheck<Python> for ProgramRuleCheck {
@@ -108,6 +110,7 @@ impl StateCheck<Python> for ProgramRuleCheck {
             && let NoteContent::Error(error) = &note.content
         {
             let line = note.line;
+            self.note_error(line, error);
             let explain = format!(
                 "{} failed on line {line}: {error}",
                 cx.ctx.name(record.node)
@@ -175,9 +178,20 @@ impl StateCheck<Python> for ProgramRuleCheck {
     fn broken_assumptions(&self) -> &[BrokenAssumption] {
         &self.broken_assumptions
     }
+
+    fn raised_error(&self) -> Option<&ProgramError> {
+        self.raised_error.as_ref()
+    }
 }
 
 impl ProgramRuleCheck {
+    fn note_error(&mut self, line: u32, message: &str) {
+        self.raised_error.get_or_insert_with(|| ProgramError {
+            line,
+            message: message.into(),
+        });
+    }
+
     /// Evaluates the safety rules after a step of `actor` or, without one, the liveness rules.
     fn evaluate(
         &mut self,
@@ -262,13 +276,14 @@ impl ProgramRuleCheck {
                     let line = if lab.tests.is_some() {
                         format!("{line} of the tests")
                     } else {
+                        self.note_error(line, &error);
                         line.to_string()
                     };
                     self.skipped
                         .insert(rule.name, format!("it failed on line {line}"));
                     (
                         NO_ERRORS,
-                        format!("{}{line}: {error}", failed_rule_prefix(rule.name)),
+                        format!("The rule {} failed on line {line}: {error}", rule.name),
                     )
                 }
             };
@@ -373,6 +388,9 @@ impl ProgramRuleCheck {
                     break;
                 }
                 RuleVerdict::Failed(Failure { line, error }) => {
+                    if ctx.setup.lab.tests.is_none() {
+                        self.note_error(line, &error);
+                    }
                     let explain = format!(
                         "The assumption {} failed on line {line}: {error}",
                         assumption.name
@@ -402,7 +420,7 @@ impl ProgramRuleCheck {
     /// The processes as the rules see them. The rules of a tests file get copies without code. If
     /// copying fails, the error is the sentence to report.
     fn processes_for_rules(
-        &self,
+        &mut self,
         ctx: &Context<Python>,
         processes: &[ProcessView<'_, Python>],
     ) -> Result<Vec<SavedProcess>, String> {
@@ -425,6 +443,7 @@ impl ProgramRuleCheck {
             match ctx.setup.call(&call, process.memory) {
                 Ok(copy) => copies.push(copy),
                 Err(Failure { line, error }) => {
+                    self.note_error(line, &error);
                     let name = ctx.name(node);
                     return Err(format!(
                         "Copying {name}'s variables failed on line {line}: {error}"
@@ -533,18 +552,4 @@ fn rule_at_line<'a>(description: &Description, rules: &[&'a Rule], line: u32) ->
         })
         .max_by_key(|(line, rule)| (*line, rule.name))
         .map_or(rules[0], |(_, rule)| rule)
-}
-
-/// How the report of an exception in a rule begins.
-pub(crate) fn failed_rule_prefix(rule: &str) -> String {
-    format!("The rule {rule} failed on line ")
-}
-
-/// The line and Python's message in the report of a violation of [`NO_ERRORS`].
-pub fn parse_error_report(report: &str) -> Option<ProgramError> {
-    let (line, message) = report.split_once(" failed on line ")?.1.split_once(": ")?;
-    Some(ProgramError {
-        line: line.parse().ok()?,
-        message: message.into(),
-    })
 }

@@ -1,10 +1,10 @@
 //! Lists a program's tests, and writes the tests file that a student may see.
 
-use crate::checks::failed_rule_prefix;
-use crate::description::{Rule, Scenario, TestOptions};
+use crate::description::{Scenario, TestOptions};
 use crate::load::loaded_program;
 use crate::load::tests_file::describe_tests;
 use crate::recorded_verdict::{RecordedVerdict, extend_fingerprint, initial_fingerprint};
+use crate::spec::NO_ERRORS;
 use lightcone_base::json::quote;
 use lightcone_protocol::Lab;
 use lightcone_spec::{BuiltinScenario, ProgramError, RuleKind};
@@ -100,12 +100,12 @@ pub fn public_tests(
     let rule = lab.spec.rule(rule)?;
     let environment = lab.environment(&scenario.setup).ok()?;
     let initial = initial_fingerprint(&lab.source.text, &environment.settings, &environment.broken);
-    let has_raised = |liveness: &Rule| explain.starts_with(&failed_rule_prefix(&liveness.name));
+    // No event causes what is found once the run has settled, such as an exception in a liveness rule.
+    let has_raised_at_end = rule.name == NO_ERRORS && trace.record(record).cause_id().is_none();
     let verdict = RecordedVerdict {
         rule: rule.name.into(),
         help: rule.says.into(),
-        is_liveness: rule.sort == RuleKind::Liveness
-            || lab.description.liveness.iter().any(has_raised),
+        is_liveness: rule.sort == RuleKind::Liveness || has_raised_at_end,
         explain: explain.into(),
         events: events.into(),
         fingerprint: (0..record)

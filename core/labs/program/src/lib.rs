@@ -22,7 +22,6 @@ mod spec;
 #[cfg(test)]
 mod tests;
 
-pub use checks::parse_error_report;
 pub use description::TestOptions;
 pub use editions::Edition;
 pub use grading::{FoundViolation, TestCase, outline_tests, public_tests, test_cases};

@@ -4,6 +4,7 @@
 //! each distinct program is leaked once. That costs a few times the size of its source, and the
 //! page keeps earlier versions as branches anyway.
 
+mod error_place;
 mod resize;
 pub(crate) mod tests_file;
 
@@ -15,6 +16,7 @@ use crate::protocol::Python;
 use crate::protocol::setup::{ProgramLab, Settings};
 use crate::spec::clocks::{CLOCKS_SETTING, parse_clocks};
 use crate::spec::{self, BAND_SETTING, PROCESSES_SETTING, script};
+use error_place::ErrorPlace;
 use lightcone_base::format::with_thousands;
 use lightcone_base::json::{InputError, JsonObject};
 use lightcone_protocol::erased::DynProtocol;
@@ -253,40 +255,49 @@ fn sort_scenarios(lab: &'static ProgramLab) -> Result<SortedScenarios, ProgramEr
     let description = lab.description;
     let mut sorted = SortedScenarios::default();
     for (builtin, scenario) in lab.spec.scenarios.iter().zip(&description.scenarios) {
-        match Scenario::parse(&builtin.json(), &[lab]) {
-            Err(error)
-                if let Some(reason) = tests_file::missing_part(&error, scenario, description) =>
-            {
-                sorted.unusable.push((builtin.id, reason));
-            }
-            // The other scenarios may still work with fewer processes. In a tests file, it is the
-            // lecturer's mistake.
-            Err(error) if lab.tests.is_none() && error.what.starts_with("there is no process") => {
-                let error = ProgramError {
-                    line: locate_error(scenario, &error).line,
-                    message: error.what,
-                };
-                let scenario = DisabledScenario {
-                    id: builtin.id,
-                    error,
-                };
-                sorted.unusable.push((builtin.id, scenario.to_string()));
-                sorted.disabled.push(scenario);
-            }
-            Err(error) => return Err(locate_error(scenario, &error)),
-            Ok(_) => {
-                let mut expected = scenario.test.violated_rules.iter();
-                if let Some(rule) = expected.find(|rule| lab.spec.rule(rule).is_none()) {
-                    return Err(ProgramError {
-                        line: scenario.line,
-                        message: format!("ValueError: there is no rule {rule:?}"),
-                    });
-                }
-                sorted.usable.push(scenario);
-            }
+        let json = builtin.json();
+        let Err(error) = Scenario::parse(&json, &[lab]) else {
+            check_expected_rules(lab, scenario)?;
+            sorted.usable.push(scenario);
+            continue;
+        };
+        let place = ErrorPlace::of(&error, &json, lab.processes);
+        if let Some(reason) = tests_file::missing_part(&error, place, scenario, description) {
+            sorted.unusable.push((builtin.id, reason));
+            continue;
         }
+
+        // The other scenarios may still work with fewer processes. In a tests file, it is the
+        // lecturer's mistake.
+        let located = locate_error(scenario, &error, place);
+        if lab.tests.is_some() || place != ErrorPlace::UnknownProcess {
+            return Err(located);
+        }
+        let scenario = DisabledScenario {
+            id: builtin.id,
+            error: ProgramError {
+                line: located.line,
+                message: error.what,
+            },
+        };
+        sorted.unusable.push((builtin.id, scenario.to_string()));
+        sorted.disabled.push(scenario);
     }
     Ok(sorted)
+}
+
+fn check_expected_rules(
+    lab: &ProgramLab,
+    scenario: &description::Scenario,
+) -> Result<(), ProgramError> {
+    let mut expected = scenario.test.violated_rules.iter();
+    match expected.find(|rule| lab.spec.rule(rule).is_none()) {
+        Some(rule) => Err(ProgramError {
+            line: scenario.line,
+            message: format!("ValueError: there is no rule {rule:?}"),
+        }),
+        None => Ok(()),
+    }
 }
 
 /// The number of the action that an error is about.
@@ -301,14 +312,18 @@ pub(crate) fn action_index(error: &InputError) -> Option<usize> {
 }
 
 /// Finds the line that produced the invalid part of a scenario.
-fn locate_error(scenario: &description::Scenario, error: &InputError) -> ProgramError {
+fn locate_error(
+    scenario: &description::Scenario,
+    error: &InputError,
+    place: ErrorPlace,
+) -> ProgramError {
     let line = action_index(error)
         .and_then(|action| scenario.lines.get(action))
         .unwrap_or(&scenario.line);
-    let field = if error.what.contains(" no ") {
-        None
-    } else {
-        error.path.rsplit('.').next()
+    // The sentence about an unknown name quotes it, so it needs no key.
+    let field = match place {
+        ErrorPlace::UnknownProcess | ErrorPlace::OtherName => None,
+        ErrorPlace::KnownProcess | ErrorPlace::Value => error.path.rsplit('.').next(),
     };
     let message = format!(
         "ValueError: {}{}",

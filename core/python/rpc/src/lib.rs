@@ -277,6 +277,16 @@ impl StopReason {
 
     /// A sentence for the user, without the full stop.
     pub fn describe(self, line: u32) -> String {
+        let state = match self {
+            StopReason::OperationTime | StopReason::CallTime | StopReason::Memory => "Stopped",
+            StopReason::Pending => "Still running",
+            StopReason::NotStarted => "Not run",
+        };
+        format!("{state}: {}", self.cause(line))
+    }
+
+    /// A clause that can follow "because".
+    pub fn cause(self, line: u32) -> String {
         let code = if line == 0 {
             "copying or showing the program's variables".into()
         } else {
@@ -284,21 +294,16 @@ impl StopReason {
         };
         match self {
             StopReason::OperationTime => {
-                format!(
-                    "Stopped: {code} exceeded the limit of {OPERATION_SECONDS_MAX} s for one \
-                     operation"
-                )
+                format!("{code} exceeded the limit of {OPERATION_SECONDS_MAX} s for one operation")
             }
             StopReason::CallTime => {
-                format!("Stopped: {code} exceeded the limit of {CALL_SECONDS_MAX} s for one event")
+                format!("{code} exceeded the limit of {CALL_SECONDS_MAX} s for one event")
             }
             StopReason::Memory => {
-                format!(
-                    "Stopped: {code} exceeded the limit of {CALL_MEGABYTES_MAX} MB for one event"
-                )
+                format!("{code} exceeded the limit of {CALL_MEGABYTES_MAX} MB for one event")
             }
-            StopReason::Pending => format!("Still running: {code} is slow"),
-            StopReason::NotStarted => "Not run: this program did not finish last time".into(),
+            StopReason::Pending => format!("{code} is slow"),
+            StopReason::NotStarted => "this program did not finish last time".into(),
         }
     }
 }

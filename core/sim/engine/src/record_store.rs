@@ -396,7 +396,7 @@ impl RecordStore {
                 if record.code == 1 {
                     data.bool("forced", true);
                 }
-                format!("{} timeout", self.machine.timer_name(*timer))
+                timeout_label(self.machine.timer_name(*timer))
             }
             Some(Detail::Act(action)) => {
                 data.raw("act", &action.json(self.machine.names()));
@@ -505,6 +505,10 @@ const fn drop_reason_text(reason: DropReason) -> &'static str {
         DropReason::Crashed => "its receiver was down",
         DropReason::Act => "dropped on purpose",
     }
+}
+
+pub(crate) fn timeout_label(timer: &str) -> String {
+    format!("{timer} timeout")
 }
 
 /// Without the quotes, "ok, counter 5 lost" would read like a lost update.

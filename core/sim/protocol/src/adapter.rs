@@ -25,7 +25,7 @@ use checks::{Checks, DisplayChecks, Sentences};
 use lightcone_base::json::JsonObject;
 use lightcone_base::shared_vec::LargeSharedVec;
 use lightcone_base::table::TextTable;
-use lightcone_spec::{LabSpec, LinkSettings, Sample, Value, Values};
+use lightcone_spec::{LabSpec, LinkSettings, ProgramError, Sample, Value, Values};
 use lightcone_trace::cards::Cards;
 use lightcone_trace::debugger::{HandlerTrace, Variable};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -1154,6 +1154,13 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             .state
             .as_ref()
             .map_or(&[], |check| check.broken_assumptions())
+    }
+
+    fn raised_error<'a>(&self, protocol_state: &'a dyn DynState) -> Option<&'a ProgramError> {
+        self.shown_checks(protocol_state)
+            .state
+            .as_ref()?
+            .raised_error()
     }
 
     fn interrupt(&self) -> Option<&Interrupt> {

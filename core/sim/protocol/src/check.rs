@@ -6,6 +6,7 @@
 use crate::{Context, ProcessView, Protocol};
 use dyn_clone::DynClone;
 use lightcone_base::shared_vec::LargeSharedVec;
+use lightcone_spec::ProgramError;
 use lightcone_trace::{Action, Detail, Record, RecordId, RequestAction, Trace};
 use std::any::Any;
 
@@ -184,6 +185,11 @@ pub trait StateCheck<P: Protocol>: DynClone {
     /// In the order in which they were broken.
     fn broken_assumptions(&self) -> &[BrokenAssumption] {
         &[]
+    }
+
+    /// The first exception in a user's program, unless it was raised in a tests file.
+    fn raised_error(&self) -> Option<&ProgramError> {
+        None
     }
 }
 

@@ -17,7 +17,7 @@ use dyn_clone::DynClone;
 use lightcone_base::json::JsonObject;
 use lightcone_base::shared_vec::LargeSharedVec;
 use lightcone_base::table::TextTable;
-use lightcone_spec::{LabSpec, LinkSettings, Sample, Value};
+use lightcone_spec::{LabSpec, LinkSettings, ProgramError, Sample, Value};
 use lightcone_trace::cards::Cards;
 use lightcone_trace::debugger::{HandlerTrace, Variable};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -536,6 +536,10 @@ pub trait DynProtocol: DynClone {
     /// In the order in which they were broken.
     fn broken_assumptions<'a>(&self, _protocol_state: &'a dyn DynState) -> &'a [BrokenAssumption] {
         &[]
+    }
+    /// See [`StateCheck::raised_error`](crate::StateCheck::raised_error).
+    fn raised_error<'a>(&self, _protocol_state: &'a dyn DynState) -> Option<&'a ProgramError> {
+        None
     }
 }
 

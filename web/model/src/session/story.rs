@@ -7,7 +7,7 @@
 
 use super::{ScenarioCacheKey, completed_run};
 use lightcone_base::format::capitalised;
-use lightcone_diagram::{KeyEvent, ResolvedSteps, StepHeading};
+use lightcone_diagram::{KeyEvent, ScriptedSteps, StepHeading};
 use lightcone_engine::Run;
 use lightcone_engine::story::{self, Story, StoryBuilder};
 use lightcone_protocol::episodes::EpisodeKind;
@@ -21,6 +21,8 @@ pub struct StoryStep {
     pub event: KeyEvent,
     /// Its text before the user's replacements.
     original_text: String,
+    /// Whether that text is a sentence of the script.
+    is_from_script: bool,
     /// The time of its event, at which an overview opens it.
     pub(super) start_us: u64,
     /// The time at which playback rests.
@@ -190,7 +192,8 @@ impl StoryState {
     }
 
     fn of(run: &Run, story: Story) -> StoryState {
-        let resolved = ResolvedSteps::before_replacements(run, &story);
+        let scripted = ScriptedSteps::of(run, &story);
+        let resolved = scripted.steps;
         let replacements = run.scenario().replacements();
 
         let mut steps = Vec::new();
@@ -206,6 +209,7 @@ impl StoryState {
                 at_us: run.trace().record(stop).at_us,
                 stop,
                 explained,
+                is_from_script: scripted.rewritten.contains(&event.id),
                 original_text: std::mem::replace(&mut event.step.says, reworded),
                 event,
             });
@@ -227,15 +231,8 @@ impl StoryState {
     }
 
     /// Whether the scenario or its script has a sentence for a step.
-    ///
-    /// A script's sentence replaces the text of an automatic step, and [`KeyEvent`] does not record
-    /// that, so the texts are compared. A prefix counts as generated, because the generated text is
-    /// cut short where an author's step takes over.
     pub(super) fn has_own_text(&self, index: usize) -> bool {
-        let Some(generated) = self.automatic_step(index) else {
-            return true;
-        };
-        !generated.text.starts_with(&self.steps[index].original_text)
+        self.steps[index].is_from_script || self.automatic_step(index).is_none()
     }
 
     pub(super) fn heading(&self, index: usize) -> StepHeading {

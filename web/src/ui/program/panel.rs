@@ -8,9 +8,9 @@ use super::testing::TestResults;
 use crate::platform::{self, Editor};
 use crate::ui::controls::{Dropdown, close_dropdown, send};
 use lightcone_base::format::{identifier_to_words, pluralize};
-use lightcone_engine::NOT_SETTLED;
+use lightcone_engine::{NOT_SETTLED, raised_error};
 use lightcone_labs::program::help::{STUB_FILE, STUB_FILE_NAME};
-use lightcone_labs::program::{NO_ERRORS, examples, guide, parse_error_report, source_edit};
+use lightcone_labs::program::{examples, guide, source_edit};
 use lightcone_model::Model;
 use lightcone_model::controllers::program::{RejectedEdit, TestRun};
 use lightcone_model::program::ProgramCommand;
@@ -105,7 +105,7 @@ pub(crate) fn ProgramPanel(
         None => rejected
             .as_ref()
             .map(|rejected| rejected.error.clone())
-            .or_else(|| raised_error(&session)),
+            .or_else(|| raised_error(session.run()).cloned()),
     };
     let handler = if rejected.is_none() {
         session.debugged_handler()
@@ -356,12 +356,6 @@ fn render_disabled_scenarios(program: Program, go_to: &Callback<u32>) -> Html {
             </p>
         }
     }
-}
-
-fn raised_error(session: &Session) -> Option<ProgramError> {
-    let violations = session.run().violations();
-    let raised = violations.iter().find(|v| v.rule == NO_ERRORS)?;
-    parse_error_report(&raised.explain)
 }
 
 /// Inserts an example from the help at the editor's cursor and runs the result.

@@ -101,6 +101,28 @@ pub struct ResolvedSteps {
     pub problems: Vec<String>,
 }
 
+/// The steps before the user's replacements, with what the released [`ResolvedSteps`] cannot record.
+#[non_exhaustive]
+pub struct ScriptedSteps {
+    pub steps: ResolvedSteps,
+    /// The events of the automatic steps that have a sentence of the script.
+    pub rewritten: Vec<RecordId>,
+}
+
+impl ScriptedSteps {
+    pub fn of(run: &Run, story: &Story) -> ScriptedSteps {
+        let mut steps = ResolvedSteps::before_sentences(run, story);
+        let mut rewritten = Vec::new();
+        for (at_us, text) in run.scenario().sentences() {
+            rewritten.extend(steps.replace_sentence(run, at_us, &text));
+        }
+        ScriptedSteps {
+            steps: steps.with_violation(run),
+            rewritten,
+        }
+    }
+}
+
 impl ResolvedSteps {
     /// Looks up the steps among the known records. A step may be missing because the user has
     /// changed the run.
@@ -135,6 +157,11 @@ impl ResolvedSteps {
 
     /// The same without the scenario's [replacements](lightcone_scenario::Replacements).
     pub fn before_replacements(run: &Run, story: &Story) -> ResolvedSteps {
+        ScriptedSteps::of(run, story).steps
+    }
+
+    /// An author's steps and the story's, without the sentences of the script.
+    fn before_sentences(run: &Run, story: &Story) -> ResolvedSteps {
         let mut resolved = ResolvedSteps::of(run);
         let from_us = if resolved.events.is_empty() {
             Some(0)
@@ -160,16 +187,12 @@ impl ResolvedSteps {
                 }
             }
         }
-        run.scenario()
-            .sentences()
-            .iter()
-            .for_each(|(at_us, text)| resolved.replace_sentence(run, *at_us, text));
-        resolved.with_violation(run)
+        resolved
     }
 
     /// Gives a script's sentence to the step of the action at a time, or else to what happens
-    /// before the next action.
-    fn replace_sentence(&mut self, run: &Run, at_us: u64, text: &str) {
+    /// before the next action. Returns the event of that step.
+    fn replace_sentence(&mut self, run: &Run, at_us: u64, text: &str) -> Option<RecordId> {
         let trace = run.trace();
         let instant = trace.first_at(at_us)..trace.count_until(at_us);
         let is_action = |id: &RecordId| {
@@ -199,10 +222,15 @@ impl ResolvedSteps {
         let event =
             action.or_else(|| (instant.start..end).find(|id| trace.record(*id).kind.ticks()));
         match (steps.clone().min_by_key(is_setting), event) {
-            (Some(i), _) if self.events[i].is_automatic() => self.events[i].step.says = text.into(),
-            (None, Some(id)) => self
-                .events
-                .insert(steps.start, KeyEvent::automatic(id, text)),
+            (Some(i), _) if self.events[i].is_automatic() => {
+                self.events[i].step.says = text.into();
+                return Some(self.events[i].id);
+            }
+            (None, Some(id)) => {
+                self.events
+                    .insert(steps.start, KeyEvent::automatic(id, text));
+                return Some(id);
+            }
             // A long run may not have got there yet.
             _ if trace.last_us() < at_us && run.has_pending_events() => {}
             _ => self.problems.push(format!(
@@ -210,6 +238,7 @@ impl ResolvedSteps {
                 shorten(text, 40)
             )),
         }
+        None
     }
 
     /// Adds the run's first violation, unless a step already describes one.

@@ -4,6 +4,7 @@
 //! program can forge its own description.
 
 use super::describe;
+use super::error_place::ErrorPlace;
 use crate::description::{Description, Scenario, TestOptions};
 use crate::interpreter::ProgramSource;
 use lightcone_base::json::InputError;
@@ -111,8 +112,9 @@ pub(crate) fn describe_with_tests(
 }
 
 /// Says what a program lacks, if that is why a scenario of a tests file is invalid.
-pub(crate) fn missing_part(
+pub(super) fn missing_part(
     error: &InputError,
+    place: ErrorPlace,
     scenario: &Scenario,
     description: &Description,
 ) -> Option<String> {
@@ -138,9 +140,7 @@ pub(crate) fn missing_part(
         (".timer", "timers"),
         (".op", "operations"),
     ];
-    let is_role = error.path.ends_with(".node")
-        && !error.what.contains("no process")
-        && !error.what.contains("no such");
+    let is_role = error.path.ends_with(".node") && place == ErrorPlace::KnownProcess;
     let part = match parts_by_key
         .into_iter()
         .find(|(key, _)| error.path.contains(key))

@@ -13,9 +13,7 @@ fn first_error(source: &str) -> Option<ProgramError> {
         Err(error) => return Some(error),
     };
     run.seek_time(run.scenario().until_us, 500);
-    run.violations()
-        .iter()
-        .find_map(|violation| crate::parse_error_report(&violation.explain))
+    lightcone_engine::raised_error(&run).cloned()
 }
 
 /// A program whose line 3 is `statement`.

@@ -5,7 +5,7 @@ use crate::sim::World;
 use lightcone_base::sort::sort_by_key;
 use lightcone_base::table::TextTable;
 use lightcone_protocol::{DynamicRole, LaneRequest, Reading, Situation, TimingAdvice};
-use lightcone_spec::{Delay, LinkChange};
+use lightcone_spec::{Delay, LinkChange, ProgramError};
 use lightcone_trace::cards::Cards;
 use lightcone_trace::frame::{
     Cell, Frame, InFlightFrame, LinkFrame, NetworkFrame, Panel, ProcessFrame, RingDetails,
@@ -311,4 +311,11 @@ impl Run {
             links,
         }
     }
+}
+
+/// The first exception in the user's program before the cursor.
+pub fn raised_error(run: &Run) -> Option<&ProgramError> {
+    run.store
+        .machine
+        .raised_error(&*run.cursor().protocol_state)
 }

@@ -1,6 +1,7 @@
 //! The user's names for processes and events. They are fixed when the run is created.
 
 use super::Run;
+use crate::record_store::timeout_label;
 use lightcone_trace::{MessageId, RecordId, Violation};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -38,9 +39,8 @@ impl Run {
         let record = self.trace().record(id);
         let label = self.store.display_label(record);
         match self.timer_of(record) {
-            Some(timer) if label.strip_suffix(" timeout") == Some(timer) => {
-                format!("{} timeout", self.timer_name(timer))
-            }
+            // A program's timer may have arguments, which only its own label shows.
+            Some(timer) if label == timeout_label(timer) => timeout_label(self.timer_name(timer)),
             _ => label,
         }
     }
