@@ -1,7 +1,7 @@
 //! Finds where two executions diverge.
 
-use crate::{Execution, LogEvent};
-use std::collections::BTreeMap;
+use crate::Execution;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Execution {
     /// The indices of the first differing event in both executions, with `None` for a side that
@@ -10,40 +10,74 @@ impl Execution {
     /// Each host's events are compared in order, by text and clock. The difference with the lowest
     /// logical step wins.
     pub fn first_difference(&self, other: &Execution) -> Option<[Option<u32>; 2]> {
-        let both = [self, other];
-        let host_events = both.map(Execution::by_host);
-        let placements = both.map(Execution::placements);
-        let mut lanes: BTreeMap<&str, [&[u32]; 2]> = BTreeMap::new();
-        for (side, execution) in both.iter().enumerate() {
-            for (host, events) in execution.hosts.iter().zip(&host_events[side]) {
-                lanes.entry(host).or_default()[side] = events;
-            }
-        }
-        let event = |side: usize, n: u32| &both[side].events[n as usize];
-        let differences = lanes.into_values().filter_map(|[one, two]| {
-            let same = one.iter().zip(two).take_while(|(a, b)| {
-                let a = event(0, **a);
-                let b = event(1, **b);
-                a.text == b.text && clock_by_host_name(self, a) == clock_by_host_name(other, b)
-            });
-            let common_len = same.count();
-            let found = [one.get(common_len).copied(), two.get(common_len).copied()];
-            let step = (0..2)
-                .filter_map(|side| Some(placements[side][found[side]? as usize].step))
-                .min()?;
-            Some((step, found))
-        });
-        differences
-            .min_by_key(|(step, _)| *step)
-            .map(|(_, found)| found)
+        let left = Side::new(self);
+        let right = Side::new(other);
+        let hosts = BTreeSet::from_iter(self.hosts.iter().chain(&other.hosts));
+        let earliest = hosts
+            .into_iter()
+            .filter_map(|host| difference_at(host, &left, &right))
+            .min_by_key(|difference| difference.step)?;
+        Some(earliest.events)
     }
 }
 
-/// An event's clock, keyed by host name.
-fn clock_by_host_name<'a>(execution: &'a Execution, event: &LogEvent) -> BTreeMap<&'a str, u64> {
-    event
-        .clock
-        .iter()
-        .map(|(host, entry)| (execution.hosts[host as usize].as_str(), entry))
-        .collect()
+/// One of the two executions.
+struct Side<'a> {
+    execution: &'a Execution,
+    events_by_host: BTreeMap<&'a str, Vec<u32>>,
+    /// The logical step of each event.
+    steps: Vec<u32>,
+}
+
+impl<'a> Side<'a> {
+    fn new(execution: &'a Execution) -> Side<'a> {
+        let hosts = execution.hosts.iter().map(String::as_str);
+        let placements = execution.placements();
+        Side {
+            execution,
+            events_by_host: hosts.zip(execution.by_host()).collect(),
+            steps: placements.iter().map(|placement| placement.step).collect(),
+        }
+    }
+
+    /// Empty if only the other side has this host.
+    fn events_of(&self, host: &str) -> &[u32] {
+        self.events_by_host.get(host).map_or(&[], Vec::as_slice)
+    }
+
+    /// An event's text and clock. The clock is keyed by name, because each side numbers its hosts
+    /// in its own way.
+    fn content_of(&self, event: u32) -> (&'a str, BTreeMap<&'a str, u64>) {
+        let event = &self.execution.events[event as usize];
+        let mut clock = BTreeMap::new();
+        for (host, entry) in event.clock.iter() {
+            clock.insert(self.execution.hosts[host as usize].as_str(), entry);
+        }
+        (&event.text, clock)
+    }
+}
+
+/// The first events of one host that differ.
+struct Difference {
+    events: [Option<u32>; 2],
+    /// The lower of their logical steps.
+    step: u32,
+}
+
+/// `None` if the host has the same events on both sides.
+fn difference_at(host: &str, left: &Side<'_>, right: &Side<'_>) -> Option<Difference> {
+    let left_events = left.events_of(host);
+    let right_events = right.events_of(host);
+    let equal_count = std::iter::zip(left_events, right_events)
+        .take_while(|&(&a, &b)| left.content_of(a) == right.content_of(b))
+        .count();
+
+    let left_event = left_events.get(equal_count).copied();
+    let right_event = right_events.get(equal_count).copied();
+    let left_step = left_event.map(|event| left.steps[event as usize]);
+    let right_step = right_event.map(|event| right.steps[event as usize]);
+    Some(Difference {
+        events: [left_event, right_event],
+        step: left_step.into_iter().chain(right_step).min()?,
+    })
 }

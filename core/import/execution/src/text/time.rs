@@ -1,4 +1,7 @@
 //! Reads the timestamps of events.
+//!
+//! A timestamp has a *clock*, such as `12:34:56.789`, with an optional date before it and a time zone
+//! after it. Or it is an elapsed time, such as `1.5s`, `02:10` or a bare number.
 
 use super::vocabulary::Words;
 use crate::LogEvent;
@@ -10,7 +13,13 @@ const SEARCHED_BYTES: usize = 64;
 pub const MONTHS: [&str; 12] = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
 ];
+/// In nanoseconds.
 pub const SECOND: u128 = 1_000_000_000;
+const NANOSECOND_DIGITS: usize = 9;
+const MILLISECOND_DIGITS: usize = 3;
+/// The shortest clock. Each 0 stands for a digit.
+const CLOCK_PATTERN: &[u8] = b"0:00:00";
+const MONTH_DAYS_MAX: u16 = 31;
 
 impl LogEvent {
     /// The event's timestamp as the log writes it.
@@ -36,6 +45,7 @@ impl LogEvent {
     }
 }
 
+/// The number of consecutive digits from a byte on.
 pub fn digits_at(text: &str, at: usize) -> usize {
     text.as_bytes()
         .iter()
@@ -46,99 +56,107 @@ pub fn digits_at(text: &str, at: usize) -> usize {
 
 /// Where `12:34:56` starts.
 pub fn find_clock(text: &str) -> Option<usize> {
-    let is_clock = |window: &[u8]| {
-        window.iter().zip(b"0:00:00").all(|(b, pattern)| {
-            if *pattern == b':' {
-                *b == b':'
-            } else {
-                b.is_ascii_digit()
-            }
-        })
-    };
-    let at = text
-        .as_bytes()
-        .windows(7)
+    let windows = text.as_bytes().windows(CLOCK_PATTERN.len());
+    let start = windows
         .take(SEARCHED_BYTES)
-        .position(is_clock)?;
-    Some(at - usize::from(at > 0 && digits_at(text, at - 1) > 0))
+        .position(matches_clock_pattern)?;
+    let has_two_hour_digits = start > 0 && text.as_bytes()[start - 1].is_ascii_digit();
+    Some(if has_two_hour_digits {
+        start - 1
+    } else {
+        start
+    })
+}
+
+fn matches_clock_pattern(bytes: &[u8]) -> bool {
+    std::iter::zip(bytes, CLOCK_PATTERN).all(|(byte, expected)| match expected {
+        b'0' => byte.is_ascii_digit(),
+        _ => byte == expected,
+    })
 }
 
 fn shorten_time(text: &str) -> &str {
-    let Some(clock) = find_clock(text) else {
+    let Some(start) = find_clock(text) else {
         return text;
     };
-    let end = clock + digits_at(text, clock) + ":00:00".len();
-    let fraction = if text[end..].starts_with(['.', ',']) {
-        1 + digits_at(text, end + 1).min(3)
-    } else {
-        0
-    };
-    &text[clock..end + fraction]
-}
-
-/// A decimal number in billionths.
-fn parse_decimal(text: &str) -> Option<u128> {
-    let digits = digits_at(text, 0);
-    let fraction = text[digits..]
-        .strip_prefix(['.', ',', ':'])
-        .unwrap_or_default();
-    let fraction = fraction
-        .bytes()
-        .take_while(u8::is_ascii_digit)
-        .chain(std::iter::repeat(b'0'))
-        .take(9);
-    let whole: u64 = text[..digits].parse().ok()?;
-    Some(
-        u128::from(whole) * SECOND
-            + fraction.fold(0, |sum, digit| sum * 10 + u128::from(digit - b'0')),
-    )
+    let mut end = start + digits_at(text, start) + ":00:00".len();
+    if text[end..].starts_with(['.', ',']) {
+        end += 1 + digits_at(text, end + 1).min(MILLISECOND_DIGITS);
+    }
+    &text[start..end]
 }
 
 /// A value that orders the timestamps of one log: nanoseconds, or billionths of a bare number.
 pub fn parse_time(text: &str) -> Option<u128> {
-    let Some(clock) = find_clock(text) else {
-        let number = &text[text.find(|c: char| c.is_ascii_digit())?..];
-        if let Some((minutes, seconds)) = number.split_once(':') {
-            return Some(60 * parse_decimal(minutes)? + parse_decimal(seconds)?);
-        }
-        let unit = number.trim_start_matches(|c: char| !c.is_alphabetic());
-        let per_second = [
-            ("ms", 1_000),
-            ("µs", 1_000_000),
-            ("us", 1_000_000),
-            ("ns", SECOND),
-        ];
-        return Some(
-            parse_decimal(number)?
-                / per_second
-                    .iter()
-                    .find(|(name, _)| *name == unit)
-                    .map_or(1, |(_, n)| *n),
-        );
+    match find_clock(text) {
+        Some(start) => parse_clock_time(&text[..start], &text[start..]),
+        None => parse_elapsed_time(text),
+    }
+}
+
+/// Reads `02:10.5` as minutes and seconds, and otherwise a number with an optional unit.
+fn parse_elapsed_time(text: &str) -> Option<u128> {
+    let number = &text[text.find(|c: char| c.is_ascii_digit())?..];
+    if let Some((minutes, seconds)) = number.split_once(':') {
+        return Some(60 * parse_decimal(minutes)? + parse_decimal(seconds)?);
+    }
+    let unit = number.trim_start_matches(|c: char| !c.is_alphabetic());
+    let units_per_second = match unit {
+        "ms" => 1_000,
+        "µs" | "us" => 1_000_000,
+        "ns" => SECOND,
+        _ => 1,
     };
-    let (hours, rest) = text[clock..].split_once(':')?;
+    Some(parse_decimal(number)? / units_per_second)
+}
+
+/// `clock` may end in AM, PM or a time zone.
+fn parse_clock_time(date: &str, clock: &str) -> Option<u128> {
+    let (hours, rest) = clock.split_once(':')?;
     let (minutes, seconds) = rest.split_once(':')?;
-    let mut hours: u128 = hours.parse().ok()?;
-    if text.ends_with(" AM") || text.ends_with(" PM") {
-        hours = hours % 12 + if text.ends_with("PM") { 12 } else { 0 };
-    }
+    let hours: u128 = hours.parse().ok()?;
+    let minutes: u128 = minutes.parse().ok()?;
+    let hours = match clock.rsplit_once(' ') {
+        Some((_, "AM")) => hours % 12,
+        Some((_, "PM")) => hours % 12 + 12,
+        _ => hours,
+    };
+
     // The extra day keeps the sum positive in any time zone.
-    let mut minutes =
-        ((day_number(&text[..clock]) + 1) * 24 + hours) * 60 + minutes.parse::<u128>().ok()?;
-    if let Some(sign) = seconds.find(['+', '-']) {
-        let offset: u16 = seconds[sign + 1..]
-            .replace(':', "")
-            .get(..4)?
-            .parse()
-            .ok()?;
-        let offset = u128::from(offset / 100 * 60 + offset % 100);
-        minutes = if seconds[sign..].starts_with('+') {
-            minutes.saturating_sub(offset)
-        } else {
-            minutes + offset
-        };
+    let days = day_number(date) + 1;
+    let local_minutes = (days * 24 + hours) * 60 + minutes;
+    let utc_minutes = local_minutes.saturating_add_signed(-zone_offset_minutes(seconds)?);
+    Some(utc_minutes * 60 * SECOND + parse_decimal(seconds)?)
+}
+
+/// How far a zone such as `+02:00` or `-0530` is ahead of UTC. It is 0 if the text has no sign, and
+/// `None` if no zone follows the sign.
+fn zone_offset_minutes(text: &str) -> Option<i128> {
+    let Some(sign) = text.find(['+', '-']) else {
+        return Some(0);
+    };
+    let digits = text[sign + 1..].replace(':', "");
+    let hours_and_minutes: u16 = digits.get(..4)?.parse().ok()?;
+    let offset = i128::from(hours_and_minutes / 100 * 60 + hours_and_minutes % 100);
+    let is_ahead = text[sign..].starts_with('+');
+    Some(if is_ahead { offset } else { -offset })
+}
+
+/// The decimal number at the start of a text, in billionths.
+fn parse_decimal(text: &str) -> Option<u128> {
+    let (whole, rest) = text.split_at(digits_at(text, 0));
+    let whole: u64 = whole.parse().ok()?;
+    let mut billionths = u128::from(whole) * SECOND;
+
+    // Some loggers put a colon before the milliseconds.
+    let fraction = rest.strip_prefix(['.', ',', ':']).unwrap_or_default();
+    let digits = fraction.bytes().take_while(u8::is_ascii_digit);
+    let mut place_value = SECOND;
+    for digit in digits.take(NANOSECOND_DIGITS) {
+        place_value /= 10;
+        billionths += place_value * u128::from(digit - b'0');
     }
-    Some(minutes * 60 * SECOND + parse_decimal(seconds)?)
+    Some(billionths)
 }
 
 /// A number that grows with the date, or 0 if the order of day and month is unknown.
@@ -147,13 +165,14 @@ fn day_number(date: &str) -> u128 {
         .split(|c: char| !c.is_ascii_digit())
         .filter_map(|part| part.parse().ok())
         .collect();
-    let (year, month, day) = match (
-        MONTHS.iter().position(|name| date.contains(name)),
-        numbers.as_slice(),
-    ) {
-        (Some(month), [day]) => (0, month as u16 + 1, *day),
-        (None, [year, month, day]) if *year > 31 => (*year, *month, *day),
+    let named_month = MONTHS.iter().position(|name| date.contains(name));
+    let (year, month, day) = match (named_month, &numbers[..]) {
+        // As in syslog's "Mar 7".
+        (Some(index), &[day]) => (0, index as u16 + 1, day),
+        // As in "2024-03-07".
+        (None, &[year, month, day]) if year > MONTH_DAYS_MAX => (year, month, day),
         _ => return 0,
     };
-    (u128::from(year) * 12 + u128::from(month)) * 31 + u128::from(day)
+    let months = u128::from(year) * 12 + u128::from(month);
+    months * u128::from(MONTH_DAYS_MAX) + u128::from(day)
 }
