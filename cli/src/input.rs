@@ -13,7 +13,7 @@ use lightcone_log_import::{LogFormat, ShivizFile};
 use lightcone_protocol::{Lab, Language};
 use lightcone_scenario::Scenario;
 use lightcone_script::Suggestion;
-use lightcone_script::experiment::{Experiment, detach_program, is_experiment};
+use lightcone_script::experiment::{Experiment, detach_program, futility, is_experiment};
 use lightcone_spec::{BuiltinScenario, DisabledScenario, LabSpec};
 use std::io::Read;
 use std::path::Path;
@@ -225,7 +225,7 @@ impl ScenarioOptions {
             script += &format!("\nbreak {id}");
         }
         let experiment = Experiment::parse(BUILT_IN, &script, program.as_ref()).context(name)?;
-        if let Some(problem) = experiment.futility() {
+        if let Some(problem) = futility(&experiment) {
             warn(format!("{name}: {problem}"));
         }
         Ok(experiment)
@@ -405,7 +405,7 @@ fn compile_script(name: &str, source: &str) -> Result<Scenario, Failure> {
     };
     for unmatched in unmatched_labels(&compiled.scenario) {
         match unmatched.line {
-            Some(line) => compiled.suggest(Suggestion::line(unmatched.note, line)),
+            Some(line) => Suggestion::line(unmatched.note, line).add_to(&mut compiled),
             None => compiled.notes.push(unmatched.note),
         }
     }

@@ -88,7 +88,7 @@ impl Shape {
         }
     }
 
-    pub fn scale(&mut self, factor: f32) {
+    fn scale(&mut self, factor: f32) {
         self.move_points(|(x, y)| (x * factor, y * factor));
         let lengths = match self {
             Shape::Line { width, dash, .. } => {

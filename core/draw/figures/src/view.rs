@@ -11,7 +11,7 @@ use crate::table::Table;
 use crate::view_id::{SYSTEM_FORMER_TITLE, ViewId};
 use lightcone_diagram::scene::Point;
 use lightcone_diagram::{DiagramIndex, PhraseLog, Words};
-use lightcone_engine::Run;
+use lightcone_engine::{Run, state_machine};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use lightcone_trace::frame::{
@@ -268,7 +268,7 @@ impl View {
             Panel::Graph { nodes, edges, .. } => {
                 // A graph's description is about the current moment.
                 conclusion = std::mem::take(&mut description);
-                Content::Graph(nodes, edges, run.state_machine())
+                Content::Graph(nodes, edges, state_machine(run))
             }
             Panel::Matrix { columns, rows, .. } => {
                 let processes = run.display_names().iter().zip(&frame.processes);

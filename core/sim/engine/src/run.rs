@@ -25,7 +25,7 @@ mod tests;
 mod traffic;
 
 pub use builder::ScenarioBuilder;
-pub use frame::raised_error;
+pub use frame::{raised_error, state_machine};
 pub use hints::HintSource;
 pub use in_transit::{MessageInTransit, Obstacle};
 pub use play_out::{PlayedOut, WaitReason};

@@ -77,19 +77,6 @@ impl Scenario {
         self.set_annotation(AUTOMATIC_FROM, from_us.map(|us| us.to_string()));
     }
 
-    /// The times of the actions that the user has meant for the leader, whichever process that is.
-    #[doc(hidden)]
-    pub fn leader_action_times_us(&self) -> Vec<u64> {
-        let times = self.annotation(LEADER_ACTIONS).unwrap_or_default();
-        times.lines().filter_map(|us| us.parse().ok()).collect()
-    }
-
-    #[doc(hidden)]
-    pub fn add_leader_action_time(&mut self, at_us: u64) {
-        let earlier = self.annotation(LEADER_ACTIONS).unwrap_or_default();
-        self.set_annotation(LEADER_ACTIONS, Some(format!("{earlier}{at_us}\n")));
-    }
-
     /// The user's names for some processes, by their ids such as `P1`.
     pub fn user_names(&self) -> BTreeMap<String, String> {
         self.annotation_pairs(NAMES)
@@ -252,7 +239,7 @@ impl Scenario {
         );
         if let Some(doc) = object.take(LEADER_ACTIONS) {
             for time in doc.list()? {
-                self.add_leader_action_time(time.millis(0, TIME_US_MAX)?);
+                add_leader_action_time(self, time.millis(0, TIME_US_MAX)?);
             }
         }
         if let Some(doc) = object.take(NAMES) {
@@ -334,7 +321,7 @@ impl Scenario {
         if let Some(from_us) = self.automatic_steps_from_us() {
             object.raw(AUTOMATIC_FROM, &millis_text(from_us));
         }
-        let leader_times = self.leader_action_times_us();
+        let leader_times = leader_action_times_us(self);
         if !leader_times.is_empty() {
             object.list(LEADER_ACTIONS, leader_times.into_iter().map(millis_text));
         }
@@ -378,4 +365,15 @@ impl Scenario {
             object.text(SCRIPT, script);
         }
     }
+}
+
+/// The times of the actions that the user has meant for the leader, whichever process that is.
+pub fn leader_action_times_us(scenario: &Scenario) -> Vec<u64> {
+    let times = scenario.annotation(LEADER_ACTIONS).unwrap_or_default();
+    times.lines().filter_map(|us| us.parse().ok()).collect()
+}
+
+pub fn add_leader_action_time(scenario: &mut Scenario, at_us: u64) {
+    let earlier = scenario.annotation(LEADER_ACTIONS).unwrap_or_default();
+    scenario.set_annotation(LEADER_ACTIONS, Some(format!("{earlier}{at_us}\n")));
 }

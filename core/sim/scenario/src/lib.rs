@@ -28,7 +28,7 @@ mod suggest;
 pub mod words;
 
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action, read_id};
-pub use annotations::{EventKey, check_name};
+pub use annotations::{EventKey, add_leader_action_time, check_name, leader_action_times_us};
 pub use labs::Labs;
 pub use replacements::Replacements;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};

@@ -302,19 +302,6 @@ impl Experiment {
         Ok(())
     }
 
-    /// A clause that says why the runs would measure nothing, if that is known before them.
-    #[doc(hidden)]
-    pub fn futility(&self) -> Option<String> {
-        if self.has_requests {
-            return None;
-        }
-        let keys = Measurements::of(&Run::new(self.base.clone())).request_keys;
-        let (typed, _) = self.measures.iter().find(|(_, m)| keys.contains(&m.key))?;
-        Some(format!(
-            "{typed} is measured from requests, and no line sends any; add a request or a workload"
-        ))
-    }
-
     pub fn available_measures(&self) -> Vec<Measure> {
         self.available.clone()
     }
@@ -459,4 +446,19 @@ impl Experiment {
         }
         table
     }
+}
+
+/// A clause that says why the runs would measure nothing, if that is known before them.
+pub fn futility(experiment: &Experiment) -> Option<String> {
+    if experiment.has_requests {
+        return None;
+    }
+    let keys = Measurements::of(&Run::new(experiment.base.clone())).request_keys;
+    let (typed, _) = experiment
+        .measures
+        .iter()
+        .find(|(_, m)| keys.contains(&m.key))?;
+    Some(format!(
+        "{typed} is measured from requests, and no line sends any; add a request or a workload"
+    ))
 }

@@ -50,7 +50,7 @@ pub use messages::{MessageFate, describe_message, describe_obstacle, message_com
 pub use placement::Placement;
 pub use print::{action_command, leader_command, print};
 pub use reference::reference;
-pub use suggestion::Suggestion;
+pub use suggestion::{Suggestion, follow_note};
 pub use timing::{Start, StartChoice};
 
 use lightcone_scenario::words::TextError;

@@ -9,7 +9,7 @@ use crate::words::{Dialect, Fragment, join, join_words, leading_key};
 use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text, quote};
 use lightcone_engine::Run;
 use lightcone_protocol::DynamicRole;
-use lightcone_scenario::{EventKey, Labs, Scenario, console};
+use lightcone_scenario::{EventKey, Labs, Scenario, console, leader_action_times_us};
 use lightcone_spec::{Fields, Param};
 use lightcone_trace::{Action, ActionTime, PlannedAction, RecordId, RecordKind};
 
@@ -254,7 +254,7 @@ impl ActionWriter {
 
     /// Says what the user has meant, so that the lines survive later edits.
     pub(crate) fn lasting(scenario: &Scenario) -> ActionWriter {
-        let leader_times = scenario.leader_action_times_us();
+        let leader_times = leader_action_times_us(scenario);
         let follows_event = |planned: &PlannedAction| matches!(planned.when, ActionTime::After(_));
         let needs_run = !leader_times.is_empty() || scenario.acts.iter().any(follows_event);
         let run = needs_run.then(|| {

@@ -618,7 +618,7 @@ impl<'a> Scheduler<'a> {
             lookaheads: self.memo.lookaheads,
         };
         for suggestion in &self.script.suggestions {
-            compiled.suggest(suggestion.clone());
+            suggestion.clone().add_to(&mut compiled);
         }
         Ok(compiled)
     }

@@ -30,6 +30,12 @@ impl Suggestion {
         }
     }
 
+    /// Adds a note that names the line, which the editor can then insert.
+    pub fn add_to(self, script: &mut CompiledScript) {
+        script.notes.push(self.to_string());
+        script.suggestions.push(self);
+    }
+
     fn apply(&self, script: &str) -> String {
         if let Some(span) = &self.replaced {
             return replace_spans(script, vec![(span.clone(), self.text.clone())]);
@@ -61,24 +67,6 @@ impl fmt::Display for Suggestion {
     }
 }
 
-impl CompiledScript {
-    /// Adds a note that names a line, which the editor can then insert.
-    pub fn suggest(&mut self, suggestion: Suggestion) {
-        self.notes.push(suggestion.to_string());
-        self.suggestions.push(suggestion);
-    }
-
-    /// The script with the change that one of its notes names.
-    pub fn follow_note(&self, note: &str) -> Option<Correction> {
-        let mut suggestions = self.suggestions.iter();
-        let suggestion = suggestions.find(|suggestion| suggestion.to_string() == note)?;
-        Some(Correction {
-            line: suggestion.text.clone(),
-            text: suggestion.apply(self.text()),
-        })
-    }
-}
-
 /// The first argument that the lab takes for plain text, although it nearly has a meaning.
 pub(crate) fn for_near_miss(statements: &[Statement], scenario: &Scenario) -> Option<Suggestion> {
     let near_miss = scenario.lab.script_profile().near_miss?;
@@ -93,5 +81,15 @@ pub(crate) fn for_near_miss(statements: &[Statement], scenario: &Scenario) -> Op
             text: quote(&meant),
             replaced: Some(word.span.start + key_len..word.span.end),
         })
+    })
+}
+
+/// The script with the change that one of its notes names.
+pub fn follow_note(script: &CompiledScript, note: &str) -> Option<Correction> {
+    let mut suggestions = script.suggestions.iter();
+    let suggestion = suggestions.find(|suggestion| suggestion.to_string() == note)?;
+    Some(Correction {
+        line: suggestion.text.clone(),
+        text: suggestion.apply(script.text()),
     })
 }

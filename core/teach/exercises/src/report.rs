@@ -6,7 +6,7 @@ mod figure;
 mod markdown;
 mod questions;
 
-pub use combined::{CombinedReport, ReportSection};
+pub use combined::{CombinedReport, ReportSection, begin_with_system};
 pub use figure::ReportFigures;
 pub use questions::{CausalAnswer, CausalQuestion, EventNames, question_and_answer};
 

@@ -25,7 +25,7 @@ fn exercise(protocol: CoherenceProtocol) -> Run {
 }
 
 fn edges(run: &Run, keep: impl Fn(&MachineTransition) -> bool) -> Vec<String> {
-    let machine = run.state_machine().unwrap();
+    let machine = lightcone_engine::state_machine(run).unwrap();
     let kept = machine.transitions.iter().filter(|edge| keep(edge));
     let mut edges = Vec::from_iter(kept.map(|edge| {
         let [from, to] = [edge.from, edge.to].map(|state| machine.states[state].letter);

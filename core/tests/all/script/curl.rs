@@ -404,7 +404,7 @@ fn each_assumption_comes_with_the_line_that_changes_it() {
                 script
                     .notes
                     .iter()
-                    .filter_map(|note| script.follow_note(note)),
+                    .filter_map(|note| lightcone_script::follow_note(script, note)),
             )
         };
         let [change] = &follow(&compiled(text))[..] else {

@@ -17,7 +17,7 @@ use crate::work::{Item, Kind, Version};
 use lightcone_export::ExportFormat;
 use lightcone_scenario::Scenario;
 use lightcone_script::experiment::{
-    Edit, Experiment, Results, attach_program, detach_program, examples, is_experiment,
+    Edit, Experiment, Results, attach_program, detach_program, examples, futility, is_experiment,
 };
 use lightcone_script::{ScriptError, compile, is_program_file, lab_id};
 use lightcone_split::split_point;
@@ -256,7 +256,7 @@ fn set_text(page: &mut Page, text: String) {
         screen.current.take_if(|(old, results)| {
             results.text != text || old.base().lab != experiment.base().lab
         });
-        screen.futility = experiment.futility().map(|clause| to_sentence(&clause));
+        screen.futility = futility(&experiment).map(|clause| to_sentence(&clause));
         let results = Rc::new(experiment.empty_results());
         screen.current.get_or_insert((experiment, results));
     }

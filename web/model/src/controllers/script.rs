@@ -109,7 +109,12 @@ fn shown_view(page: &Page) -> ScriptView {
         && error.is_none()
     {
         notes.extend(script.notes.iter().map(|note| to_sentence(note)));
-        suggestions.extend(script.notes.iter().map(|note| script.follow_note(note)));
+        suggestions.extend(
+            script
+                .notes
+                .iter()
+                .map(|note| script::follow_note(script, note)),
+        );
     }
     if draft.is_none()
         && let Some(wait) = s.script().ok().and_then(|script| script.waits().next())
@@ -263,7 +268,7 @@ fn edit(page: &mut Page, text: String) {
     compiled.notes.extend(compiled.scenario.warnings());
     for unmatched in unmatched_labels(&compiled.scenario) {
         match unmatched.line {
-            Some(line) => compiled.suggest(Suggestion::line(unmatched.note, line)),
+            Some(line) => Suggestion::line(unmatched.note, line).add_to(&mut compiled),
             None => compiled.notes.push(unmatched.note),
         }
     }

@@ -9,7 +9,9 @@ use crate::share_link::{WRITTEN_CHARS_MAX, holds_run};
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{Axis, DiagramIndex, FigurePreset};
 use lightcone_engine::Run;
-use lightcone_exercises::report::{Report, ReportFigures, ReportInput, ReportSection};
+use lightcone_exercises::report::{
+    Report, ReportFigures, ReportInput, ReportSection, begin_with_system,
+};
 use lightcone_figures::experiment::chart_scene;
 use lightcone_figures::figure::{Moment, ViewFigure};
 use lightcone_figures::{ViewId, ViewSource};
@@ -229,7 +231,7 @@ impl Section {
                 if let Some(moment) = self.system {
                     let picture = saved.systems[moment as usize].get_or_init(|| moment.draw(run));
                     let heading = run.scenario().replacements().apply(moment.heading());
-                    section.begin_with_system(picture.clone()?, &heading);
+                    begin_with_system(&mut section, picture.clone()?, &heading);
                 }
                 Ok(section)
             }

@@ -13,7 +13,9 @@ use lightcone_base::json::{InputError, JsonValue};
 use lightcone_diagram::{Axis, DiagramIndex, default_view, step_at};
 use lightcone_engine::{MessageInTransit, Run};
 use lightcone_protocol::Lab;
-use lightcone_scenario::{Labs, Replacements, Scenario, TITLE_BYTES_MAX};
+use lightcone_scenario::{
+    Labs, Replacements, Scenario, TITLE_BYTES_MAX, add_leader_action_time, leader_action_times_us,
+};
 use lightcone_script::edit::{self, Insertion};
 use lightcone_script::{
     CompiledScript, MessageFate, Placement, ScriptError, action_command, leader_command,
@@ -86,7 +88,7 @@ impl Session {
     /// fault for the leader has to find the variant's own leader.
     pub(super) fn with_roles_in_script(&self, mut variant: Scenario) -> Scenario {
         if !self.has_script()
-            && !variant.leader_action_times_us().is_empty()
+            && !leader_action_times_us(&variant).is_empty()
             && let Ok(script) = self.script()
         {
             variant.set_script(Some(script.text().into()));
@@ -379,7 +381,7 @@ impl Session {
         }
         self.apply_actions(actions, label);
         let mut scenario = self.run.scenario().clone();
-        scenario.add_leader_action_time(now_us);
+        add_leader_action_time(&mut scenario, now_us);
         self.run.set_steps(scenario.steps);
         self.tree.update_current(&self.run);
     }

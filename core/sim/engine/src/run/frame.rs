@@ -121,16 +121,6 @@ impl Run {
         )
     }
 
-    /// The full form of the graph among the [`views`](Run::views), if that is a state machine.
-    #[doc(hidden)]
-    pub fn state_machine(&self) -> Option<StateMachine> {
-        self.store.machine.state_machine(
-            &*self.cursor().protocol_state,
-            self.store.records(),
-            self.position(),
-        )
-    }
-
     /// The view that the lab's assignments ask for, with all its rows up to the cursor.
     pub fn unabridged_table(&self) -> Option<Panel> {
         let machine = &self.store.machine;
@@ -318,4 +308,13 @@ pub fn raised_error(run: &Run) -> Option<&ProgramError> {
     run.store
         .machine
         .raised_error(&*run.cursor().protocol_state)
+}
+
+/// The full form of the graph among the [`views`](Run::views), if that is a state machine.
+pub fn state_machine(run: &Run) -> Option<StateMachine> {
+    run.store.machine.state_machine(
+        &*run.cursor().protocol_state,
+        run.store.records(),
+        run.position(),
+    )
 }

@@ -82,13 +82,6 @@ impl ReportSection {
         }
     }
 
-    /// Puts a picture of the system first. If it has a printed size, it shrinks to fit on a page.
-    pub fn begin_with_system(&mut self, mut picture: Scene, heading: &str) {
-        let shrink = (SYSTEM_HEIGHT_MAX / picture.at_printed_size().height).min(1.0);
-        picture.millimetres = picture.millimetres.map(|width| width * shrink);
-        self.system = Some((picture, heading.into()));
-    }
-
     /// The room that must follow the section's heading on the same page.
     fn opening_height(&self) -> f32 {
         let height = |figure: &Scene| figure.at_printed_size().height;
@@ -206,4 +199,11 @@ impl CombinedReport {
         }
         (document.finish(&self.name), starts)
     }
+}
+
+/// Puts a picture of the system first. If it has a printed size, it shrinks to fit on a page.
+pub fn begin_with_system(section: &mut ReportSection, mut picture: Scene, heading: &str) {
+    let shrink = (SYSTEM_HEIGHT_MAX / picture.at_printed_size().height).min(1.0);
+    picture.millimetres = picture.millimetres.map(|width| width * shrink);
+    section.system = Some((picture, heading.into()));
 }

@@ -262,7 +262,7 @@ fn a_picture_of_the_system_comes_first_and_fits_below_the_title() {
         millimetres: Some(170.0),
         ..Scene::default()
     };
-    section.begin_with_system(tall, "Caches");
+    begin_with_system(&mut section, tall, "Caches");
     let report = CombinedReport::new("Lab", "", vec![section]);
     assert_eq!(report.pages().len(), 1);
     let text = report.markdown();
