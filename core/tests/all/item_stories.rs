@@ -146,7 +146,9 @@ fn check_random_stories(name: &str) {
         random_scenario(lab, &setup, seed)
     };
     let mut checked_count = 0;
+    let mut run_count = 0;
     for run in overlapping_runs(scenario) {
+        run_count += 1;
         let story = checked_story(&run);
         for clause in story.steps.iter().flat_map(|step| &step.clauses) {
             let line: Value =
@@ -158,7 +160,10 @@ fn check_random_stories(name: &str) {
             }
         }
     }
-    assert!(checked_count > 50, "{checked_count}");
+    assert!(
+        checked_count > 13 * run_count,
+        "{checked_count} in {run_count} runs"
+    );
 }
 
 #[test]

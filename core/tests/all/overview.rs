@@ -1,8 +1,8 @@
 //! The overview draws a run's story, and is never false.
 
 use crate::common::{
-    parse_scenario, preset_figure, run_builtin_with_index, run_with_index, scaled_cases,
-    scene_texts,
+    framed_view, parse_scenario, preset_figure, run_builtin_with_index, run_with_index,
+    scaled_cases, scene_texts,
 };
 use lightcone_core::engine::event_ref::find_step_event;
 use lightcone_core::engine::explore::random_scenario;
@@ -115,8 +115,7 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
     );
 }
 
-#[test]
-fn a_crowded_overview_numbers_every_step_and_heads_those_with_room() {
+fn crowded_run() -> (Run, DiagramIndex) {
     let lines = [
         "C1 write x 1",
         "C2 read x",
@@ -126,7 +125,28 @@ fn a_crowded_overview_numbers_every_step_and_heads_those_with_room() {
         "resume C1",
     ];
     let timed: Vec<_> = (300..).step_by(7).zip(lines.repeat(3)).collect();
-    let (run, index) = continued("mesi", &timed, 2_000);
+    continued("mesi", &timed, 2_000)
+}
+
+#[test]
+fn every_step_of_a_crowded_overview_keeps_its_heading() {
+    let (run, index) = crowded_run();
+    let view = framed_view(&run, &index, 800.0);
+    assert!(view.is_overview());
+    let scene = lay_out(&run, &index, &view, &run.frame());
+    let mut texts = scene_texts(&scene).into_iter();
+    for step in Story::of(&run).steps {
+        assert!(
+            texts.any(|text| text.starts_with(&step.short_heading)),
+            "{step:?}"
+        );
+    }
+}
+
+/// A figure has its sentences below it, so its headings claim no width.
+#[test]
+fn a_crowded_figure_numbers_every_step_and_heads_those_with_room() {
+    let (run, index) = crowded_run();
     let (view, scene) = preset_figure(&run, &index, FigurePreset::Page);
     assert!(view.is_overview());
     let texts = scene_texts(&scene);

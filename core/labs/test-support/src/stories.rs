@@ -13,7 +13,7 @@ const REPLAYED_STEPS_MAX: usize = 8;
 /// passed on for ever, such as a token, their number grows exponentially.
 const RECORDS_MAX: u32 = 10_000;
 
-/// Runs of a user who does not wait: 20 by default, and 400 in the full suite. `random_scenario`
+/// Runs of a user who does not wait: 20 in CI, and 400 in the full suite. `random_scenario`
 /// makes a scenario from a seed, and most pauses between its actions are then cut short.
 pub fn overlapping_runs(random_scenario: impl Fn(u64) -> Scenario) -> impl Iterator<Item = Run> {
     (0..scaled_cases(400)).map(move |seed| {

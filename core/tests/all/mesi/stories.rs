@@ -130,5 +130,9 @@ fn every_result_and_change_of_state_is_told_at_its_record() {
         let setup = valid_scenario(parse, &texts[seed as usize % texts.len()]).setup;
         with_single_requests(random_scenario(&LAB, &setup, seed), &lines)
     });
-    assert!(runs.map(|run| check_against_trace(&run)).sum::<usize>() > 20);
+    let counts = Vec::from_iter(runs.map(|run| check_against_trace(&run)));
+    assert!(
+        counts.iter().sum::<usize>() > 5 * counts.len(),
+        "{counts:?}"
+    );
 }
