@@ -6,7 +6,6 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::tooltips;
 use lightcone_engine::Run;
 use lightcone_engine::measure::Measurements;
-use lightcone_engine::story::describe_action_record;
 use lightcone_export::table::TextTable;
 use lightcone_split::split_point;
 use lightcone_trace::frame::Panel;
@@ -16,16 +15,13 @@ use std::cmp::Reverse;
 /// An event in a few words, without a full stop.
 pub fn event_description(s: &Session, id: RecordId) -> String {
     let run = s.run();
-    if let Some(sentence) = describe_action_record(run, id) {
-        return sentence.trim_end_matches('.').into();
-    }
     if run.trace().record(id).kind == RecordKind::Violation
         && let Some(violation) = run.violations().iter().find(|violation| violation.id == id)
     {
         let rule = s.lab().spec().plain_name(violation.rule);
         return format!("The rule “{rule}” is violated");
     }
-    tooltips::describe_event(run, id)
+    tooltips::describe_event_plainly(run, id)
 }
 
 /// The protocol's own clock as "before → after", unless it has none or a guide hides it.

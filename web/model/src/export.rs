@@ -152,6 +152,23 @@ impl ExportOptions {
         }
     }
 
+    /// Resets what only affects the file, so that equal results mean equal layouts.
+    pub fn for_layout(self) -> ExportOptions {
+        let plain = ExportOptions::new(Theme::Light);
+        ExportOptions {
+            format: if self.is_picture() {
+                plain.format
+            } else {
+                self.format
+            },
+            theme: plain.theme,
+            scale: plain.scale,
+            animated: plain.animated,
+            speaker_notes: plain.speaker_notes,
+            ..self
+        }
+    }
+
     /// The figure of the steps, ready for a report.
     pub fn figure() -> ExportOptions {
         ExportOptions {
@@ -327,7 +344,7 @@ impl ExportedRun {
         let index = if range == ExportRange::CausalPast {
             Some(DiagramIndex::filtered(
                 exported_run,
-                RecordFilter::past_of(exported_run, &selected_events(s)),
+                RecordFilter::past_of(exported_run, &selected_records(s)),
             ))
         } else {
             (exported_run.trace().len() > s.run().trace().len())
@@ -460,7 +477,7 @@ pub fn speaker_notes_status(s: &Session, options: &ExportOptions) -> Option<&'st
 /// Minimum fraction of the window that is exported, even early in a run.
 const WINDOW_FRACTION_MIN: f64 = 0.3;
 
-fn selected_events(s: &Session) -> Vec<RecordId> {
+fn selected_records(s: &Session) -> Vec<RecordId> {
     s.selection.selected().into_iter().flatten().collect()
 }
 
@@ -617,7 +634,7 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
         }
         ExportRange::TimeRange => trace.first_at(from_us)..trace.count_until(to_us),
         ExportRange::CausalPast => {
-            selection.past_of = selected_events(s);
+            selection.past_of = selected_records(s);
             0..trace.len()
         }
     };

@@ -281,10 +281,8 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
         return None;
     }
 
-    let used: BTreeSet<String> = scenario
-        .acts
-        .iter()
-        .filter_map(|planned| payload_text(&planned.act, param.name))
+    let used: BTreeSet<String> = latest_first(scenario)
+        .filter_map(|request| payload_text(request, param.name))
         .collect();
     let stem = default.trim_end_matches(|c: char| c.is_ascii_digit());
     let numbered = (2..used.len() + 3).map(|number| format!("{stem}{number}"));
@@ -293,11 +291,8 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
         .find(|text| !used.contains(text))
 }
 
-/// The text of a request's argument, or of its default. `None` if the action has no such argument.
-fn payload_text(action: &Action, name: &str) -> Option<String> {
-    let Action::Request(request) = action else {
-        return None;
-    };
+/// The text of a request's argument, or of its default. `None` if it has no such argument.
+fn payload_text(request: &RequestAction, name: &str) -> Option<String> {
     let param = request
         .operation
         .args

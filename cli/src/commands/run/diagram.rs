@@ -135,9 +135,9 @@ fn draw_row(run: &Run, record: &Record, mut cells: Vec<char>) -> String {
         _ => '○',
     };
     if matches!(record.kind, RecordKind::Receive | RecordKind::Drop)
-        && record.message_id().is_some()
+        && let Some(message) = record.message_id()
     {
-        let message = run.trace().message(record.message);
+        let message = run.trace().message(message);
         let from = lane_column(message.from);
         let to = lane_column(message.to);
         cells[from.min(to)..from.max(to)].fill('─');

@@ -7,8 +7,8 @@
 mod program;
 
 use lightcone_base::format::format_ms;
-use lightcone_diagram::tooltips::describe_event;
-use lightcone_engine::story::{Story, describe_action_record, handler_of};
+use lightcone_diagram::tooltips::describe_event_plainly;
+use lightcone_engine::story::{Story, handler_of};
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_spec::RuleKind;
 use lightcone_trace::causality::{
@@ -223,8 +223,7 @@ fn told_sentence(run: &Run, story: &Story, id: RecordId) -> Option<String> {
 /// A record as a sentence.
 fn explain_record(run: &Run, story: &Story, id: RecordId) -> Explanation {
     let sentence = told_sentence(run, story, id)
-        .or_else(|| describe_action_record(run, id))
-        .unwrap_or_else(|| format!("{}.", describe_event(run, id)));
+        .unwrap_or_else(|| format!("{}.", describe_event_plainly(run, id)));
     Explanation::new(id, sentence, &[related_message(run.trace(), id)])
 }
 

@@ -397,7 +397,7 @@ fn causes_of_pinned(
     let mut causes = BTreeSet::new();
     // A plan has selected what is told, and what was pinned when it was made.
     let plan = view.mode.plan();
-    let told = view.told.iter().filter(|_| plan.is_none());
+    let told: &[RecordId] = if plan.is_some() { &[] } else { &view.told };
     for &id in pinned.iter().chain(told).filter(|&&id| id < trace.len()) {
         let record = trace.record(id);
         let mut effect = id;

@@ -5,6 +5,7 @@ use super::scene::ArrowHitbox;
 use lightcone_base::clock::{self, Relation};
 use lightcone_base::format::format_ms;
 use lightcone_engine::Run;
+use lightcone_engine::story::describe_action_record;
 use lightcone_trace::causality::relation;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{MessageId, NONE, RecordId, RecordKind};
@@ -47,6 +48,14 @@ pub fn describe_event(run: &Run, id: RecordId) -> String {
         RecordKind::Pause => format!("{name} is paused"),
         RecordKind::Resume => format!("{name} resumes"),
         _ => format!("{name}: {label}"),
+    }
+}
+
+/// Like [`describe_event`], but an action gets the words of its step instead of a list of arguments.
+pub fn describe_event_plainly(run: &Run, id: RecordId) -> String {
+    match describe_action_record(run, id) {
+        Some(sentence) => sentence.trim_end_matches('.').into(),
+        None => describe_event(run, id),
     }
 }
 
@@ -150,7 +159,7 @@ pub fn band_label(run: &Run, band: Band) -> String {
 
 /// The lines of an event's tooltip.
 pub fn event_lines(run: &Run, index: &DiagramIndex, id: RecordId) -> Vec<String> {
-    let mut lines = vec![describe_event(run, id), format_event_time(run, id)];
+    let mut lines = vec![describe_event_plainly(run, id), format_event_time(run, id)];
     lines.extend(
         index
             .band(run.trace().record(id).node, id)

@@ -34,7 +34,7 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
     let messages = match record.kind {
         RecordKind::Send => record.sent_messages(),
         RecordKind::Receive | RecordKind::Drop if let Some(message) = record.message_id() => {
-            message..record.message + 1
+            message..message + 1
         }
         _ => 0..0,
     };

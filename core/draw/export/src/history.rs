@@ -65,7 +65,7 @@ impl ClientHistory {
             let record = trace.record(id);
             let (kind, operation) = match record.kind {
                 RecordKind::Request => ("invoke", id),
-                RecordKind::Reply if record.cause_id().is_some() => ("return", record.cause),
+                RecordKind::Reply if let Some(request) = record.cause_id() => ("return", request),
                 RecordKind::Deliver | RecordKind::State => {
                     for expiry in locks.apply_record(run, id) {
                         history.push_line(id, &expiry.json_line(record.at_us));

@@ -187,7 +187,10 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.near_miss = Some(|setup, text| {
         let is_read =
             setup.fields.explicit_value("text_amounts") == Some(&lightcone_spec::Value::Bool(true));
-        let meant = crate::protocol::account::without_other_words(text).filter(|_| is_read)?;
+        if !is_read {
+            return None;
+        }
+        let meant = crate::protocol::account::without_other_words(text)?;
         Some(("leaves the balance alone", meant))
     });
     profile.message_names = &["Multicast", "Ack", "Order", "Message"];

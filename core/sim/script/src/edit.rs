@@ -39,7 +39,7 @@ fn replace_span(text: &str, span: Range<usize>, replacement: &str) -> String {
 }
 
 /// The line that contains a byte, with its line break.
-fn line_around(text: &str, offset: usize) -> Range<usize> {
+pub(crate) fn line_around(text: &str, offset: usize) -> Range<usize> {
     let (before, after) = text.split_at(offset);
     let mut start = before.rfind('\n').map_or(0, |end| end + 1);
     let end = after.find('\n').map_or(text.len(), |len| offset + len + 1);

@@ -2,6 +2,7 @@
 
 use crate::CompiledScript;
 use crate::command::Verb;
+use crate::edit::line_around;
 use crate::parse::{Script, Statement};
 use crate::source::{body, lines};
 use lightcone_engine::Run;
@@ -50,22 +51,15 @@ impl Cut {
     }
 }
 
-fn line_start(text: &str, offset: usize) -> usize {
-    text[..offset].rfind('\n').map_or(0, |end| end + 1)
-}
-
-/// Removes a command with its comma, or with its line if nothing else is there.
-fn remove_command(text: &mut String, span: &Range<usize>) {
+/// Removes a wait with its comma, or with its line if nothing else is there. Its sentence stays.
+fn remove_wait(text: &mut String, span: &Range<usize>) {
     let start = text[..span.start]
         .trim_end_matches([' ', '\t', ',', ';'])
         .len();
     text.replace_range(start..span.end, "");
-    let rest = text[start..]
-        .split_inclusive('\n')
-        .next()
-        .unwrap_or_default();
-    if start == line_start(text, start) && rest.trim().is_empty() {
-        text.replace_range(start..start + rest.len(), "");
+    let line = line_around(text, start);
+    if text[line.clone()].trim().is_empty() {
+        text.replace_range(line, "");
     }
 }
 
@@ -92,7 +86,7 @@ fn cut_before(text: &str, statements: &[Statement], line: usize) -> Option<Cut> 
         let commands = text.get(first.span.start..last.span.end)?;
         above.replace_range(whole.offset..whole.offset + whole.text.len(), commands);
     }
-    let below = above.split_off(line_start(text, first.span.start));
+    let below = above.split_off(line_around(text, first.span.start).start);
 
     // The waits directly before the line also give it its time, so remove them.
     for wait in statements[..index]
@@ -103,7 +97,7 @@ fn cut_before(text: &str, statements: &[Statement], line: usize) -> Option<Cut> 
         // A phrase may imply a wait that has no words of its own. Give up unless the wait's span is
         // a valid part of the text above the line.
         let _wait_text = above.get(wait.span.clone())?;
-        remove_command(&mut above, &wait.span);
+        remove_wait(&mut above, &wait.span);
     }
     Some(Cut { above, below })
 }

@@ -364,11 +364,11 @@ impl Session {
     #[split_point("script", Session)]
     pub(crate) fn apply_situation(&mut self, actions: Vec<Action>, label: &str) {
         let command = match &actions[..] {
-            [action] => leader_command(&self.run, action),
+            // A task accepts only added actions.
+            [action] if !self.overview.has_guide() => leader_command(&self.run, action),
             _ => None,
         };
-        // A task accepts only added actions.
-        let Some(command) = command.filter(|_| !self.overview.has_guide()) else {
+        let Some(command) = command else {
             return self.apply_actions(actions, label);
         };
         // A script can only name a role at a time, which lies after all events of its instant.

@@ -154,13 +154,17 @@ pub(super) fn without_settings(action: &Action, change: LinkChange) -> Option<Ac
         return Some(action.clone());
     };
     let rest = LinkChange {
-        delay: own.delay.filter(|_| change.delay.is_none()),
-        loss_ppm: own.loss_ppm.filter(|_| change.loss_ppm.is_none()),
-        duplicate_ppm: own.duplicate_ppm.filter(|_| change.duplicate_ppm.is_none()),
-        fifo: own.fifo.filter(|_| change.fifo.is_none()),
+        delay: unless_changed(own.delay, change.delay),
+        loss_ppm: unless_changed(own.loss_ppm, change.loss_ppm),
+        duplicate_ppm: unless_changed(own.duplicate_ppm, change.duplicate_ppm),
+        fifo: unless_changed(own.fifo, change.fifo),
         ..own
     };
     (rest != LinkChange::default()).then_some(Action::Network(rest))
+}
+
+fn unless_changed<T>(value: Option<T>, change: Option<T>) -> Option<T> {
+    if change.is_some() { None } else { value }
 }
 
 /// Such as "10% loss", for notices and the names of branches.

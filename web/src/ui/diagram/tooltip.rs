@@ -2,7 +2,7 @@
 
 use super::SceneRef;
 use crate::ui::controls::{client_point, local_point};
-use lightcone_diagram::tooltips::{band_label, describe_event, format_event_time};
+use lightcone_diagram::tooltips::{band_label, describe_event_plainly, format_event_time};
 use lightcone_model::Model;
 use lightcone_model::descriptions::describe_protocol_clock;
 use web_sys::HtmlCanvasElement;
@@ -72,7 +72,7 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
             style={format!("left:{}px;top:{}px", left as i32, top as i32)}
             aria-hidden="true"
         >
-            <b>{ describe_event(run, hitbox.id) }</b>
+            <b>{ describe_event_plainly(run, hitbox.id) }</b>
             <span>{ format_event_time(run, hitbox.id) }</span>
             if let Some(step) = step {
                 <span>{ step }</span>

@@ -259,7 +259,11 @@ impl Component for SheetDialog {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let on_message = ctx.link().callback(|msg: Msg| msg);
-        let saving = self.sheets.as_ref().filter(|_| self.is_saving);
+        let saving = if self.is_saving {
+            self.sheets.as_ref()
+        } else {
+            None
+        };
         let buttons = render_buttons(saving, self.undo_spec.is_some(), &on_message);
         let has_tests = self
             .spec

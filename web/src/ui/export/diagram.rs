@@ -12,8 +12,8 @@ use lightcone_diagram::FigurePreset;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{
-    ExportCommand, ExportOptions, ExportRange, caption_link, current_step, figure_steps,
-    is_summarised, lay_out_picture, select_records,
+    ExportCommand, ExportOptions, ExportPicture, ExportRange, caption_link, current_step,
+    figure_steps, is_summarised, lay_out_picture, select_records,
 };
 use lightcone_model::session::Session;
 use std::rc::Rc;
@@ -49,9 +49,17 @@ pub(super) fn DiagramExport(props: &Props) -> Html {
         ..
     } = props;
     let options = props.options;
-    let inputs = (model.clone(), options, props.screen_size);
-    let preview = use_memo(inputs, |(model, options, screen_size)| {
+    let inputs = (model.clone(), options.for_layout(), props.screen_size);
+    let picture = use_memo(inputs.clone(), |(model, options, screen_size)| {
         lay_out_preview(&model.get(), options, *screen_size)
+    });
+    let preview = use_memo((inputs, options.format), |(_, format)| {
+        let picture = (*picture).as_ref()?;
+        Some(Rc::new(Preview {
+            warning: picture.overflow_notice(*format),
+            scene: Rc::new(picture.figure.scene.clone()),
+            phrases: picture.phrases.clone(),
+        }))
     });
     let s = model.get();
     html! {
@@ -86,17 +94,12 @@ fn lay_out_preview(
     s: &Session,
     options: &ExportOptions,
     screen_size: (f32, f32),
-) -> Option<Rc<Preview>> {
+) -> Option<ExportPicture> {
     if !options.is_picture() || options.is_range_reversed() {
         return None;
     }
     let link = caption_link(s, &platform::base_url());
-    let picture = lay_out_picture(s, options, screen_size, link.as_deref());
-    Some(Rc::new(Preview {
-        warning: picture.overflow_notice(options.format),
-        scene: Rc::new(picture.figure.scene),
-        phrases: picture.phrases,
-    }))
+    Some(lay_out_picture(s, options, screen_size, link.as_deref()))
 }
 
 fn step_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) -> Html {

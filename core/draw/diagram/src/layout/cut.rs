@@ -32,6 +32,13 @@ pub(crate) fn cut_position(
 }
 
 impl Painter {
+    /// The line of a cut, which runs straight from the outer lanes to the edges of the plot.
+    pub(crate) fn cut_path(&self, crossings: &[Point]) -> Vec<Point> {
+        let top = crossings.first().map(|at| (at.0, self.plot.y));
+        let bottom = crossings.last().map(|at| (at.0, self.plot.bottom()));
+        [top.as_slice(), crossings, bottom.as_slice()].concat()
+    }
+
     /// `crossings` are in the order of the lanes, and `handles` in that of the processes. The
     /// keyboard moves the `chosen` one.
     pub(crate) fn draw_cut(
@@ -41,19 +48,16 @@ impl Painter {
         is_consistent: bool,
         chosen: Option<usize>,
     ) {
-        let (Some(first), Some(last)) = (crossings.first(), crossings.last()) else {
+        let points = self.cut_path(crossings);
+        if points.is_empty() {
             return;
-        };
+        }
         let ink = if is_consistent {
             ColourRole::Accent
         } else {
             ColourRole::Bad
         };
 
-        // Extend the line straight from the outer lanes to the edges of the plot.
-        let mut points = vec![(first.0, self.plot.y)];
-        points.extend(crossings);
-        points.push((last.0, self.plot.bottom()));
         if is_consistent {
             self.add(
                 Shape::Path {

@@ -1,8 +1,8 @@
 //! A plain caption under any picture.
 
+use lightcone_diagram::layout::Font;
 use lightcone_diagram::legend::wrap_text;
-use lightcone_diagram::scene::{Point, Scene, SceneItem, Shape, TextAnchor};
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::Scene;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 
@@ -40,39 +40,13 @@ fn caption_height(width: f32, text: &str) -> f32 {
 
 /// Adds a caption below a picture, increasing its height.
 pub fn add_caption(scene: &mut Scene, text: &str) {
-    add_lines(
-        scene,
-        (MARGIN, scene.height + PADDING_TOP),
-        caption_lines(scene.width, text),
-    );
+    let font = Font::PLAIN.sized(FONT_SIZE);
+    let mut baseline = scene.height + PADDING_TOP + FONT_SIZE;
+    for line in caption_lines(scene.width, text) {
+        scene.items.push(font.item((MARGIN, baseline), line));
+        baseline += LINE_HEIGHT;
+    }
     scene.height += caption_height(scene.width, text);
-}
-
-fn add_lines(scene: &mut Scene, top_left: Point, lines: Vec<String>) {
-    let (left, top) = top_left;
-    for (i, text) in lines.into_iter().enumerate() {
-        let at = (left, top + LINE_HEIGHT * i as f32 + FONT_SIZE);
-        let shape = Shape::Text {
-            at,
-            size: FONT_SIZE,
-            bold: false,
-            anchor: TextAnchor::Start,
-            text,
-            halo: false,
-            along: None,
-        };
-        scene.items.push(unclipped_item(shape, ColourRole::Text));
-    }
-}
-
-pub(super) fn unclipped_item(shape: Shape, ink: ColourRole) -> SceneItem {
-    SceneItem {
-        shape,
-        ink,
-        alpha: 1.0,
-        clipped: false,
-        part: None,
-    }
 }
 
 fn caption_lines(width: f32, text: &str) -> Vec<String> {

@@ -320,9 +320,12 @@ impl Search<'_> {
 
     fn detour_cost(&self) -> f32 {
         let count = self.ring.len();
+        if count <= 2 {
+            return 0.0;
+        }
         let card = |index: usize| self.cards[self.ring[index % count]];
         let mut cost = 0.0;
-        for i in (0..count).filter(|_| count > 2) {
+        for i in 0..count {
             let [before, after] = [card(i), card(i + 2)].map(centre);
             let between = card(i + 1);
             let core = between.padded(-0.22 * between.w, -0.1 * between.h);

@@ -277,7 +277,11 @@ impl System<'_> {
         let unwritten = Vec::from_iter(dirty.filter(|line| !memory.contains_key(*line)));
         let count = memory.len() + unwritten.len();
         let all = memory.keys().map(|line| &**line).chain(unwritten);
-        let first = self.main_memory_line().filter(|_| count > row_count);
+        let first = if count > row_count {
+            self.main_memory_line()
+        } else {
+            None
+        };
         let others = all.filter(|line| Some(*line) != first);
         let mut lines = first.into_iter().chain(others);
 

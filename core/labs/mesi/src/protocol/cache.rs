@@ -814,8 +814,10 @@ impl CacheState {
     /// The dirty line that this cache has put on the bus in a transaction, if any.
     pub(crate) fn dirty_content_sent_in(&self, txn: Txn) -> Option<&LineContent> {
         let sent = self.last_response.as_ref().filter(|sent| sent.txn == txn)?;
-        let was_dirty = sent.response.previous_state.is_dirty();
-        sent.response.content.as_ref().filter(|_| was_dirty)
+        if !sent.response.previous_state.is_dirty() {
+            return None;
+        }
+        sent.response.content.as_ref()
     }
 
     /// The pending request's line and transient state, named by its start and end states as in

@@ -6,6 +6,9 @@ use lightcone_spec::Sample;
 use lightcone_trace::frame::Ballot;
 use lightcone_trace::{Action, Detail, MessageId, NodeId, Record, RecordId, RecordKind};
 
+const FORCED_TIMER_REASON: &str =
+    "An action makes this timer expire now. The process reacts as if its time had run out.";
+
 impl Run {
     pub fn label(&self, id: RecordId) -> String {
         self.store.describe(self.store.trace.record(id)).label
@@ -77,8 +80,12 @@ impl Run {
                     .iter()
                     .find(|timer| timer.name == name)?;
                 let is_forced = record.kind == RecordKind::Timeout && record.code == 1;
-                let text = if is_forced { "An action makes this timer expire now. The process reacts as if its time had run out." } else { timer.why };
-Some((text.into(), timer.source))
+                let text = if is_forced {
+                    FORCED_TIMER_REASON
+                } else {
+                    timer.why
+                };
+                Some((text.into(), timer.source))
             })
     }
 

@@ -90,15 +90,18 @@ impl Demo {
 
     /// Refuses the first call that the lab has no route for.
     pub(crate) fn check_routes(&self, labs: Labs, lab: &dyn Lab) -> Result<()> {
+        if lab.spec().http.is_empty() {
+            return Ok(());
+        }
         let is_unknown = |call: &&Call| route_of(call, lab).is_none();
-        let unknown = self.calls.iter().find(is_unknown);
-        let Some(call) = unknown.filter(|_| !lab.spec().http.is_empty()) else {
+        let Some(call) = self.calls.iter().find(is_unknown) else {
             return Ok(());
         };
         // A route that several labs have, such as `/`, is no sign of another service.
         let only_lab = |call: &Call| {
             let mut having = http_labs(labs).filter(|lab| route_of(call, *lab).is_some());
-            having.next().filter(|_| having.next().is_none())
+            let first = having.next()?;
+            having.next().is_none().then_some(first)
         };
         let own = self.calls.iter().find(|call| !is_unknown(call));
         call.target.error(match (only_lab(call), own) {

@@ -67,8 +67,10 @@ impl Scheduler<'_> {
     ) -> Result<Effect> {
         let command = &statement.command;
         let vocabulary = &self.script.vocabulary;
-        let route = route_of(&command.words, vocabulary).filter(|_| command.verb == Verb::Http);
-        let Some(route) = route else {
+        if command.verb != Verb::Http {
+            return effect;
+        }
+        let Some(route) = route_of(&command.words, vocabulary) else {
             return effect;
         };
         let body = command.words.get(3);

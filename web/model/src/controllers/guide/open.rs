@@ -241,10 +241,14 @@ pub(super) fn open_guide_text(
     // An answer opens as it was handed in. Only a reload or the start screen continues with the
     // changes made since.
     let key = AnswersKey::new(&source, &guide, &page.platform.base_url());
-    let mut revisions = page.work.revisions(Kind::Answers, key.id).into_iter();
-    let changes = chosen_item
-        .clone()
-        .or_else(|| revisions.next().filter(|_| restored));
+    let mut changes = chosen_item.clone();
+    if changes.is_none() && restored {
+        changes = page
+            .work
+            .revisions(Kind::Answers, key.id)
+            .into_iter()
+            .next();
+    }
     let mut summary = None;
     let saved = match (answer, changes) {
         (None, _) => SavedResults::load(&page.work, key, &source, &guide, chosen_item),

@@ -122,10 +122,7 @@ impl RunRow<'_> {
                 .draw_cut(&in_order, &[], cut.backwards.is_empty(), None);
 
             // Keep labels off the line.
-            let top = in_order.first().map(|at| (at.0, self.plot.y));
-            let bottom = in_order.last().map(|at| (at.0, self.plot.bottom()));
-            let points = Vec::from_iter(top.into_iter().chain(in_order).chain(bottom));
-            for &[from, to] in points.array_windows() {
+            for &[from, to] in self.painter.cut_path(&in_order).array_windows() {
                 self.painter.placer.add_line(from, to, 1.0, usize::MAX);
             }
             return;

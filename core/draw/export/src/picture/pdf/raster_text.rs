@@ -5,9 +5,8 @@
 //! copying.
 
 use super::{FontFiles, TextKey, anchor_fraction, deflate};
-use crate::picture::caption::unclipped_item;
 use lightcone_diagram::font::text_width;
-use lightcone_diagram::scene::{Rect, Scene, Shape};
+use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
 use lightcone_diagram::theme::{ColourRole, Theme};
 use pdf_writer::{Filter, Pdf, Ref};
 
@@ -60,7 +59,7 @@ impl RasterText {
             halo: false,
             along: None,
         };
-        let items = vec![unclipped_item(shape, ColourRole::Text)];
+        let items = vec![SceneItem::new(shape, ColourRole::Text)];
         let pixels = (fonts.rasterise)(
             &Scene {
                 width: w,

@@ -63,10 +63,7 @@ impl FileHints {
     /// Notes whether a request is for the counter or the text. Returns whether it is the first of
     /// either kind. A band that is there already changes only with an access.
     fn observe_request(&mut self, cx: &Cx<'_>) -> bool {
-        let Some(request) = cx
-            .request()
-            .filter(|_| cx.record.kind == RecordKind::Request)
-        else {
+        let (RecordKind::Request, Some(request)) = (cx.record.kind, cx.request()) else {
             return false;
         };
         let args = Values::new(request.operation.args, &request.args);

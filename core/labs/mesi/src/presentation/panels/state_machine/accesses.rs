@@ -134,7 +134,10 @@ impl<'a> Accesses<'a> {
         let Some(start) = self.on_bus.filter(|start| start.txn == txn && is_new) else {
             return;
         };
-        let Some(event) = start.transaction.snoop_event().filter(|_| from.is_valid()) else {
+        if !from.is_valid() {
+            return;
+        }
+        let Some(event) = start.transaction.snoop_event() else {
             return;
         };
         let action = if answer.flush {
