@@ -303,7 +303,7 @@ impl OverviewLayout<'_> {
         self.fill(now - 0.75, 0.0, 1.5, view.height, ColourRole::Accent, 0.9);
         self.fill(0.0, 0.0, frame.x, view.height, ColourRole::Paper, 0.55);
         self.fill(
-            frame.right(),
+            frame.x + frame.w,
             0.0,
             view.width - frame.x - frame.w,
             view.height,

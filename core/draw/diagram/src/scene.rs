@@ -88,31 +88,32 @@ impl Shape {
         }
     }
 
-    fn scale(&mut self, factor: f32) {
-        self.move_points(|(x, y)| (x * factor, y * factor));
-        let lengths = match self {
-            Shape::Line { width, dash, .. } => {
-                let pattern = dash.iter_mut().flat_map(|(dash, gap)| [dash, gap]);
-                pattern.chain([width]).collect()
-            }
-            Shape::Fill(rect) | Shape::Hatched(rect) => vec![&mut rect.w, &mut rect.h],
-            Shape::Polygon(_) => Vec::new(),
-            Shape::Outline { width, .. } | Shape::Path { width, .. } => vec![width],
-            Shape::Disc { r, .. } => vec![r],
-            Shape::Ring { r, width, .. } => vec![r, width],
-            Shape::Text { size, .. } => vec![size],
-        };
-        for length in lengths {
-            *length *= factor;
-        }
-    }
-
     /// Swaps x and y. Text stays upright.
     fn transpose(&mut self) {
         match self {
             Shape::Fill(rect) | Shape::Hatched(rect) => *rect = rect.transposed(),
             _ => self.move_points(transposed),
         }
+    }
+}
+
+/// Scales a shape about the origin, with its strokes.
+pub fn zoom_shape(shape: &mut Shape, factor: f32) {
+    shape.move_points(|(x, y)| (x * factor, y * factor));
+    let lengths = match shape {
+        Shape::Line { width, dash, .. } => {
+            let pattern = dash.iter_mut().flat_map(|(dash, gap)| [dash, gap]);
+            pattern.chain([width]).collect()
+        }
+        Shape::Fill(rect) | Shape::Hatched(rect) => vec![&mut rect.w, &mut rect.h],
+        Shape::Polygon(_) => Vec::new(),
+        Shape::Outline { width, .. } | Shape::Path { width, .. } => vec![width],
+        Shape::Disc { r, .. } => vec![r],
+        Shape::Ring { r, width, .. } => vec![r, width],
+        Shape::Text { size, .. } => vec![size],
+    };
+    for length in lengths {
+        *length *= factor;
     }
 }
 
@@ -306,7 +307,7 @@ impl Scene {
             .map_or(1.0, |mm| mm * PX_PER_MM / self.width);
         let mut items = self.items.clone();
         for item in &mut items {
-            item.shape.scale(factor);
+            zoom_shape(&mut item.shape, factor);
         }
         Scene {
             width: self.width * factor,

@@ -3,7 +3,7 @@
 use crate::geometry::{distance, lerp};
 pub(crate) use lightcone_diagram::layout::Font;
 use lightcone_diagram::marks::{arrowhead, outline_points, point_before_end, rounded_rect};
-use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
+use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor, zoom_shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::explanation::Question;
 use lightcone_trace::hints::Hue;
@@ -270,7 +270,7 @@ impl Drawing {
 
     /// Like [`Drawing::scaled`], but strokes grow too.
     pub(crate) fn zoomed(self, factor: f32) -> Drawing {
-        self.scaled_with(factor, Shape::scale)
+        self.scaled_with(factor, zoom_shape)
     }
 
     fn scaled_with(mut self, factor: f32, scale: fn(&mut Shape, f32)) -> Drawing {

@@ -363,12 +363,8 @@ impl ProgramRuleCheck {
         // The assumptions are numbered after the safety and liveness rules.
         let first = (description.safety.len() + description.liveness.len()) as u32;
         let indices = (first..).take(description.assumptions.len()).collect();
-        let verdicts = self.call_rules(
-            ctx,
-            indices,
-            processes,
-            self.processes_for_rules(ctx, processes).ok()?,
-        );
+        let saved = self.processes_for_rules(ctx, processes).ok()?;
+        let verdicts = self.call_rules(ctx, indices, processes, saved);
         let verdicts = verdicts.unwrap_or_else(|failure| vec![RuleVerdict::Failed(failure)]);
         let help = ctx.setup.lab.spec.program?.assumptions;
         for ((assumption, help), verdict) in description.assumptions.iter().zip(help).zip(verdicts)
