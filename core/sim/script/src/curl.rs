@@ -129,6 +129,9 @@ pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Resul
         let Some(command) = command_of(line.whole).or(echo) else {
             continue;
         };
+        for call in read_calls(command).unwrap_or_default() {
+            refuse_glob(&call.target)?;
+        }
         // An apostrophe in a text to print is harmless, and reading a call reports its quotes.
         let tokens = shell::tokens(command).unwrap_or_default();
         let is_call = |word: &Word| PROGRAMS.contains(&word.text.as_str());
@@ -145,9 +148,25 @@ pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Resul
                 return program.error("put this request on a line of its own");
             } else if is_call(program) {
                 refuse_hidden_arguments(rest, command)?;
+            } else if program.is("sleep") {
+                return program.error("put this sleep on a line of its own");
             } else if !has_no_effect {
                 return refuse_command(program, vocabulary);
             }
+        }
+    }
+    Ok(())
+}
+
+/// Refuses a path with a list such as `{x,y}` or a range such as `[1-3]`.
+fn refuse_glob(target: &Word) -> Result<()> {
+    let path = target.text.split('?').next().unwrap_or_default();
+    for (open, separator, close) in [('{', ',', '}'), ('[', '-', ']')] {
+        if let Some((_, rest)) = path.split_once(open)
+            && let Some((inside, _)) = rest.split_once(close)
+            && inside.contains(separator)
+        {
+            return target.error("curl would make several requests of this; write a line for each");
         }
     }
     Ok(())

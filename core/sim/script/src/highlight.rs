@@ -62,7 +62,7 @@ pub fn highlight(labs: Labs, text: &str, previous: Option<&Scenario>) -> Vec<Tok
             (LineKind::Body, Ok(script)) => {
                 for statement in read_statements(line.whole, &script.vocabulary).unwrap_or_default()
                 {
-                    tokens.extend(command_tokens(&statement, script));
+                    tokens.extend(command_tokens(text, &statement, script));
                 }
             }
             (LineKind::Body, Err(_)) => {}
@@ -106,7 +106,7 @@ fn is_connective(word: &Word) -> bool {
     word.is_comma() || word.is("|") || word.is("to") || word.is("from")
 }
 
-fn command_tokens(statement: &Statement, script: &Script) -> Vec<Token> {
+fn command_tokens(text: &str, statement: &Statement, script: &Script) -> Vec<Token> {
     let vocabulary = &script.vocabulary;
     let command = &statement.command;
     let processes = command
@@ -122,7 +122,10 @@ fn command_tokens(statement: &Statement, script: &Script) -> Vec<Token> {
     };
     for (i, word) in command.words.iter().chain(&command.event_name).enumerate() {
         if i == verb_index {
-            tokens.push(TokenKind::Command.at(word.span.clone()));
+            // A phrase's verb has the length of the command that it stands for.
+            let typed = text.get(word.span.clone()).unwrap_or_default();
+            let length = typed.find(' ').unwrap_or(typed.len());
+            tokens.push(TokenKind::Command.at(word.span.start..word.span.start + length));
         } else if is_valid && !is_connective(word) {
             tokens.push(TokenKind::Value.at(word.span.clone()));
         }

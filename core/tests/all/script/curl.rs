@@ -282,7 +282,7 @@ fn no_part_of_a_line_is_skipped() {
             "echo x && docker stop node1",
             "column 11: a script runs no shell",
         ),
-        ("echo x; sleep 2", "column 9: a script runs no shell"),
+        ("echo x; sleep 2", "column 9: put this sleep"),
         ("docker stop lock3", "column 1: a script runs no shell"),
         (
             "curl node1/get/x || docker stop node1",
@@ -293,6 +293,12 @@ fn no_part_of_a_line_is_skipped() {
             "column 21: put this request",
         ),
         ("echo x && curl node1/get/x", "column 11: put this request"),
+        ("curl node1/get/x && sleep 2", "column 21: put this sleep"),
+        ("curl node1/get/{x,y}", "column 11: curl would make several"),
+        (
+            "curl node1/get/k[1-3]",
+            "column 11: curl would make several",
+        ),
         ("curl node1/get/x>out.json", "column 6: a shell would read"),
         (
             "curl node1/get/x > out -X DELETE",
@@ -351,6 +357,10 @@ fn the_first_error_shows_lines_that_run() {
             r#"curl localhost:8001/acquire -d '{"lock": "a"}'"#,
             "raft-lock",
         ),
+        (
+            r#"curl localhost:8001/cache -d '{"key":"x","value":1}'"#,
+            "mesi",
+        ),
     ] {
         let examples = compile(text, None).unwrap_err().examples;
         assert_eq!(examples[0], format!("lab {lab}"), "{text}");
@@ -382,6 +392,7 @@ fn the_first_error_shows_lines_that_run() {
 #[test]
 fn each_assumption_comes_with_the_line_that_changes_it() {
     for (text, changed) in [
+        ("curl s1/locks\ncrash S2\ncrash S3", "set servers=3\n"),
         (
             "curl s1/locks\ncurl s2/locks\ncurl s3/locks",
             "set servers=3\ncurl s1/locks\n",
@@ -455,4 +466,25 @@ curl -X POST b1/ack"#,
             "{text}"
         );
     }
+}
+
+#[test]
+fn a_second_ack_without_an_id_gets_a_note() {
+    let consume = "curl b1/consume -d '{\"queue\":\"q\"}'\n";
+    let ack = "curl -X POST b1/ack\n";
+    let notes = |lines: [&str; 4]| {
+        let text = format!(
+            "lab queue\np1 produce q m\np1 produce q n\n{}",
+            lines.concat()
+        );
+        compiled(&text).notes.join("\n")
+    };
+    let repeated = notes([consume, consume, ack, ack]);
+    assert!(
+        repeated.contains(
+            "line 7 has no message_id, so it is about the latest message again; use \"p1-1\""
+        ),
+        "{repeated}"
+    );
+    assert!(!notes([consume, ack, consume, ack]).contains("again"));
 }

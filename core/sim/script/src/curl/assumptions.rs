@@ -48,7 +48,7 @@ fn unnamed_nodes(
     named: &BTreeSet<String>,
 ) -> Option<Suggestion> {
     let lab = header.scenario.lab;
-    if header.has_size() || BTreeSet::from_iter(addresses.values()).len() < 2 {
+    if header.has_size() || addresses.is_empty() {
         return None;
     }
     let setting = lab.script_profile().size_settings.first()?;
@@ -56,6 +56,10 @@ fn unnamed_nodes(
     let machine = lab.machine(&header.scenario.setup).ok()?;
     let processes = machine.names().iter().zip(machine.roles());
     let nodes = Vec::from_iter(processes.filter(|(_, role)| roles.contains(role)));
+    // One node alone says nothing about the size of its cluster.
+    if nodes.iter().filter(|(id, _)| named.contains(*id)).count() < 2 {
+        return None;
+    }
     let last = nodes.iter().rposition(|(id, _)| named.contains(*id))?;
     let count = CLUSTER_SIZE_MIN.max(last + 1);
     (count < nodes.len()).then(|| {

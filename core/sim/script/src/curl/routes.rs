@@ -30,7 +30,12 @@ fn words_of(lab: &dyn Lab) -> BTreeSet<&'static str> {
     let spec = lab.spec();
     let mut words = BTreeSet::from_iter(spec.id.split('-'));
     for route in spec.http {
-        words.extend(route.path.split('/').chain(route.at.iter().copied()));
+        words.extend(
+            route
+                .path
+                .split(['/', '{', '}'])
+                .chain(route.at.iter().copied()),
+        );
         words.extend(
             route
                 .body

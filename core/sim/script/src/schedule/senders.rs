@@ -104,7 +104,27 @@ impl Scheduler<'_> {
             };
             request.node = sender.unwrap_or(request.node);
         }
+
+        if let Ok(Effect::Actions(actions)) = &effect
+            && let [Action::Request(request)] = &actions[..]
+            && answers_delivery(route)
+            && message_id.is_none()
+        {
+            self.note_repeated_answer(request, statement.first_word().line)?;
+        }
         effect
+    }
+
+    /// An answer without an id is always about the latest message, which two in a row rarely mean.
+    fn note_repeated_answer(&mut self, request: &RequestAction, line: usize) -> Result<()> {
+        let mut earlier = self.placements.iter().filter_map(request_of);
+        if earlier.rfind(|other| other.node == request.node) == Some(request) {
+            let advice = self.id_advice()?;
+            self.note(format!(
+                "line {line} has no message_id, so it is about the latest message again; {advice}"
+            ));
+        }
+        Ok(())
     }
 
     fn id_advice(&mut self) -> Result<String> {
