@@ -14,6 +14,7 @@ use lightcone_engine::Run;
 use lightcone_protocol::{LaneRequest, SituationSetup};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Operation, Param, ParamType, Value};
+use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction};
 use std::collections::BTreeSet;
 use subjects::{subject_param, used_subjects};
@@ -164,14 +165,42 @@ fn latest_first(scenario: &Scenario) -> impl Iterator<Item = &RequestAction> {
 /// `None` if the request has an argument without a usable default.
 pub(crate) fn from_lane(s: &Session, node: NodeId, request: &LaneRequest) -> Option<Action> {
     let operation = s.lab().spec().operation(request.operation)?;
-    let option = default_request(
-        s.run().scenario(),
-        node.into(),
-        operation,
-        None,
-        request.subject.as_deref(),
-    )?;
-    Some(option.action)
+    Some(offered_request(s, node, operation, request.subject.as_deref())?.action)
+}
+
+/// A request with default arguments, which names its server if it might go to one that is down.
+pub(crate) fn offered_request(
+    s: &Session,
+    node: NodeId,
+    operation: &'static Operation,
+    subject: Option<&str>,
+) -> Option<RequestOption> {
+    let request =
+        |target| default_request(s.run().scenario(), node.into(), operation, target, subject);
+    let mut option = request(None)?;
+    if let Some((param, server)) = running_server(s, node, operation) {
+        option.action = request(Some((param, server.into())))?.action;
+        option.label += &format!(" at {}", s.process_name(server));
+    }
+    Some(option)
+}
+
+/// The argument for the server, and a server for this client. `None` if all or none are running.
+fn running_server(
+    s: &Session,
+    client: NodeId,
+    operation: &'static Operation,
+) -> Option<(&'static Param, NodeId)> {
+    let name = s.lab().script_profile().server_argument?;
+    let param = operation.args.iter().find(|param| param.name == name)?;
+    let all = 0..s.run().names().len() as NodeId;
+    let (running, down): (Vec<NodeId>, Vec<NodeId>) = all
+        .filter(|&node| can_name_role(param, s.run().role(node)))
+        .partition(|&node| s.process_status(node.into()) == Status::Up);
+    if running.is_empty() || down.is_empty() {
+        return None;
+    }
+    Some((param, running[usize::from(client) % running.len()]))
 }
 
 /// The requests that `node` accepts, with default arguments.
@@ -189,8 +218,7 @@ fn options_among(
     let role = s.run().role(node);
     let accepts =
         |operation: &&'static Operation| operation.is_taken_by(role) && is_wanted(operation);
-    let to_option =
-        |operation| default_request(scenario, usize::from(node), operation, None, subject);
+    let to_option = |operation| offered_request(s, node, operation, subject);
     scenario
         .lab
         .spec()
@@ -217,7 +245,7 @@ pub struct AutomaticRequest {
     pub setting: &'static str,
     pub label: &'static str,
     pub is_on: bool,
-    operation: &'static str,
+    pub(crate) operation: &'static str,
 }
 
 impl AutomaticRequest {

@@ -22,6 +22,7 @@ pub(crate) mod links;
 mod live;
 mod live_speed;
 mod lookahead;
+mod manual_answers;
 mod moments;
 mod overview;
 mod planned_actions;

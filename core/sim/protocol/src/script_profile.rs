@@ -52,6 +52,9 @@ pub struct ScriptProfile {
     /// A setting under which processes send a request by themselves: its name, its label, and that
     /// operation. Menus offer the operation only while the setting is off.
     pub automatic_request: Option<(&'static str, &'static str, &'static str)>,
+    /// The argument that names a request's server, if a client never tries another one. Menus then
+    /// avoid servers that are down.
+    pub server_argument: Option<&'static str>,
     /// Whether a clicked request waits for the previous one, because courses give them as a
     /// sequence.
     pub has_sequential_requests: bool,
@@ -99,6 +102,7 @@ impl ScriptProfile {
         common_requests: &[],
         subject: None,
         automatic_request: None,
+        server_argument: None,
         has_sequential_requests: false,
         timer_names: &[],
         experiments: &[],

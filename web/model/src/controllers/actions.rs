@@ -68,8 +68,13 @@ fn perform_in_order(page: &mut Page, action: Action) {
         if matches!(action, Action::Request(_)) {
             s.finish_earlier_requests();
         }
-        s.apply_action(action);
+        s.apply_action(action.clone());
     });
+    if let Action::Request(request) = &action
+        && page.store.read().manual_operation(request.node).is_some()
+    {
+        page.store.change(|s| s.pause_at_delivery(request));
+    }
 }
 
 pub(crate) fn perform_lane_request(page: &mut Page, node: NodeId, request: &LaneRequest) {

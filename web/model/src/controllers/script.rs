@@ -113,7 +113,7 @@ fn shown_view(page: &Page) -> ScriptView {
             script
                 .notes
                 .iter()
-                .map(|note| script::follow_note(script, note)),
+                .map(|note| script::follow_note(&script, note)),
         );
     }
     if draft.is_none()

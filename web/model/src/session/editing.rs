@@ -408,7 +408,9 @@ impl Session {
         let is_anchored = is_within_instant
             && !self.is_holding()
             && !matches!(actions[0], Action::Message { .. } | Action::Request(_));
-        let time = if is_anchored {
+        let time = if let Some(delivery) = self.answered_delivery(&actions[0]) {
+            ActionTime::After(delivery)
+        } else if is_anchored {
             ActionTime::After(position - 1)
         } else {
             ActionTime::At(now_us)

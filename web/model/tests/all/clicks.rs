@@ -208,3 +208,40 @@ fn new_raft_runs_start_with_one_candidate() {
         );
     }
 }
+
+/// Clicks one of a process's entries under "Choose a request", and returns its label.
+fn click_request(tab: &mut Tab, name: &str, index: usize) -> String {
+    let node = tab.session().run().names().iter().position(|id| id == name);
+    let option = common_options(&tab.session(), node.unwrap() as u16, None).swap_remove(index);
+    tab.run(Command::Action(option.action));
+    tab.wait_until_paused();
+    option.label
+}
+
+#[test]
+fn a_consumer_without_automatic_acks_gets_the_time_to_send_one() {
+    let mut tab = scripted("lab queue\nset auto_ack=false\np1 produce orders tea");
+    click_request(&mut tab, "w1", 0);
+    assert_contains(tab.notice(), "w1 can now acknowledge its last message.");
+    click_request(&mut tab, "w1", 1);
+    assert_contains(&script_text(&tab), "\nafter w1 ");
+
+    // The ack still follows the delivery when that comes later.
+    let slower = script_text(&tab).replace("auto_ack=false", "auto_ack=false network.delay=25");
+    tab.run(ScriptCommand::Edit(slower).into());
+    assert_contains(&tab.session().subtitle(), "“tea” is acknowledged");
+    for step in tab.session().story.steps() {
+        assert!(!step.event.step.says.contains("timeout"), "{step:?}");
+    }
+
+    let mut empty = scripted("lab queue\nset auto_ack=false");
+    click_request(&mut empty, "w1", 0);
+    assert!(empty.session().is_at_end());
+}
+
+#[test]
+fn a_clicked_write_avoids_a_crashed_node() {
+    let mut tab = scripted("lab causal-kv\ncrash node1");
+    assert_eq!(click_request(&mut tab, "client1", 0), "put x = 1 at node3");
+    assert_eq!(fields(&tab, "deliver", "node"), ["node3", "node2"]);
+}

@@ -109,5 +109,8 @@ fn an_event_during_a_pause_is_not_said_to_follow_it() {
     let tab = solved("#guide=tour.9");
     let session = tab.session();
     let [first, ..] = summary_steps(session.run(), &session.run().violations()[0]);
-    assert_contains(&first.sentence, "resumes at 2,400 ms; meanwhile, file");
+    assert_contains(
+        &first.sentence,
+        "resumes at 2,400 ms; meanwhile, c2 writes 1",
+    );
 }

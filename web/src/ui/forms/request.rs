@@ -74,7 +74,7 @@ fn automatic_request_switch(s: &Session, on_command: &Callback<Command>) -> Html
     let checked = automatic.is_on;
     let toggle = Command::SetSetupField(automatic.setting, (!checked).to_string());
     html! {
-        <label class="switch hold-switch">
+        <label class="switch hold-switch traffic">
             <input type="checkbox" role="switch" {checked} onchange={send(on_command, toggle)} />
             <span>{ automatic.label }</span>
         </label>

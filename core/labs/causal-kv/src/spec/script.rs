@@ -97,6 +97,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.http_example_operations = &["put", "get", "delete", "status"];
     profile.http_example_values = &[("key", "\"x\""), ("value", "1"), ("client_id", "\"alice\"")];
     profile.key_fields = &["key", "keys", "values", "writes"];
+    profile.server_argument = Some("node");
     profile.subject = Some(("key", "Key"));
     profile.timer_names = &[("check", "buffer check"), ("wait", "dependency wait")];
     profile.experiments = &[
