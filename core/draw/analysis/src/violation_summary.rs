@@ -220,10 +220,23 @@ fn told_sentence(run: &Run, story: &Story, id: RecordId) -> Option<String> {
     Some(first_sentence(&clause.text()).into())
 }
 
+/// A check may cite a record that is too small a detail for the story.
+fn untold_sentence(run: &Run, id: RecordId) -> String {
+    let record = run.trace().record(id);
+    let verb = match record.kind {
+        RecordKind::Deliver => "applies",
+        RecordKind::State => "records",
+        RecordKind::Persist => "saves",
+        RecordKind::Reply => "reports",
+        _ => return format!("{}.", describe_event_plainly(run, id)),
+    };
+    let name = &run.display_names()[usize::from(record.node)];
+    format!("{name} {verb} “{}”.", run.quoted_label(id))
+}
+
 /// A record as a sentence.
 fn explain_record(run: &Run, story: &Story, id: RecordId) -> Explanation {
-    let sentence = told_sentence(run, story, id)
-        .unwrap_or_else(|| format!("{}.", describe_event_plainly(run, id)));
+    let sentence = told_sentence(run, story, id).unwrap_or_else(|| untold_sentence(run, id));
     Explanation::new(id, sentence, &[related_message(run.trace(), id)])
 }
 

@@ -94,14 +94,18 @@ impl Explanation {
     }
 }
 
-/// The first sentence of a text. Full stops in quotes and in "(no. 2)" do not end it.
+/// The first sentence of a text. Full stops in quotes and in "no. 2" do not end it.
 pub fn first_sentence(text: &str) -> &str {
+    let abbreviates_number = |offset: usize| {
+        text[..offset].rsplit([' ', '(']).next() == Some("no")
+            && text[offset + 2..].starts_with(|c: char| c.is_ascii_digit())
+    };
     let ends_sentence = |&offset: &usize| {
         text[..offset]
             .matches(['"', '“', '”'])
             .count()
             .is_multiple_of(2)
-            && !text[..offset].ends_with("(no")
+            && !abbreviates_number(offset)
     };
     text.match_indices(". ")
         .map(|(offset, _)| offset)

@@ -423,3 +423,20 @@ fn the_arrows_are_the_ones_that_a_textbook_would_point_at() {
         assert_eq!(arrows, expected, "{name}");
     }
 }
+
+#[test]
+fn a_violation_is_summarised_in_the_words_of_its_story() {
+    let text = "lab total-order\nbreak deliver-on-receive\nP1 multicast A & P2 multicast B";
+    let run = run(lightcone_core::script::compile(text, None)
+        .unwrap()
+        .scenario);
+    let [first, second, _] = violation_summary::summary_steps(&run, &run.violations()[0]);
+    assert!(
+        first.sentence.ends_with("P1 delivers A as no. 1."),
+        "{first:?}"
+    );
+    assert!(
+        second.sentence.starts_with("Broken on purpose: "),
+        "{second:?}"
+    );
+}
