@@ -1,7 +1,7 @@
 //! The overview draws a run's story, and is never false.
 
 use crate::common::{
-    framed_view, parse_scenario, preset_figure, run_builtin_with_index, run_with_index,
+    framed_view_at, parse_scenario, preset_figure, run_builtin_with_index, run_with_index,
     scaled_cases, scene_texts,
 };
 use lightcone_core::engine::event_ref::find_step_event;
@@ -131,7 +131,7 @@ fn crowded_run() -> (Run, DiagramIndex) {
 #[test]
 fn every_step_of_a_crowded_overview_keeps_its_heading() {
     let (run, index) = crowded_run();
-    let view = framed_view(&run, &index, 800.0);
+    let view = framed_view_at(&run, &index, 800.0, DetailLevel::Overview);
     assert!(view.is_overview());
     let scene = lay_out(&run, &index, &view, &run.frame());
     let mut texts = scene_texts(&scene).into_iter();

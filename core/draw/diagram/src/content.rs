@@ -16,6 +16,7 @@ pub(crate) use clocks::mark_changes;
 pub(crate) use notes::DrawnSymbols;
 pub(crate) use partitions::Side;
 
+use crate::causes::send_of;
 use crate::causes::trigger_of;
 use crate::index::{Arrow, RecordHints, SubjectId, changes_status, has_mark};
 use crate::lanes::Lanes;
@@ -25,6 +26,7 @@ use crate::words::Words;
 use crate::{DiagramIndex, DiagramView, LINK_LAYER};
 use lightcone_base::format::shorten;
 use lightcone_engine::Run;
+use lightcone_engine::story::handler_of;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{MessageId, NONE, Record, RecordId, RecordKind, Trace};
@@ -496,17 +498,18 @@ impl Content<'_> {
     }
 
     /// The bar at a record, unless all who took part share one lane.
-    fn bar(&self, id: RecordId, step: &Range<RecordId>) -> Option<MarkBar> {
+    fn bar(&self, id: RecordId) -> Option<MarkBar> {
         let bar = self.plan?.bars.get(&id)?;
-        let members = bar
-            .members
-            .iter()
-            .copied()
-            .chain([self.trace.record(id).node]);
-        let mut lanes: Vec<usize> = members
-            .filter_map(|node| self.lanes.open(node))
-            .map(|lane| self.lanes.track_of(lane, self.subject(id, step)))
-            .collect();
+        // A process with several tracks takes part on those that its messages are about.
+        let mut lanes = Vec::new();
+        for &receive in &bar.receives {
+            for end in [send_of(self.trace, receive), receive] {
+                let step = handler_of(self.trace, end);
+                let subject = self.subject(end, &(*step.start()..step.end() + 1));
+                let lane = self.lanes.open(self.trace.record(end).node);
+                lanes.extend(lane.map(|lane| self.lanes.track_of(lane, subject)));
+            }
+        }
         lanes.sort_unstable();
         lanes.dedup();
         (lanes.len() > 1).then_some(MarkBar {
@@ -609,7 +612,7 @@ impl Content<'_> {
             let is_named =
                 self.run.event_name(id).is_some() || self.view.named.binary_search(&id).is_ok();
             if !is_named {
-                if let Some(bar) = self.bar(id, &step) {
+                if let Some(bar) = self.bar(id) {
                     self.marks.push(self.new_bar_mark(id, lane, &step, bar));
                     continue;
                 }

@@ -81,7 +81,7 @@ pub(crate) struct Bar {
     /// What the round is, such as "election" or "entry 2".
     pub(crate) name: String,
     episode: Option<EpisodeId>,
-    receives: Vec<RecordId>,
+    pub(crate) receives: Vec<RecordId>,
 }
 
 /// The records and bars that an overview draws.

@@ -130,7 +130,7 @@ fn a_reply_has_its_request_and_a_retry_its_reason() {
         PAGE,
     );
     let creates = heights(&retried, "create");
-    assert!((creates[0]..creates[1]).contains(&heights(&retried, "NoNode")[0]));
+    assert!((creates[0]..creates[1]).contains(&heights(&retried, "no parent node")[0]));
 }
 
 #[test]
@@ -263,4 +263,58 @@ fn a_request_that_reaches_a_busy_bus_has_its_own_label() {
     // The others are in their boxes.
     assert_eq!(heights(&scene, "BusRd y").len(), 2);
     assert_eq!(heights(&scene, "BusRdX x").len(), 1);
+}
+
+#[test]
+fn a_delivery_without_an_acknowledgement_is_explained_once() {
+    let words = |script| scene_texts(&scene(script, DOWN)).join(" ");
+    let text = words("lab total-order; P1 multicast A & P3 multicast B");
+    assert!(
+        text.contains("At P2, a late enough timestamp from P3 counts as an acknowledgement of A."),
+        "{text}"
+    );
+    assert_eq!(text.matches("counts as").count(), 1);
+    assert!(!words("lab total-order; P1 multicast A; P3 multicast B").contains("counts as"));
+}
+
+#[test]
+fn an_arrow_that_leaves_a_partition_is_explained() {
+    for request in [DOWN, RIGHT] {
+        for (heal_ms, is_received) in [(15, true), (25, false)] {
+            let script = format!(
+                "lab vector-clocks; at 5: partition P1; at 10: P1 send P2 a; at {heal_ms}: heal"
+            );
+            let text = scene_texts(&scene(&script, request)).join(" ");
+            assert_eq!(
+                text.contains("heals before it arrives"),
+                is_received,
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_bar_marks_the_cache_lines_that_it_is_about() {
+    let scene = scene(
+        "lab mesi; C2 read x; C1 write x 1; C2 read x; C1 write x 2; C2 read x; C1 read z; C2 read z",
+        FigureRequest {
+            orientation: Some(Orientation::Down),
+            ..HALF
+        },
+    );
+    let bar = bars(&scene).pop().unwrap();
+    let dots = scene.items.iter().filter_map(|item| match item.shape {
+        Shape::Disc { at, .. } if bar.contains(at) => Some(at.0.round()),
+        _ => None,
+    });
+    let lanes = [
+        places(&scene, |text| text == "z"),
+        places(&scene, |text| text == "bus"),
+    ]
+    .concat();
+    assert_eq!(
+        Vec::from_iter(dots),
+        Vec::from_iter(lanes.iter().map(|at| at.0.round()))
+    );
 }

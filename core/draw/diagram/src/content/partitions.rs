@@ -1,6 +1,6 @@
 //! The sides of partitions, how long they last, and where they stop a message.
 
-use super::Content;
+use super::{Content, Transmission};
 use crate::index::Arrow;
 use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::FaultState;
@@ -117,8 +117,32 @@ impl Content<'_> {
             return None;
         }
         let partition = self.partition_at(arrow.end).filter(|&id| id > start)?;
+        self.separates(partition, arrow).then_some(partition)
+    }
+
+    /// Whether the ends of an arrow are on different sides of a partition.
+    fn separates(&self, partition: RecordId, arrow: Arrow) -> bool {
         let groups = self.marked_groups(partition);
-        let side_of = |node| groups.iter().position(|group| group.contains(&node));
-        (side_of(self.trace.record(arrow.origin).node) != side_of(end.node)).then_some(partition)
+        let side_of = |id| {
+            let node = self.trace.record(id).node;
+            groups.iter().position(|group| group.contains(&node))
+        };
+        side_of(arrow.origin) != side_of(arrow.end)
+    }
+
+    /// What the legend says about the boxes. A partition loses a message only on arrival, so one
+    /// that is sent shortly before the heal crosses the edge of a box.
+    pub(crate) fn explain_sides(&self) -> Vec<String> {
+        let outlasts_partition = |drawn: &Transmission| {
+            let partition = self.partition_at(drawn.start);
+            self.trace.record(drawn.arrow.end).kind == RecordKind::Receive
+                && partition.is_some_and(|partition| self.separates(partition, drawn.arrow))
+        };
+        let mut remarks = vec!["Shaded: cut off.".into()];
+        // On screen, a remark that comes and goes would move the lanes.
+        if self.view.footer && self.arrows.iter().any(outlasts_partition) {
+            remarks.push("A message gets across if the partition heals before it arrives.".into());
+        }
+        remarks
     }
 }

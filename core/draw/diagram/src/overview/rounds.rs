@@ -205,7 +205,7 @@ impl<'a> Selection<'a> {
     }
 
     /// The ends of all messages of a send.
-    fn copies_of(&self, send: RecordId) -> impl Iterator<Item = RecordId> + use<'a> {
+    pub(super) fn copies_of(&self, send: RecordId) -> impl Iterator<Item = RecordId> + use<'a> {
         let Selection { trace, index, .. } = *self;
         let sent = trace.record(send).sent_messages();
         sent.flat_map(move |message| index.ends_of(trace, message))

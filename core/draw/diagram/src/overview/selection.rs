@@ -253,6 +253,15 @@ impl<'a> Selection<'a> {
                 Some(_) => {}
             }
         }
+
+        // No bar can stand for a multicast that reaches nobody, so one of its losses is drawn.
+        let is_loss = |end: RecordId| self.trace.record(end).kind == RecordKind::Drop;
+        if self.is_cited(id)
+            && self.copies_of(id).all(is_loss)
+            && let Some(loss) = self.copies_of(id).next()
+        {
+            self.add(loss, Form::Arrow);
+        }
     }
 
     fn add_end(&mut self, end: RecordId, form: Form) {

@@ -564,7 +564,7 @@ impl<'a> Artist<'a> {
             remarks.push("Arrows that end between lanes have not been received.".into());
         }
         if !graph.sides.is_empty() {
-            remarks.push("Shaded: cut off.".into());
+            remarks.extend(content.explain_sides());
         }
         let cuts = content.index.hints.cuts().iter();
         remarks.extend(cuts.filter_map(|cut| cut.error.clone()));

@@ -54,10 +54,12 @@ const SHORTER_WORDING: f32 = 14.0;
 const LONG_TAG: f32 = 0.45;
 /// For each pixel between a tag and the start of its band, and for passing the lane's next mark.
 const LATE_TAG: f32 = 0.6;
-const TAG_AFTER_MARK: f32 = 18.0;
+const TAG_AFTER_MARK: f32 = 26.0;
 const SECOND_LINE: f32 = 5.0;
 const TAG_OVER_LANE: f32 = 22.0;
 const TEXT_OVER_LANE: f32 = 3.0;
+/// A label whose middle lies beyond an end of its arrow reads as a note on that lane.
+const LABEL_BEYOND_ARROW: f32 = 20.0;
 /// The prices of leaving a word out: a clock, another that the figure needs, and a minor one.
 const MISSING_CLOCK: f32 = 200.0;
 const MISSING_WORD: f32 = 70.0;
@@ -576,6 +578,9 @@ impl Labeller<'_> {
                     .min(columns.lanes_right - width / 2.0)
                     .max(width / 2.0 + 0.6);
                 y += below_mark;
+            } else {
+                // Level with the mark, it is clear of the arrows that leave downwards.
+                y -= height / 2.0;
             }
 
             // Always try the first place, and then lower ones while the tag stays on its band.
@@ -695,6 +700,9 @@ impl Labeller<'_> {
         let length = distance(path[0], path[path.len() - 1]);
         let gap = if line.is_heavy { 2.6 } else { 1.8 };
         let minor = f32::from(line.stroke == Stroke::Faint || line.end == ArrowEnd::Lost);
+        // An arrow along a lane has no room between its ends.
+        let [tail_x, head_x] = [path[0].0, path[path.len() - 1].0];
+        let is_between_ends = |x: f32| tail_x == head_x || (x < tail_x) != (x < head_x);
         for share in ARROW_SHARES {
             let position = share * (path.len() - 1) as f32;
             let [from, to] = [path[position as usize], path[position as usize + 1]];
@@ -729,7 +737,12 @@ impl Labeller<'_> {
                 let offset =
                     form.width / 2.0 + (form.height / 2.0 * dx.abs() + gap + 1.0) / dy.abs();
                 for side in [1.0, -1.0] {
-                    add(price + 3.0, (at.0 + side * offset, at.1), HORIZONTAL);
+                    let centre = (at.0 + side * offset, at.1);
+                    if is_between_ends(centre.0) {
+                        add(price + 3.0, centre, HORIZONTAL);
+                    } else if line.stroke != Stroke::Faint {
+                        add(price + LABEL_BEYOND_ARROW, centre, HORIZONTAL);
+                    }
                 }
             }
         }

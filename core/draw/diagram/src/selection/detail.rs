@@ -293,19 +293,29 @@ impl DetailChooser<'_> {
             .collect()
     }
 
+    /// Whether a record is a partition that has `members` on different sides.
+    fn divides(&self, id: RecordId, members: &[NodeId]) -> bool {
+        let Some(Action::Partition(sides)) = self.run.action_of(id) else {
+            return false;
+        };
+        sides.iter().any(|side| {
+            let inside = members.iter().filter(|member| side.contains(member));
+            (1..members.len()).contains(&inside.count())
+        })
+    }
+
+    pub(super) fn has_divided_group(&self) -> bool {
+        let changes = self.index.changes();
+        let mut groups = self.index.hints.run.groups.iter();
+        groups.any(|group| changes.iter().any(|&id| self.divides(id, &group.members)))
+    }
+
     /// Whether the story is about a group's `members`: messages are held, a member fails, a
     /// partition divides the group, an author names a member, an episode asks to expand the group,
     /// or the group has too few clients.
     fn is_about(&self, members: &[NodeId], view: &DiagramView) -> bool {
-        let affects = |&id: &RecordId| match self.run.action_of(id) {
-            Some(Action::Partition(sides)) => sides.iter().any(|side| {
-                let inside = members
-                    .iter()
-                    .filter(|member| side.contains(member))
-                    .count();
-                inside > 0 && inside < members.len()
-            }),
-            _ => members.contains(&self.run.trace().record(id).node),
+        let affects = |&id: &RecordId| {
+            self.divides(id, members) || members.contains(&self.run.trace().record(id).node)
         };
         let is_named =
             |event: &KeyEvent| members.iter().any(|&member| event.names(self.run, member));

@@ -242,8 +242,9 @@ impl Planner<'_> {
         };
 
         let mut bases = vec![base.clone()];
-        // An author's steps speak of the single servers.
-        if !base.expanded.is_empty() && !base.excerpt.is_authored(self.run) {
+        // An author's steps speak of the single servers, and one lane cannot show their sides.
+        let may_group = !base.excerpt.is_authored(self.run) && !self.chooser.has_divided_group();
+        if !base.expanded.is_empty() && may_group {
             bases.push(DiagramView {
                 expanded: Vec::new(),
                 ..base.clone()
@@ -269,8 +270,17 @@ impl Planner<'_> {
         }
         // If it needs several pages anyway, it can keep the featured arrows.
         let base = bases.last()?;
-        best.filter(|best| best.fits)
-            .or_else(|| self.finish(view(base, outlines)))
+        let Some(best) = best.filter(|best| best.fits) else {
+            return self.finish(view(base, outlines));
+        };
+
+        // Another page is better than a full one that misleads.
+        let is_whole_page = self.request.height_max_mm >= FigureRequest::PAGE_HEIGHT_MM;
+        if is_whole_page && best.misleads && !best.is_passable() {
+            let roomy = self.repaired(view(base, outlines), f32::MAX);
+            return roomy.filter(|roomy| !roomy.misleads).or(Some(best));
+        }
+        Some(best)
     }
 
     /// The steps in the order in which they give up detail: repeats first, and first occurrences

@@ -17,7 +17,7 @@ use lightcone_lab_common::user_text::whole;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{Clause, EpisodeId, EpisodeLog, Narrator, Wording};
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 type Cx<'a> = CheckContext<'a, TotalOrder>;
 
@@ -41,6 +41,10 @@ pub(crate) struct Episodes {
     reused_numbers: BTreeMap<ItemIndex, (RecordId, u32)>,
     /// For each delivery that skips a lower sequence number, the number that it delivers.
     skips: BTreeMap<RecordId, u32>,
+    /// Who has heard from whom about which item, until there is a `first_implied_ack`.
+    heard_about: BTreeSet<(NodeId, NodeId, ItemIndex)>,
+    /// The first delivery for which another message has served as an acknowledgement.
+    first_implied_ack: Option<RecordId>,
 }
 
 fn control_noun(cx: &Cx<'_>) -> &'static str {
@@ -124,6 +128,9 @@ impl Episodes {
                     .as_ref()
                     .map(|head| head.awaited.iter().copied().collect());
                 let item = self.tracker.item_of(record.message)?;
+                if self.first_implied_ack.is_none() {
+                    self.heard_about.insert((node, sender, item));
+                }
                 (item, self.blocker_in_queue(cx, item, head.as_ref()?))
             }
             note @ (Note::Queued { .. } | Note::Ordered { .. }) => {
@@ -146,6 +153,10 @@ impl Episodes {
                 // Any late enough message lets a delivery go ahead, not only an acknowledgement.
                 for (_, &receive) in self.last_heard.range((node, 0)..(node + 1, 0)) {
                     log.cite(receive);
+                }
+                if self.first_implied_ack.is_none() && self.has_implied_ack(cx, record, item) {
+                    self.first_implied_ack = Some(id);
+                    self.heard_about.clear();
                 }
                 self.tracker.deliver(item, id, record, log);
                 return None;
@@ -172,6 +183,36 @@ impl Episodes {
         };
         self.tracker.hold(item, blocker?, id, node);
         Some(())
+    }
+
+    /// Whether a message releases a delivery although its sender has said nothing about that item.
+    fn has_implied_ack(&self, cx: &Cx<'_>, delivery: &Record, item: ItemIndex) -> bool {
+        let setup = &cx.ctx.setup;
+        let trace = cx.history.trace;
+        let input = trace.record(delivery.cause);
+        let awaits_acks = !setup.sequencer && !setup.no_acks && !setup.deliver_on_receive;
+        if !awaits_acks || input.kind != RecordKind::Receive {
+            return false;
+        }
+        let sender = trace.message(input.message).from;
+        !self.heard_about.contains(&(delivery.node, sender, item))
+    }
+
+    /// Says once in a run why a delivery does not wait for an acknowledgement.
+    fn describe_implied_ack(&self, cx: &Cx<'_>, fact: &Fact) -> Option<Clause> {
+        if self.first_implied_ack != Some(fact.record) {
+            return None;
+        }
+        let trace = cx.history.trace;
+        let receive = trace.record(fact.record).cause;
+        let sender = trace.message(trace.record(receive).message).from;
+        let text = format!(
+            "At {}, a late enough timestamp from {} counts as an acknowledgement of {}.",
+            cx.ctx.name(fact.node),
+            cx.ctx.name(sender),
+            self.writer(cx).item(fact.item)
+        );
+        Some(Clause::sentence(receive, text))
     }
 
     /// What stops a multicast in Lamport's algorithm. `None` if it sorts before the first one that
@@ -374,7 +415,8 @@ impl Narrator<TotalOrder> for Episodes {
         let comments = |fact: &Fact| {
             Vec::from_iter(
                 self.describe_switch(cx, fact)
-                    .or(self.describe_tie(cx, fact)),
+                    .or(self.describe_tie(cx, fact))
+                    .or(self.describe_implied_ack(cx, fact)),
             )
         };
         self.writer(cx)

@@ -126,10 +126,33 @@ fn answer_hint(result: &OpResult) -> MessageHint {
             None => minor.hidden_as("other replies"),
         },
         OpResult::Children(_) => minor.hidden_as("queue listings"),
-        OpResult::Done | OpResult::Stat(Some(_)) => minor.hidden_as("other replies"),
+        OpResult::Done => minor.hidden_as("other replies"),
+        OpResult::Stat(Some(_)) => minor.saying(&["exists"]).hidden_as("other replies"),
         OpResult::Stat(None) | OpResult::Data(..) => minor,
         OpResult::Failed(_) => MessageHint::new(Hue::Red).faint(),
     }
+}
+
+/// The words for creating the parent of a lock's queue. By its name, "create lock" would read as
+/// taking the lock. `None` for the repeated request to join the queue.
+fn parent_hint(message: &Message) -> Option<MessageHint> {
+    let wordings = match message {
+        Message::ToClient {
+            says:
+                ToClient::Push {
+                    what: Push::Answer { result, .. },
+                    ..
+                },
+            ..
+        } => match result {
+            OpResult::Failed(OpError::NoNode) => ["no parent node", "no parent"],
+            OpResult::Failed(_) => ["parent exists", "exists"],
+            _ => ["parent created", "created"],
+        },
+        _ if lock_of(message).is_some() => return None,
+        _ => ["create parent", "parent"],
+    };
+    Some(MessageHint::new(Hue::Grey).faint().saying(&wordings))
 }
 
 fn server_hint(zab: &Zab) -> MessageHint {
@@ -351,6 +374,7 @@ impl Hints {
                     self.lacking_parent.remove(&to);
                     false
                 }
+                OpResult::Created(..) => self.lacking_parent.contains(&to),
                 _ => false,
             },
             _ => false,
@@ -397,6 +421,7 @@ impl DiagramHints<ZkLock> for Hints {
             let to = cx.history.trace.message(id).to;
             let mut hint = self.message(cx, to, message);
             if self.track_parent(node, to, message) {
+                hint = parent_hint(message).unwrap_or(hint);
                 hint = hint.hidden_as("creation of the lock");
             }
             hints.push(Hint::Message(id, hint));

@@ -315,10 +315,23 @@ impl Divider<'_> {
         let opened = entries
             .iter()
             .filter(|entry| entry.opens_group || entry.passage.is_folded);
-        let episodes = opened.flat_map(|entry| &entry.passage.episodes);
-        let causes = episodes.map(|&id| self.log.episode(id).first);
+        let mut causes = vec![input];
+        for entry in opened {
+            for &id in &entry.passage.episodes {
+                // A step shows the time of its start, which must not lie a silence before its text.
+                let episode = self.log.episode(id);
+                let is_long_ago = self
+                    .writer
+                    .silences
+                    .end_between(episode.first, record)
+                    .is_some();
+                if !is_long_ago || entry.passage.is_folded || episode.request.is_some() {
+                    causes.push(episode.first);
+                }
+            }
+        }
         causes
-            .chain([input])
+            .into_iter()
             .filter(|&id| id >= first_free)
             .fold(record, RecordId::min)
     }

@@ -62,7 +62,7 @@ impl RunRow<'_> {
             remarks.push("Dashed arrows that end between lanes are still in transit.".into());
         }
         if !self.sides.is_empty() {
-            remarks.push("Shaded: cut off.".into());
+            remarks.extend(self.content.explain_sides());
         }
         remarks.extend(self.content.remarks_on_marks(self.painter.scene.clockless));
 
