@@ -46,6 +46,7 @@ const FIGURES: Record<string, [string, string?]> = {
   homework: ['render examples/homework.lightcone'],
   history: ['history examples/history.txt'],
   system: ['render raft-lock/minority-leader --view system --step 3'],
+  transitions: ['render mesi/intro --view transitions'],
   ring: ['render program/chord/textbook --view ring'],
   readme: ['render - --detail summary --axis story --caption --without title,settings', scriptIn('README.md')],
   experiment: ['render -', scriptIn('docs/experiments.md')],

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { animatedWebp, type Frame } from '../animation.ts';
 import { expect, test } from '../fixtures.ts';
 import { frames, start, toEnd } from '../helpers.ts';
-import { button } from '../screen.ts';
+import { button, region } from '../screen.ts';
 
 const FILE = join(import.meta.dirname, '..', '..', 'docs', 'figures', 'live.webp');
 
@@ -35,12 +35,14 @@ async function takeOverClock(page: Page): Promise<() => Promise<void>> {
   };
 }
 
-// A narrow window has no buttons at the lanes.
-test.use({ viewport: { width: 1366, height: 720 }, contextOptions: { reducedMotion: 'no-preference' } });
+// In a lower window, the System view would hide the diagram.
+test.use({ viewport: { width: 1366, height: 860 }, contextOptions: { reducedMotion: 'no-preference' } });
 
 test('a live election', async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=intro');
   await toEnd(page);
+  await button(page, 'System').click();
+  await expect(region(page, 'Space-time diagram')).toBeVisible();
   const advance = await takeOverClock(page);
   const recording: Frame[] = [];
   const record = async (durationMs: number) => {
@@ -50,7 +52,7 @@ test('a live election', async ({ page }) => {
 
   await button(page, 'Keep running').click();
   await advance();
-  const crash = button(page.getByRole('toolbar', { name: 'Lane actions' }), 'Crash S1');
+  const crash = button(region(page, 'System'), 'Crash S1');
   await crash.hover();
   await record(STILL_MS);
   await crash.click();

@@ -3,15 +3,20 @@ import type { Locator, Page } from '@playwright/test';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '../fixtures.ts';
-import { frames, openFile, place, ready, records, start, toEnd } from '../helpers.ts';
+import { frames, openFile, place, ready, records, scriptText, start, toEnd } from '../helpers.ts';
 import { button, choose, headerCommand, region } from '../screen.ts';
 
 const FOLDER = join(import.meta.dirname, '..', '..', 'docs', 'figures');
 
-/** Saves the window or a part of it as WebP, which is much smaller than PNG. */
+/** Saves the window or a part of it, without highlights from the pointer or the focus. */
 async function capture(page: Page, name: string, part?: Locator): Promise<void> {
   await page.mouse.move(0, 0);
   await page.evaluate(() => (document.activeElement as HTMLElement | null)?.blur());
+  await saveScreenshot(page, name, part);
+}
+
+/** Uses WebP, which is much smaller than PNG. */
+async function saveScreenshot(page: Page, name: string, part?: Locator): Promise<void> {
   await frames(page);
   const box = await part?.boundingBox();
   const session = await page.context().newCDPSession(page);
@@ -69,6 +74,43 @@ test('a violation', async ({ page }) => {
   await button(region(page, 'Rules'), /Details/).click();
   await button(page, 'Go to the event').click();
   await capture(page, 'violation');
+});
+
+test('a phone', async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 760 });
+  await start(page, '#lab=total-order&scenario=intro');
+  await toEnd(page);
+  await capture(page, 'phone');
+});
+
+test('a comparison', async ({ page }) => {
+  await start(page, '#lab=mesi&scenario=intro');
+  await toEnd(page);
+  await choose(page, 'Tools', 'Compare runs');
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Protocol', { exact: true }).selectOption('moesi');
+  await button(dialog, 'Compare').click();
+  await expect(button(page, 'Swap sides')).toBeVisible();
+  await capture(page, 'compare');
+});
+
+test('an experiment', async ({ page }) => {
+  await start(page, '#lab=total-order');
+  await choose(page, 'Tools', 'Experiment');
+  await expect(page.getByText(/^Finished (\d+) of \1 runs/)).toBeVisible();
+  await capture(page, 'experiment-screen');
+});
+
+test('the start of a line', async ({ page }) => {
+  const script = 'lab causal-kv\ndelay node1 node3 150\nclient1 put node1 x 1\nclient2 get node2 x\nclient2 put node2 y 2';
+  await start(page, '#lab=causal-kv');
+  await choose(page, 'Tools', 'Script');
+  await scriptText(page).fill(script);
+  await expect(page.getByText(/Line 4 waited for a delayed message/).first()).toBeVisible();
+  await button(page, /^Line 4 starts at/).click();
+  await expect(page.getByText('Start this line:')).toBeVisible();
+  // The menu closes if it loses the focus.
+  await saveScreenshot(page, 'line-start');
 });
 
 test('the debugger', async ({ page }) => {
