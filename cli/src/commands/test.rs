@@ -21,7 +21,7 @@ use std::time::Duration;
 
 #[derive(clap::Args)]
 #[command(after_help = "\
-Without --tests, each scenario of the program is a test, and so is a search of 200 runs. There is then no default
+Without --tests, each scenario of the program is a test, and so is a search of 200 runs. There is then no default \
 time limit. The exit status is 1 if a test fails.
 
 Examples:

@@ -21,7 +21,8 @@ const RETRIES: usize = 3;
 /// The shortest time without news after which a run only repeats itself. A protocol may count many
 /// ticks of a short timer.
 const QUIET_US_MIN: u64 = 3_000_000;
-/// How often the lookahead is extended for a run that keeps bringing news.
+/// How often the lookahead is extended for a run that keeps bringing news. Under loss, it also
+/// limits the rounds in which no request is pending.
 const ROUNDS_MAX: usize = 12;
 /// How often the lookahead is extended on a lossy network while requests remain, if the load has
 /// to finish.
