@@ -16,8 +16,7 @@ use std::f32::consts::{PI, TAU};
 
 const NODE_RADIUS: f32 = 13.5;
 const NODE_FONT: Font = Font::PLAIN.sized(12.5).bold().centred();
-/// With more points than this, members that own arcs are named in a legend and not on the ring. A
-/// part of the ring is then magnified.
+/// With more points than this, members that own arcs are named in a legend and not on the ring.
 const NAMED_POINTS_MAX: usize = 12;
 /// With more keys than this, each key's label has only one line.
 const DETAILED_KEYS_MAX: usize = 6;

@@ -300,6 +300,7 @@ fn a_bar_marks_the_cache_lines_that_it_is_about() {
         "lab mesi; C2 read x; C1 write x 1; C2 read x; C1 write x 2; C2 read x; C1 read z; C2 read z",
         FigureRequest {
             orientation: Some(Orientation::Down),
+            has_caption: false,
             ..HALF
         },
     );

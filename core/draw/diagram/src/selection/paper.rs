@@ -36,6 +36,12 @@ const STYLES: [(Style, f32); 9] = [
     (Style::new(0.5, 0.06).dense(), 1.0),
     (Style::new(0.3, 0.1).dense(), 1.0),
 ];
+/// The styles for a figure that takes another page to keep its arrows off its marks.
+const ROOMY_STYLES: [Style; 3] = [
+    Style::new(0.7, 0.0).dense(),
+    Style::PLAIN,
+    Style::new(1.4, 0.0),
+];
 /// A figure with more defects is too crowded, although it fits.
 const PASSABLE_DEFECTS_MAX: usize = 2;
 /// A figure with fewer arrows for each curve looks bent.
@@ -277,8 +283,16 @@ impl Planner<'_> {
         // Another page is better than a full one that misleads.
         let is_whole_page = self.request.height_max_mm >= FigureRequest::PAGE_HEIGHT_MM;
         if is_whole_page && best.misleads && !best.is_passable() {
-            let roomy = self.repaired(view(base, outlines), f32::MAX);
-            return roomy.filter(|roomy| !roomy.misleads).or(Some(best));
+            let roomy = ROOMY_STYLES
+                .into_iter()
+                .filter_map(|style| {
+                    self.repaired(with_style(&view(base, outlines), style), f32::MAX)
+                })
+                .min_by_key(rank);
+            let is_clearer = |roomy: &Candidate| {
+                !roomy.misleads || (roomy.defects, roomy.curves) < (best.defects, best.curves)
+            };
+            return roomy.filter(is_clearer).or(Some(best));
         }
         Some(best)
     }
