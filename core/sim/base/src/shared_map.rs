@@ -6,7 +6,7 @@
 
 use std::borrow::Borrow;
 use std::fmt;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// Larger blocks make the first change after a clone slower, and smaller ones the clone itself.
 const BLOCK_LEN_MAX: usize = 128;
@@ -15,7 +15,7 @@ const BLOCK_LEN_MAX: usize = 128;
 #[derive(Clone)]
 pub struct SharedMap<K, V> {
     /// No block is empty.
-    blocks: Vec<Rc<Vec<(K, V)>>>,
+    blocks: Vec<Arc<Vec<(K, V)>>>,
     len: usize,
 }
 
@@ -87,7 +87,7 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
     }
 
     fn value_mut(&mut self, block: usize, index: usize) -> &mut V {
-        &mut Rc::make_mut(&mut self.blocks[block])[index].1
+        &mut Arc::make_mut(&mut self.blocks[block])[index].1
     }
 
     /// The key's value, which `default` makes if there is none.
@@ -112,27 +112,27 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
     fn insert_at(&mut self, mut block: usize, mut index: usize, entry: (K, V)) -> &mut V {
         const HALF: usize = BLOCK_LEN_MAX / 2;
         if self.blocks.is_empty() {
-            self.blocks.push(Rc::default());
+            self.blocks.push(Arc::default());
         } else if self.blocks[block].len() == BLOCK_LEN_MAX {
-            let first_half = Rc::make_mut(&mut self.blocks[block]);
+            let first_half = Arc::make_mut(&mut self.blocks[block]);
             let second_half = first_half.split_off(HALF);
             // Keys mostly grow, so this half will stay as it is.
             first_half.shrink_to_fit();
-            self.blocks.insert(block + 1, Rc::new(second_half));
+            self.blocks.insert(block + 1, Arc::new(second_half));
             if index > HALF {
                 block += 1;
                 index -= HALF;
             }
         }
         self.len += 1;
-        Rc::make_mut(&mut self.blocks[block]).insert(index, entry);
+        Arc::make_mut(&mut self.blocks[block]).insert(index, entry);
         self.value_mut(block, index)
     }
 
     pub fn remove(&mut self, key: &K) -> Option<V> {
         let (block, place) = self.locate(key);
         let index = place.ok()?;
-        let (_, value) = Rc::make_mut(&mut self.blocks[block]).remove(index);
+        let (_, value) = Arc::make_mut(&mut self.blocks[block]).remove(index);
         if self.blocks[block].is_empty() {
             self.blocks.remove(block);
         }
@@ -143,7 +143,7 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
     pub fn retain(&mut self, keeps: impl Fn(&K, &V) -> bool) {
         for block in &mut self.blocks {
             if !block.iter().all(|(key, value)| keeps(key, value)) {
-                Rc::make_mut(block).retain(|(key, value)| keeps(key, value));
+                Arc::make_mut(block).retain(|(key, value)| keeps(key, value));
             }
         }
         self.blocks.retain(|block| !block.is_empty());
@@ -152,7 +152,7 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
 
     /// This copies every block that is shared.
     pub fn values_mut(&mut self) -> impl Iterator<Item = &mut V> {
-        let entries = self.blocks.iter_mut().flat_map(Rc::make_mut);
+        let entries = self.blocks.iter_mut().flat_map(Arc::make_mut);
         entries.map(|(_, value)| value)
     }
 }

@@ -4,7 +4,7 @@
 //! Snapshots store positions in the run's logs instead of their contents.
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// Block size of logs that are cloned with every snapshot. A clone copies the last block; with
 /// 2,048 items that took a quarter of a long run's time.
@@ -18,7 +18,7 @@ pub type LargeSharedVec<T> = SharedVec<T, LARGE_BLOCK_LEN>;
 /// An append-only list in shared blocks.
 #[derive(Clone, Debug)]
 pub struct SharedVec<T, const BLOCK: usize = SMALL_BLOCK_LEN> {
-    full_blocks: Vec<Rc<Vec<T>>>,
+    full_blocks: Vec<Arc<Vec<T>>>,
     tail: Vec<T>,
     /// Number of leading blocks that were discarded and are now empty.
     discarded_blocks: usize,
@@ -62,7 +62,7 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
     #[cold]
     fn close_block(&mut self) {
         let block = std::mem::replace(&mut self.tail, Vec::with_capacity(BLOCK));
-        self.full_blocks.push(Rc::new(block));
+        self.full_blocks.push(Arc::new(block));
     }
 
     /// Appends several items.
@@ -141,7 +141,7 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
             .range(..blocks * BLOCK)
             .map(|position| (*position, self.at(*position).clone()))
             .collect();
-        self.full_blocks[self.discarded_blocks..blocks].fill(Rc::default());
+        self.full_blocks[self.discarded_blocks..blocks].fill(Arc::default());
         self.discarded_blocks = blocks;
     }
 
