@@ -441,3 +441,18 @@ fn overlapping_episodes_are_told_without_contradiction() {
         );
     }
 }
+
+#[test]
+fn a_bar_has_all_its_members_before_its_round_has_been_simulated() {
+    let (whole, index) = run_builtin_with_index("raft-lock", "first-election");
+    let view = framed_view_at(&whole, &index, 800.0, DetailLevel::Overview);
+    let finished = lay_out(&whole, &index, &view, &whole.frame()).ballots;
+    assert!(!finished.is_empty());
+    for (area, id) in finished {
+        let mut run = Run::new(whole.scenario().clone());
+        run.seek(id + 1);
+        let scene = lay_out(&run, &DiagramIndex::of(&run), &view, &run.frame());
+        let (early, _) = scene.ballots.iter().find(|(_, at)| *at == id).unwrap();
+        assert_eq!(early.h, area.h);
+    }
+}

@@ -500,16 +500,25 @@ impl Content<'_> {
     /// The bar at a record, unless all who took part share one lane.
     fn bar(&self, id: RecordId) -> Option<MarkBar> {
         let bar = self.plan?.bars.get(&id)?;
-        // A process with several tracks takes part on those that its messages are about.
-        let mut lanes = Vec::new();
-        for &receive in &bar.receives {
+        // A process with several tracks takes part on those that its messages are about. The plan
+        // may come from a forecast, so the run may not have reached all of them yet.
+        let mut parts = Vec::new();
+        for &receive in bar.receives.iter().filter(|&&id| id < self.trace.len()) {
             for end in [send_of(self.trace, receive), receive] {
                 let step = handler_of(self.trace, end);
                 let subject = self.subject(end, &(*step.start()..step.end() + 1));
-                let lane = self.lanes.open(self.trace.record(end).node);
-                lanes.extend(lane.map(|lane| self.lanes.track_of(lane, subject)));
+                parts.push((self.trace.record(end).node, subject));
             }
         }
+        let first_subject = parts.iter().find_map(|(_, subject)| *subject);
+        for &member in &bar.members {
+            if parts.iter().all(|(node, _)| *node != member) {
+                parts.push((member, first_subject));
+            }
+        }
+
+        let track = |(node, subject)| Some(self.lanes.track_of(self.lanes.open(node)?, subject));
+        let mut lanes = Vec::from_iter(parts.into_iter().filter_map(track));
         lanes.sort_unstable();
         lanes.dedup();
         (lanes.len() > 1).then_some(MarkBar {
