@@ -30,6 +30,8 @@ for (const [name, take] of Object.entries(STORAGES)) {
   const tag = name === 'is full' ? [] : '@full';
   test(`when storage ${name} and there is no clipboard, the URL keeps short runs and long ones are offered as a file`, { tag }, async ({ page }) => {
     await page.addInitScript(() => Object.defineProperty(Navigator.prototype, 'clipboard', { get: () => undefined }));
+    // Without that interface, the page tries the copy command.
+    await page.addInitScript(() => Object.defineProperty(Document.prototype, 'execCommand', { value: () => false }));
     await page.addInitScript(take);
     await start(page, '#lab=vector-clocks&scenario=crash');
     // Only an action in the past has a result to compare.
