@@ -261,7 +261,7 @@ fn sort_scenarios(lab: &'static ProgramLab) -> Result<SortedScenarios, ProgramEr
             sorted.usable.push(scenario);
             continue;
         };
-        let place = ErrorPlace::of(&error, &json, lab.processes);
+        let place = ErrorPlace::of(&error, &json, lab);
         if let Some(reason) = tests_file::missing_part(&error, place, scenario, description) {
             sorted.unusable.push((builtin.id, reason));
             continue;

@@ -1,7 +1,9 @@
 //! Finds what an error in a scenario's JSON is about. The released [`InputError`] has only a path and
 //! a sentence, so this looks at the value that the path leads to.
 
-use crate::description::Process;
+use super::ProgramLab;
+use super::resize::resized;
+use crate::spec::PROCESSES_SETTING;
 use crate::spec::clocks::CLOCKS_SETTING;
 use lightcone_base::json::InputError;
 use serde_json::Value;
@@ -23,10 +25,16 @@ pub(super) enum ErrorPlace {
 }
 
 impl ErrorPlace {
-    pub(super) fn of(error: &InputError, json: &str, processes: &[Process]) -> ErrorPlace {
+    pub(super) fn of(error: &InputError, json: &str, lab: &ProgramLab) -> ErrorPlace {
         let scenario: Value = serde_json::from_str(json).unwrap_or_default();
         let pointer = error.path.trim_start_matches('$').replace(['.', '['], "/");
         let value = scenario.pointer(&pointer.replace(']', ""));
+        let settings = &scenario["setup"]["settings"];
+        let size = settings.get(PROCESSES_SETTING.name);
+        let processes = size
+            .filter(|_| !lab.description.has_setting(PROCESSES_SETTING.name))
+            .and_then(|size| resized(lab, &size.to_string()).ok())
+            .map_or(lab.processes, |lab| lab.processes);
         let is_known = |name: &String| processes.iter().any(|process| process.name == *name);
 
         // A program may give its own parameters and settings any name.
@@ -40,8 +48,10 @@ impl ErrorPlace {
             }
             Some(Value::String(_)) if PROCESS_KEYS.contains(&key) => ErrorPlace::UnknownProcess,
             Some(Value::String(_)) if NAME_KEYS.contains(&key) => ErrorPlace::OtherName,
-            Some(Value::Object(clocks))
-                if key == CLOCKS_SETTING.name && !clocks.keys().all(is_known) =>
+            // The path of a setting that does not fit the others leaves out "settings".
+            None if key == CLOCKS_SETTING.name
+                && let Some(clocks) = settings[key].as_object()
+                && !clocks.keys().all(is_known) =>
             {
                 ErrorPlace::UnknownProcess
             }

@@ -209,3 +209,15 @@ fn a_scenario_with_a_missing_process_disables_only_itself() {
         ]
     );
 }
+
+#[test]
+fn a_scenario_is_disabled_if_its_settings_lack_a_process() {
+    for body in [
+        "configure(clocks={'P4': {'drift': 0.1}})",
+        "configure(processes=2); crash(1, 'P3')",
+    ] {
+        let source = format!("{MAJORITY}def scenario_other():\n    {body}\n");
+        let program = load(&source).unwrap().spec().program.unwrap();
+        assert_eq!(program.disabled_scenarios.len(), 1, "{body}");
+    }
+}
