@@ -46,9 +46,12 @@ pub(crate) fn excluding(crates: &BTreeSet<String>) -> Vec<String> {
 pub(crate) fn optimising() -> Vec<String> {
     let others = ["\"*\"", "lightcone", "lightcone-model", "xtask"]
         .map(|name| format!("package.{name}.opt-level=0"));
+    let simulator =
+        ["base", "engine", "trace"].map(|name| format!("package.lightcone-{name}.opt-level=2"));
     let settings = others
         .into_iter()
-        .chain(["opt-level=1".into(), "incremental=false".into()]);
+        .chain(simulator)
+        .chain(["opt-level=1".into()]);
     settings
         .map(|setting| format!("--config=profile.dev.{setting}"))
         .collect()
