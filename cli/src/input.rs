@@ -12,7 +12,6 @@ use lightcone_labs::{PROGRAMMABLE, find};
 use lightcone_log_import::{LogFormat, ShivizFile};
 use lightcone_protocol::{Lab, Language};
 use lightcone_scenario::Scenario;
-use lightcone_script::Suggestion;
 use lightcone_script::experiment::{Experiment, detach_program, futility, is_experiment};
 use lightcone_spec::{BuiltinScenario, DisabledScenario, LabSpec};
 use std::io::Read;
@@ -404,10 +403,7 @@ fn compile_script(name: &str, source: &str) -> Result<Scenario, Failure> {
         },
     };
     for unmatched in unmatched_labels(&compiled.scenario) {
-        match unmatched.line {
-            Some(line) => Suggestion::line(unmatched.note, line).add_to(&mut compiled),
-            None => compiled.notes.push(unmatched.note),
-        }
+        lightcone_script::add_note(&mut compiled, unmatched.note, unmatched.line);
     }
 
     warn_about(

@@ -122,6 +122,25 @@ pub(crate) fn refuse_command<T>(program: &Word, vocabulary: &Vocabulary) -> Resu
     ))
 }
 
+/// What to say about a line that failed because it needs a shell's variables, loops or substitutions.
+fn shell_advice(line: Fragment<'_>, script: &str) -> Option<&'static str> {
+    if command_of(line).is_some() || line.split_first().0 == "echo" {
+        return None;
+    }
+    if line
+        .text
+        .split_once("curl ")
+        .is_some_and(|(_, arguments)| arguments.contains('/'))
+    {
+        return Some("a script runs no shell; write each request on a line that starts with curl");
+    }
+    let name = line.text.split_once('=')?.0.split_whitespace().last()?;
+    let is_used = script.contains(&format!("${name}")) || script.contains(&format!("${{{name}}}"));
+    is_used.then_some(
+        "a script has no variables; remove this line, and write the value where it is used",
+    )
+}
+
 /// Refuses what a shell would do, but a script would skip or read as something else.
 pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Result<()> {
     for line in body(&classify_all(text)) {
@@ -130,7 +149,7 @@ pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Resul
             continue;
         };
         for call in read_calls(command).unwrap_or_default() {
-            refuse_glob(&call.target)?;
+            refuse_glob(&call)?;
         }
         // An apostrophe in a text to print is harmless, and reading a call reports its quotes.
         let tokens = shell::tokens(command).unwrap_or_default();
@@ -159,14 +178,15 @@ pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Resul
 }
 
 /// Refuses a path with a list such as `{x,y}` or a range such as `[1-3]`.
-fn refuse_glob(target: &Word) -> Result<()> {
-    let path = target.text.split('?').next().unwrap_or_default();
+fn refuse_glob(call: &Call) -> Result<()> {
     for (open, separator, close) in [('{', ',', '}'), ('[', '-', ']')] {
-        if let Some((_, rest)) = path.split_once(open)
+        if let Some((_, rest)) = call.path().split_once(open)
             && let Some((inside, _)) = rest.split_once(close)
             && inside.contains(separator)
         {
-            return target.error("curl would make several requests of this; write a line for each");
+            return call
+                .target
+                .error("curl would make several requests of this; write a line for each");
         }
     }
     Ok(())
@@ -226,6 +246,13 @@ pub(crate) struct Call {
     span: Range<usize>,
     /// Whether it follows `&`.
     is_simultaneous: bool,
+}
+
+impl Call {
+    /// The target without its query.
+    fn path(&self) -> &str {
+        self.target.text.split('?').next().unwrap_or_default()
+    }
 }
 
 /// The kind of the option `name`, which is all or a part of `word`.

@@ -53,7 +53,7 @@ pub(crate) fn line_around(text: &str, offset: usize) -> Range<usize> {
 }
 
 /// `offset` is the start of a line, or the end of the text.
-fn insert_line(text: &str, offset: usize, line: &str) -> String {
+pub(crate) fn insert_line(text: &str, offset: usize, line: &str) -> String {
     let (before, after) = text.split_at(offset);
     let is_at_line_start = before.is_empty() || before.ends_with('\n');
     let line_break = if is_at_line_start { "" } else { "\n" };

@@ -50,7 +50,7 @@ pub use messages::{MessageFate, describe_message, describe_obstacle, message_com
 pub use placement::Placement;
 pub use print::{action_command, leader_command, print};
 pub use reference::reference;
-pub use suggestion::{Suggestion, follow_note};
+pub use suggestion::{add_note, follow_note};
 pub use timing::{Start, StartChoice};
 
 use lightcone_scenario::words::TextError;
@@ -58,6 +58,7 @@ use lightcone_scenario::{Labs, Scenario};
 use lightcone_split::split_point;
 use std::fmt;
 use std::ops::Range;
+use suggestion::Suggestion;
 
 /// The extension of script files, without the dot.
 pub const EXTENSION: &str = "lightcone";

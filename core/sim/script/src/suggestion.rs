@@ -1,6 +1,6 @@
 //! What a script was assumed to mean, with the line that says otherwise.
 
-use crate::edit::replace_spans;
+use crate::edit::{insert_line, line_around, replace_spans};
 use crate::parse::Statement;
 use crate::source::{LineKind, lines};
 use crate::words::cite;
@@ -12,8 +12,7 @@ use std::ops::Range;
 
 /// An assumption, and the text that changes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Suggestion {
+pub(crate) struct Suggestion {
     assumption: String,
     text: String,
     /// The bytes that the text replaces. Without them, it is a new line of the header.
@@ -22,7 +21,7 @@ pub struct Suggestion {
 
 impl Suggestion {
     /// A clause about what is assumed, and a header line that changes it.
-    pub fn line(assumption: String, line: String) -> Suggestion {
+    pub(crate) fn line(assumption: String, line: String) -> Suggestion {
         Suggestion {
             assumption,
             text: line,
@@ -31,7 +30,7 @@ impl Suggestion {
     }
 
     /// Adds a note that names the line, which the editor can then insert.
-    pub fn add_to(self, script: &mut CompiledScript) {
+    pub(crate) fn add_to(self, script: &mut CompiledScript) {
         script.notes.push(self.to_string());
         script.suggestions.push(self);
     }
@@ -47,12 +46,8 @@ impl Suggestion {
         let last_header = all.iter().rfind(|line| {
             matches!(line.kind, LineKind::Header(_)) && line.whole.offset < above.len()
         });
-        let Some(offset) = last_header.map(|line| line.whole.offset) else {
-            return format!("{}\n{script}", self.text);
-        };
-        let end = script[offset..].find('\n');
-        let (before, after) = script.split_at(end.map_or(script.len(), |end| offset + end));
-        format!("{before}\n{}{after}", self.text)
+        let offset = last_header.map_or(0, |line| line_around(script, line.whole.offset).end);
+        insert_line(script, offset, &self.text)
     }
 }
 
@@ -82,6 +77,14 @@ pub(crate) fn for_near_miss(statements: &[Statement], scenario: &Scenario) -> Op
             replaced: Some(word.span.start + key_len..word.span.end),
         })
     })
+}
+
+/// Adds a note about the script's run, with the header line that changes it, if there is one.
+pub fn add_note(script: &mut CompiledScript, note: String, line: Option<String>) {
+    match line {
+        Some(line) => Suggestion::line(note, line).add_to(script),
+        None => script.notes.push(note),
+    }
 }
 
 /// The script with the change that one of its notes names.

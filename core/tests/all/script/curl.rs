@@ -488,3 +488,24 @@ fn a_second_ack_without_an_id_gets_a_note() {
     );
     assert!(!notes([consume, ack, consume, ack]).contains("again"));
 }
+
+#[test]
+fn the_first_error_names_what_a_script_lacks() {
+    for (text, advice) in [
+        ("KEY=x\ncurl n1/get/$KEY", "has no variables"),
+        ("export URL=n1\ncurl ${URL}/get/x", "has no variables"),
+        (
+            "lab causal-kv\nX=$(curl n1/get/x)",
+            "a line that starts with curl",
+        ),
+        (
+            "lab causal-kv\nfor i in 1 2; do curl n$i/get/x; done",
+            "a line that starts with curl",
+        ),
+        ("curl n1/lock/take\ncurl n1/queue/push", "split the file"),
+        ("colour=red\ncurl n1/get/x", "there is no setting"),
+    ] {
+        let error = lightcone_script::compile(lightcone_labs::BUILT_IN, text, None).unwrap_err();
+        assert!(error.message.contains(advice), "{text}: {error}");
+    }
+}

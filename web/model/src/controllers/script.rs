@@ -14,7 +14,7 @@ use lightcone_base::format::{pluralize, shorten};
 use lightcone_diagram::unmatched_labels;
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::Scenario;
-use lightcone_script::{self as script, Correction, ScriptError, Suggestion};
+use lightcone_script::{self as script, Correction, ScriptError};
 use lightcone_split::split_point;
 use std::rc::Rc;
 
@@ -267,10 +267,7 @@ fn edit(page: &mut Page, text: String) {
     page.notices.dismiss();
     compiled.notes.extend(compiled.scenario.warnings());
     for unmatched in unmatched_labels(&compiled.scenario) {
-        match unmatched.line {
-            Some(line) => Suggestion::line(unmatched.note, line).add_to(&mut compiled),
-            None => compiled.notes.push(unmatched.note),
-        }
+        script::add_note(&mut compiled, unmatched.note, unmatched.line);
     }
     let is_translated = compiled.text() != text;
     let lab = compiled.scenario.lab;

@@ -1,7 +1,7 @@
 //! Finds a demo's lab by its routes, and shows the lab's own where the demo has others.
 
 use super::demo::{Demo, route_of};
-use super::{Call, command_of};
+use super::{Call, command_of, shell_advice};
 use crate::header::read_lab;
 use crate::source::{body, lines};
 use crate::words::join;
@@ -21,8 +21,7 @@ fn lab_with_route(labs: Labs, call: &Call) -> Option<&'static dyn Lab> {
 }
 
 fn request_line(call: &Call) -> String {
-    let path = call.target.text.split('?').next().unwrap_or_default();
-    format!("{} {path}", call.method.text)
+    format!("{} {}", call.method.text, call.path())
 }
 
 /// The words of a lab's id, routes and keys.
@@ -48,6 +47,20 @@ fn words_of(lab: &dyn Lab) -> BTreeSet<&'static str> {
     words
 }
 
+/// The labs whose words a text uses most. Empty if it uses none.
+fn likely_labs(labs: Labs, text: &str) -> Vec<&'static dyn Lab> {
+    let text = text.to_lowercase();
+    // Methods are no evidence, although "put" and "get" are routes too.
+    let arguments = text
+        .split_whitespace()
+        .filter(|word| word.contains(['/', '"']));
+    let typed = arguments.flat_map(|word| word.split(|c: char| !c.is_alphabetic() && c != '_'));
+    let typed = BTreeSet::from_iter(typed);
+    let score = |lab: &&dyn Lab| words_of(*lab).intersection(&typed).count();
+    let best = http_labs(labs).map(|lab| score(&lab)).max().unwrap_or(0);
+    Vec::from_iter(http_labs(labs).filter(|lab| best > 0 && score(lab) == best))
+}
+
 impl Demo {
     fn has_foreign_call(&self, labs: Labs) -> bool {
         let is_foreign = |call| lab_with_route(labs, call).is_none();
@@ -56,16 +69,16 @@ impl Demo {
 
     /// The lab whose words the demo uses most. It only chooses which routes an error shows.
     fn likely_lab(&self, labs: Labs) -> Option<&'static dyn Lab> {
-        let text = self.text.to_lowercase();
-        // Methods are no evidence, although "put" and "get" are routes too.
-        let arguments = text
-            .split_whitespace()
-            .filter(|word| word.contains(['/', '"']));
-        let typed = arguments.flat_map(|word| word.split(|c: char| !c.is_alphabetic() && c != '_'));
-        let typed = BTreeSet::from_iter(typed);
-        let score = |lab: &&dyn Lab| words_of(*lab).intersection(&typed).count();
-        let best = http_labs(labs).map(|lab| score(&lab)).max()?;
-        http_labs(labs).find(|lab| best > 0 && score(lab) == best)
+        likely_labs(labs, &self.text).first().copied()
+    }
+
+    /// Whether the words of its paths point to different labs.
+    fn seems_mixed(&self, labs: Labs) -> bool {
+        let only_lab = |call: &Call| match likely_labs(labs, call.path())[..] {
+            [lab] => Some(lab.spec().id),
+            _ => None,
+        };
+        BTreeSet::from_iter(self.calls.iter().filter_map(only_lab)).len() > 1
     }
 
     /// The lab that has the most of these routes.
@@ -119,6 +132,11 @@ impl Demo {
                 own.method.line,
                 lab.spec().id
             ),
+            _ if self.seems_mixed(labs) => format!(
+                "the simulated service has no {}; write each request with its routes and keys, and \
+                 split the file if it addresses several services",
+                request_line(call)
+            ),
             _ => format!(
                 "the simulated service has no {}; write each request with its routes and keys",
                 request_line(call)
@@ -169,8 +187,16 @@ fn examples(lab: &dyn Lab) -> Vec<String> {
 }
 
 /// Adds lines that run to an error, if a call is at fault or will be once that error is corrected.
+/// A line that needs a shell gets an error that says so.
 pub(crate) fn with_examples(mut error: ScriptError, labs: Labs, text: &str) -> ScriptError {
     let lines = lines(text);
+    let own_line = lines.iter().find(|line| line.whole.line == error.line);
+    if text.contains("curl ")
+        && let Some(advice) = own_line.and_then(|line| shell_advice(line.whole, text))
+    {
+        error.message = advice.into();
+    }
+
     let demo = Demo::find(&lines);
     let faulty = body(&lines)
         .take_while(|line| line.whole.line <= error.line)

@@ -118,25 +118,27 @@ impl Scheduler<'_> {
     /// An answer without an id is always about the latest message, which two in a row rarely mean.
     fn note_repeated_answer(&mut self, request: &RequestAction, line: usize) -> Result<()> {
         let mut earlier = self.placements.iter().filter_map(request_of);
-        if earlier.rfind(|other| other.node == request.node) == Some(request) {
-            let advice = self.id_advice()?;
+        if earlier.rfind(|other| other.node == request.node) == Some(request)
+            && let Some(ids) = self.delivered_ids()?
+        {
             self.note(format!(
-                "line {line} has no message_id, so it is about the latest message again; {advice}"
+                "line {line} has no message_id, so it is about the latest message again; use {ids}"
             ));
         }
         Ok(())
     }
 
-    fn id_advice(&mut self) -> Result<String> {
+    /// The ids of the latest deliveries, as alternatives.
+    fn delivered_ids(&mut self) -> Result<Option<String>> {
         let delivered = deliveries(self.run()?).rev().take(LISTED_MAX);
         let ids = BTreeSet::from_iter(delivered.map(|(id, _)| quote(&id)));
-        Ok(if ids.is_empty() {
-            "no earlier line consumes one".into()
-        } else {
-            format!(
-                "use {}, or leave out message_id for the latest",
-                join(ids, " or ")
-            )
+        Ok((!ids.is_empty()).then(|| join(ids, " or ")))
+    }
+
+    fn id_advice(&mut self) -> Result<String> {
+        Ok(match self.delivered_ids()? {
+            Some(ids) => format!("use {ids}, or leave out message_id for the latest"),
+            None => "no earlier line consumes one".into(),
         })
     }
 
