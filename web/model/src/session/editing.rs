@@ -35,6 +35,8 @@ const PROGRAM_EDIT_RECORDS_MAX: u32 = 4_000;
 const TYPING_UNDO_LABEL: &str = "edit the script";
 /// Records that are simulated right after an edit. The rest is a long seek.
 const SCRIPT_EDIT_RECORDS_MAX: u32 = 40_000;
+const NOT_DRAWABLE: &str = "A run with faults or generated load cannot be drawn, so add events with \
+    the buttons on the lanes, or edit the script.";
 
 impl Session {
     /// A restarted session with a switch of `setup.broken` toggled.
@@ -151,8 +153,11 @@ impl Session {
 
     /// Carries out an edit as one undo step.
     pub(crate) fn handle_draw_command(&mut self, command: DrawCommand) -> Result<(), InputError> {
-        if !can_draw(&self.run) {
+        if !self.lab().capabilities().drawing {
             return Ok(());
+        }
+        if !can_draw(&self.run) {
+            return Err(InputError::new("", NOT_DRAWABLE));
         }
         if command == DrawCommand::Toggle {
             self.toggle_drawing();

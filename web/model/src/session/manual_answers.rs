@@ -51,7 +51,9 @@ impl Session {
         let first = run.position();
         run.apply_action(answer.action, at_us);
         run.seek_time(run.scenario().until_us, RECORDS_MAX);
-        let is_sent = find_record(&run, first, node, RecordKind::Send).is_some();
+        let answered = find_record(&run, first, node, RecordKind::Request)?;
+        let is_sent = find_record(&run, answered, node, RecordKind::Send)
+            .is_some_and(|send| handler_of(run.trace(), answered).contains(&send));
         is_sent.then(|| FirstEffect {
             at_us,
             record: step_input(run.trace(), reply),

@@ -10,7 +10,7 @@ use lightcone_model::controllers::experiment::ExperimentCommand;
 use lightcone_model::faults::partition_options;
 use lightcone_model::requests::{AutomaticRequest, common_options, situation_requests};
 use lightcone_model::script::{NameTarget, ScriptCommand, empty_script};
-use lightcone_model::session::network_change_name;
+use lightcone_model::session::{DrawCommand, network_change_name};
 use serde_json::json;
 
 fn scripted(text: &str) -> Tab {
@@ -244,4 +244,12 @@ fn a_clicked_write_avoids_a_crashed_node() {
     let mut tab = scripted("lab causal-kv\ncrash node1");
     assert_eq!(click_request(&mut tab, "client1", 0), "put x = 1 at node3");
     assert_eq!(fields(&tab, "deliver", "node"), ["node3", "node2"]);
+}
+
+#[test]
+fn draw_says_what_to_do_in_a_run_with_a_fault() {
+    let mut tab = scripted("lab vector-clocks\nP1 send P2\ncrash P2");
+    tab.run(Command::Draw(DrawCommand::Toggle));
+    assert!(!tab.session().is_drawing());
+    assert_contains(tab.notice(), "the buttons on the lanes");
 }

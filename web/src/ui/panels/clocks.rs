@@ -40,8 +40,11 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
     ids.sort_unstable();
 
     let current = s.selection.selected()[0].or_else(|| {
-        let latest = latest_event(&s);
-        ids.iter().copied().rfind(|id| Some(*id) <= latest)
+        let latest = latest_event(&s)?;
+        let last_before = |end: RecordId| ids.iter().copied().rfind(|id| *id < end);
+        // The event of a very long step lies before all rows.
+        let is_cut_off = ids.len() >= ROWS_AROUND_CURSOR;
+        last_before(latest + 1).or(last_before(position).filter(|_| is_cut_off))
     });
     let onscroll = use_whole_rows(&area, current.map(|id| id as usize));
 

@@ -209,18 +209,11 @@ pub(crate) fn system_button(is_enlarged: bool, on_command: &Callback<Command>) -
 }
 
 fn draw_button(s: &Session, on_command: &Callback<Command>) -> Html {
-    let title = if can_draw(s.run()) {
-        "Add, move and delete events and messages"
-    } else {
-        "Runs with faults or generated load cannot be drawn. Edit the script or start a new \
-             run."
-    };
     html! {
         <button
             class="quiet"
             aria-pressed={s.is_drawing().to_string()}
-            disabled={!can_draw(s.run())}
-            {title}
+            title="Add, move and delete events and messages"
             onclick={send(on_command, DrawCommand::Toggle)}
         >
             { "Draw" }
