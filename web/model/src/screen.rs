@@ -6,7 +6,6 @@
 
 use crate::descriptions::mentioned_panel;
 use crate::session::Session;
-use lightcone_base::format::capitalised;
 use lightcone_guides::GuideStep;
 use lightcone_program::VARIABLES_VIEW;
 use lightcone_trace::frame::Panel;
@@ -131,17 +130,12 @@ pub fn all_views(s: &Session) -> impl Iterator<Item = ViewId> {
     own.chain(ViewId::COMMON)
 }
 
-/// The view that sums up this one and another, as "Votes and logs" does for "Logs". A panel has
-/// only its title to say so.
+/// The view that sums up this one and another, as "Votes and logs" does for "Logs".
 pub fn combined_view(s: &Session, view: &ViewId) -> Option<ViewId> {
-    let sums_up = |panel: &&Panel| {
-        let Some((first, second)) = panel.title().split_once(" and ") else {
-            return false;
-        };
-        let parts = [ViewId::Own(first.into()), ViewId::Own(capitalised(second))];
-        parts.contains(view) && parts.iter().all(|part| has_view(s, part))
-    };
-    s.panels().iter().find(sums_up).map(ViewId::of_panel)
+    let (title, parts) = s.lab().script_profile().combined_view?;
+    let combined = ViewId::Own(title.into());
+    let is_part = parts.iter().any(|part| view.is_own(part));
+    (is_part && has_view(s, &combined)).then_some(combined)
 }
 
 /// Whether it is the view of a program's variables.

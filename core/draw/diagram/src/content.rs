@@ -16,8 +16,7 @@ pub(crate) use clocks::mark_changes;
 pub(crate) use notes::DrawnSymbols;
 pub(crate) use partitions::Side;
 
-use crate::causes::send_of;
-use crate::causes::trigger_of;
+use crate::causes::{send_of, trigger_of};
 use crate::index::{Arrow, RecordHints, SubjectId, changes_status, has_mark};
 use crate::lanes::Lanes;
 use crate::layout::clock::Clock;

@@ -1,6 +1,7 @@
 //! A run's diagram with its caption, as one picture or as pages.
 
 use crate::caption::{Caption, FigureText, add_paragraph, add_steps};
+use crate::content::Content;
 use crate::defects::{Defects, footprint_of};
 use crate::legend::add_footer_of_view;
 use crate::overview::losses::explaining_losses;
@@ -93,7 +94,8 @@ impl RunFigure {
         };
 
         if let Some(paper) = view.step_rows() {
-            let layout = VerticalLayout::new(run, index, &view, paper, caption.is_some());
+            let content = Content::select(run, index, &view, paper.records.clone(), usize::MAX);
+            let layout = VerticalLayout::new(content, paper, caption.is_some());
             let body = layout.draw();
             if layout.has_sentences() {
                 below.steps.clear();

@@ -16,10 +16,9 @@ mod rows;
 use crate::content::{Content, Mark};
 use crate::layout::chip_width;
 use crate::scene::Scene;
-use crate::{DiagramIndex, DiagramView, FigurePreset, OverviewPlan};
+use crate::{FigurePreset, OverviewPlan};
 use columns::Columns;
 use graph::{Graph, NodeKey};
-use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::Hue;
@@ -115,13 +114,11 @@ pub(crate) struct VerticalLayout<'a> {
 
 impl<'a> VerticalLayout<'a> {
     pub(crate) fn new(
-        run: &'a Run,
-        index: &'a DiagramIndex,
-        view: &'a DiagramView,
+        mut content: Content<'a>,
         paper: &'a Paper,
         has_caption: bool,
     ) -> VerticalLayout<'a> {
-        let mut content = Content::select(run, index, view, paper.records.clone(), usize::MAX);
+        let view = content.view;
         for clock in content.marks.iter_mut().flat_map(|mark| &mut mark.clock) {
             clock.size = clock.size.min(labels::CLOCK_FONT);
         }

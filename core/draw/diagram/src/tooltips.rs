@@ -4,11 +4,27 @@ use super::DiagramIndex;
 use super::scene::ArrowHitbox;
 use lightcone_base::clock::{self, Relation};
 use lightcone_base::format::format_ms;
+use lightcone_base::json::JsonValue;
 use lightcone_engine::Run;
 use lightcone_engine::story::describe_action_record;
 use lightcone_trace::causality::relation;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{MessageId, NONE, RecordId, RecordKind};
+
+/// Whether the data of a receive say what its message waits for.
+fn is_held_back(run: &Run, id: RecordId) -> bool {
+    // The data of a program's messages are the user's own fields.
+    if run.scenario().lab.spec().program.is_some() {
+        return false;
+    }
+    let data = run.data(id);
+    let fields = JsonValue::parse(&data).and_then(|data| data.object());
+    fields.is_ok_and(|mut fields| {
+        fields
+            .take("held")
+            .is_some_and(|held| held.object().is_ok())
+    })
+}
 
 /// An event in a few words.
 pub fn describe_event(run: &Run, id: RecordId) -> String {
@@ -22,13 +38,14 @@ pub fn describe_event(run: &Run, id: RecordId) -> String {
         RecordKind::Send => format!("{name} sends {label}"),
         RecordKind::Receive => {
             let from = &run.display_names()[usize::from(run.trace().message(record.message).from)];
-            match label.strip_suffix(" held") {
-                Some(description) => {
-                    format!("{name} receives {description} from {from} and holds it back")
-                }
-                None => format!("{name} receives {label} from {from}"),
+            if is_held_back(run, id) {
+                let message = run.quoted_message_label(record.message);
+                format!("{name} receives {message} from {from} and holds it back")
+            } else {
+                format!("{name} receives {label} from {from}")
             }
         }
+        // This label is part of the released trace format, so it cannot be reworded.
         RecordKind::Deliver if let Some(description) = label.strip_prefix("deliver ") => {
             format!("{name} delivers {description}")
         }

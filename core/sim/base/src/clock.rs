@@ -57,8 +57,14 @@ pub fn merge(into: &mut [u32], other: &[u32]) {
 
 /// A clock as text: `(2,1,0)`.
 pub fn format_vector(clock: &[u32]) -> String {
-    let parts: Vec<String> = clock.iter().map(u32::to_string).collect();
-    format!("({})", parts.join(","))
+    let mut text = String::from("(");
+    for (i, entry) in clock.iter().enumerate() {
+        if i > 0 {
+            text.push(',');
+        }
+        text += itoa::Buffer::new().format(*entry);
+    }
+    text + ")"
 }
 
 /// Like [`format_vector`], but formats a scalar clock (one component) as a plain number.

@@ -235,10 +235,11 @@ impl Planner<'_> {
             _ => 0,
         };
         let counts = Vec::from_iter(least..=closings.len());
-        let room = (1.0 - REPAIR_SHARE) * self.room(&view(base, outlines))?;
+        let outlined = view(base, outlines);
+        let room = (1.0 - REPAIR_SHARE) * self.room(&outlined, self.height(&outlined)?);
         let fitting_count = |base: &DiagramView| {
             let is_too_tall = |&count: &usize| {
-                self.with_layout(&view(base, count), |layout| layout.height())
+                self.height(&view(base, count))
                     .is_none_or(|height| height > room)
             };
             match is_too_tall(&least) {
@@ -283,11 +284,10 @@ impl Planner<'_> {
         // Another page is better than a full one that misleads.
         let is_whole_page = self.request.height_max_mm >= FigureRequest::PAGE_HEIGHT_MM;
         if is_whole_page && best.misleads && !best.is_passable() {
+            let outlined = view(base, outlines);
             let roomy = ROOMY_STYLES
                 .into_iter()
-                .filter_map(|style| {
-                    self.repaired(with_style(&view(base, outlines), style), f32::MAX)
-                })
+                .filter_map(|style| self.repaired(with_style(&outlined, style), f32::MAX))
                 .min_by_key(rank);
             let is_clearer = |roomy: &Candidate| {
                 !roomy.misleads || (roomy.defects, roomy.curves) < (best.defects, best.curves)
@@ -377,36 +377,36 @@ impl Planner<'_> {
     ) -> Option<T> {
         let Planner { run, index, .. } = self;
         let paper = view.paper()?;
-        if Content::select(run, index, view, paper.records.clone(), MARKS_MAX).is_dense {
-            return None;
-        }
-        Some(work(&VerticalLayout::new(
-            run,
-            index,
-            view,
-            paper,
-            self.caption.is_some(),
-        )))
+        let content = Content::select(run, index, view, paper.records.clone(), MARKS_MAX);
+        let has_caption = self.caption.is_some();
+        (!content.is_dense).then(|| work(&VerticalLayout::new(content, paper, has_caption)))
     }
 
-    /// The height that the caption and the legend leave for the rows.
-    fn room(&self, view: &DiagramView) -> Option<f32> {
-        let body = self.with_layout(view, |layout| layout.height())?;
+    /// The height of the rows, without repairs.
+    fn height(&self, view: &DiagramView) -> Option<f32> {
+        self.with_layout(view, |layout| layout.height())
+    }
+
+    /// The height that the caption and the legend leave for the rows, which now take `height`.
+    fn room(&self, view: &DiagramView, height: f32) -> f32 {
         let page = self.request.height_max_mm * view.width / self.preset().width_mm();
-        Some(page - (self.figure(view).scene.height - body))
+        page - (self.figure(view).scene.height - height)
     }
 
     /// Takes the most generous style that has room, and repairs the figure. If defects or curves remain, a
     /// tighter one may leave more room for the repair. A figure rather grows than drops a clock.
     fn finish(&self, view: DiagramView) -> Option<Candidate> {
-        let room = self.room(&view)?;
+        let plain_height = self.height(&view)?;
+        let room = self.room(&view, plain_height);
         let share_of_page = self.request.height_max_mm / FigureRequest::PAGE_HEIGHT_MM;
         let mut best: Option<Candidate> = None;
         let styles = STYLES.into_iter().filter(|&(style, fill_max)| {
-            let height = self.with_layout(&with_style(&view, style), |layout| layout.height());
             // Half a page gets the spacing of a whole one, as far as it has room.
             let share = (fill_max / share_of_page).min(fill_max.max(1.0 - REPAIR_SHARE));
-            height.is_some_and(|height| height <= share * room)
+            let fits = |height: f32| height <= share * room;
+            // More spacing cannot make a figure shorter, so that needs no layout.
+            let may_fit = style.spacing < Style::PLAIN.spacing || fits(plain_height);
+            may_fit && self.height(&with_style(&view, style)).is_some_and(fits)
         });
         for (style, _) in styles.take(STYLES_TRIED_MAX) {
             let next = self.repaired(with_style(&view, style), room);

@@ -1,8 +1,8 @@
 //! Finds what an error in a scenario's JSON is about. The released [`InputError`] has only a path and
 //! a sentence, so this looks at the value that the path leads to.
 
-use super::ProgramLab;
 use super::resize::resized;
+use crate::protocol::setup::ProgramLab;
 use crate::spec::PROCESSES_SETTING;
 use crate::spec::clocks::CLOCKS_SETTING;
 use lightcone_base::json::InputError;

@@ -53,6 +53,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|node", "S"), ("c|", "client_")];
+    profile.combined_view = Some(("Votes and logs", &["Votes", "Logs"]));
     profile.textbook_settings = &[
         ("prevote", "false"),
         ("check_quorum", "false"),

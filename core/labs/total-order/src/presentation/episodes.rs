@@ -55,6 +55,12 @@ fn control_noun(cx: &Cx<'_>) -> &'static str {
     }
 }
 
+/// Whether a delivery waits for acknowledgements.
+fn awaits_acks(cx: &Cx<'_>) -> bool {
+    let setup = &cx.ctx.setup;
+    !setup.sequencer && !setup.no_acks && !setup.deliver_on_receive
+}
+
 impl Episodes {
     pub(crate) fn new(processes: usize) -> Episodes {
         Episodes {
@@ -108,7 +114,7 @@ impl Episodes {
                 // waits for every other process.
                 let others = self.tracker.group().without(NodeSet::of(node));
                 self.awaited[usize::from(node)].get_or_insert(others);
-                let needs_acks = !setup.no_acks && !setup.deliver_on_receive && !others.is_empty();
+                let needs_acks = awaits_acks(cx) && !others.is_empty();
                 let blocker = if setup.sequencer {
                     self.missing_number(cx, node, item)
                 } else {
@@ -187,11 +193,9 @@ impl Episodes {
 
     /// Whether a message releases a delivery although its sender has said nothing about that item.
     fn has_implied_ack(&self, cx: &Cx<'_>, delivery: &Record, item: ItemIndex) -> bool {
-        let setup = &cx.ctx.setup;
         let trace = cx.history.trace;
         let input = trace.record(delivery.cause);
-        let awaits_acks = !setup.sequencer && !setup.no_acks && !setup.deliver_on_receive;
-        if !awaits_acks || input.kind != RecordKind::Receive {
+        if !awaits_acks(cx) || input.kind != RecordKind::Receive {
             return false;
         }
         let sender = trace.message(input.message).from;

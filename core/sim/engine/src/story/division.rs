@@ -320,12 +320,8 @@ impl Divider<'_> {
             for &id in &entry.passage.episodes {
                 // A step shows the time of its start, which must not lie a silence before its text.
                 let episode = self.log.episode(id);
-                let is_long_ago = self
-                    .writer
-                    .silences
-                    .end_between(episode.first, record)
-                    .is_some();
-                if !is_long_ago || entry.passage.is_folded || episode.request.is_some() {
+                let silence = || self.writer.silences.end_between(episode.first, record);
+                if entry.passage.is_folded || episode.request.is_some() || silence().is_none() {
                     causes.push(episode.first);
                 }
             }
