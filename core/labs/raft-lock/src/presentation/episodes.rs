@@ -54,6 +54,8 @@ enum Fact {
         new: u32,
         dropped: u32,
     },
+    /// The deleted entries include the expiry of this client's lease, which no step has told.
+    DroppedExpiry(NodeId),
     Snapshot(Index),
     /// A follower rejects an append, because its entry at `index` is from another term. `count`
     /// includes the rejections that led to this one.
@@ -122,6 +124,8 @@ struct ServerState {
     election: Option<EpisodeId>,
     /// A bit for each leader whose entries it has missed, other than by random loss.
     missed_from: u16,
+    /// The last expiry that it has appended as a leader, with the client.
+    own_expiry: Option<(Index, NodeId)>,
     /// Whether the network has lost an append or heartbeat for it since the last that arrived.
     has_lost_heartbeat: bool,
     /// The receipts of the appends that it has rejected since it last accepted one, each with the
@@ -182,6 +186,7 @@ impl RaftNarrator {
             config: ctx.setup.config,
             election: None,
             missed_from: 0,
+            own_expiry: None,
             has_lost_heartbeat: false,
             rejections: Vec::new(),
             repair: None,

@@ -244,6 +244,22 @@ fn follows_rejection(cx: &Cx<'_>) -> bool {
     )
 }
 
+/// Whether the same send already answers this request. A grant does if the client has just polled.
+fn repeats_answer(cx: &Cx<'_>, id: MessageId, message: &Message) -> bool {
+    let answer_of = |id: MessageId, message: &Message| match *message {
+        Message::Answer {
+            serial,
+            answer: ClientReply::Outcome(outcome),
+            ..
+        } => Some((cx.history.trace.message(id).to, serial, outcome)),
+        _ => None,
+    };
+    answer_of(id, message).is_some_and(|own| {
+        let mut earlier = cx.sent().take_while(|(other, _)| *other < id);
+        earlier.any(|(id, message)| answer_of(id, message) == Some(own))
+    })
+}
+
 fn follows_timeout(cx: &Cx<'_>) -> bool {
     let trace = cx.history.trace;
     step_input(trace, cx.id).is_some_and(|input| trace.record(input).kind == RecordKind::Timeout)
@@ -480,7 +496,7 @@ impl Hints {
         self.queued.get(&client) == Some(&request)
     }
 
-    /// Hides the repetitions of an append, unless they arrive.
+    /// Hides the repetitions of an append, unless one is the first to arrive.
     fn track_retries(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let link = |id: MessageId| {
             let route = cx.history.trace.message(id);
@@ -504,9 +520,12 @@ impl Hints {
         }
 
         if let Some(content) = cx.received().and_then(append_content) {
-            hints.push(Hint::Reveal(cx.record.message));
-            if let Some(last) = self.appends.get_mut(&link(cx.record.message)) {
-                last.has_arrived |= last.content == content;
+            let last = self.appends.get_mut(&link(cx.record.message));
+            let is_repeated = last
+                .filter(|last| last.content == content)
+                .is_some_and(|last| std::mem::replace(&mut last.has_arrived, true));
+            if !is_repeated {
+                hints.push(Hint::Reveal(cx.record.message));
             }
         }
     }
@@ -573,7 +592,7 @@ impl DiagramHints<RaftLock> for Hints {
         self.changed_locks.clear();
         for (id, message) in cx.sent() {
             let mut hint = message_hint(cx, message);
-            if self.is_poll(cx, id, message) {
+            if self.is_poll(cx, id, message) || repeats_answer(cx, id, message) {
                 hint = hint.faint().hidden_as("repeated requests");
             }
             hints.push(Hint::Message(id, hint));

@@ -364,7 +364,8 @@ impl Episodes {
             }
         };
         Some(format!(
-            "The balance is {}.",
+            "The balance started at {}, and is now {}.",
+            account::format_cents(account::INITIAL_BALANCE),
             short_list(
                 &mut groups
                     .iter()

@@ -343,7 +343,7 @@ impl Hints {
         hints.extend(mistaken.map(|node| Hint::Band(node.client, Some(mistaken_band()))));
     }
 
-    /// Returns whether a message is only sent because a lock has no node yet. No step tells that.
+    /// Returns whether a message is only sent because a lock has no node yet.
     fn track_parent(&mut self, from: NodeId, to: NodeId, message: &Message) -> bool {
         match message {
             Message::ToServer {

@@ -365,6 +365,7 @@ impl JobWriter<'_> {
         };
         match entry.fact {
             Fact::Requested => wish(""),
+            Fact::Queued if self.operation == "ack" => wish(" once its work is done"),
             Fact::Queued => wish(", but is busy with an earlier request"),
             Fact::Sent { has_waited } => match self.request(message) {
                 ("send", rest) if has_waited => ("now send", rest),

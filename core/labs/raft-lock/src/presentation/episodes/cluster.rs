@@ -158,8 +158,23 @@ impl Observer<'_, '_> {
         let gets_missed_entries = new > 0 && is_behind;
         if dropped > 0 || gets_missed_entries {
             self.catch_up(leader, Fact::CatchUp { new, dropped }, last);
+            if dropped > 0 {
+                self.tell_dropped_expiry(last - new as Index);
+            }
         } else if let Some(entry) = entries.last() {
             self.on_entries(leader, entry, last, new);
+        }
+    }
+
+    /// Says where an overwritten entry came from if no client asked for it. The server has kept its
+    /// entries up to `kept`.
+    fn tell_dropped_expiry(&mut self, kept: Index) {
+        let expiry = self.server(self.record.node).own_expiry.take();
+        if let Some((index, client)) = expiry
+            && index > kept
+            && let Some(episode) = self.log.owner(self.id)
+        {
+            self.tell(episode, Fact::DroppedExpiry(client));
         }
     }
 
@@ -337,12 +352,15 @@ impl Observer<'_, '_> {
 
     pub(super) fn on_saved(&mut self, saved: &PersistNote) {
         let node = self.record.node;
-        for entry in saved.entries.iter() {
+        for (index, entry) in (saved.from..).zip(saved.entries.iter()) {
             match *entry.command {
                 Command::Configure(config) => self.server(node).config = config,
                 Command::Expire { .. } | Command::Withdraw { .. }
                     if self.at(self.state.input).kind == RecordKind::Timeout =>
                 {
+                    if let Command::Expire { client, .. } = *entry.command {
+                        self.server(node).own_expiry = Some((index, client));
+                    }
                     if let Some(episode) = self.episode_of_command(&entry.command) {
                         self.take_effects(episode);
                     }

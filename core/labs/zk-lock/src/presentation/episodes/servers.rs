@@ -88,6 +88,15 @@ impl Episodes {
         }
     }
 
+    /// A nested path takes several nodes, which are told as one.
+    fn on_parent_created(&mut self, event: &mut Event<'_, '_>, client: NodeId) {
+        let episode = self.extend(event, self.requesting_activity(client));
+        let fact = Fact::ParentCreated(client);
+        if self.facts(episode).iter().all(|(_, told)| *told != fact) {
+            self.add_fact(event, episode, fact);
+        }
+    }
+
     fn on_queued(&mut self, event: &mut Event<'_, '_>, node: &QueueNode) {
         let episode = self.extend(event, self.requesting_activity(node.client));
         let obstacle = |client| event.log.faults().obstacle(client, event.record.node);
@@ -170,12 +179,12 @@ impl Episodes {
                 }
                 episode
             }
-            // Do not report the lock's own node, which the recipe creates.
+            // The recipe creates the lock's own node.
             (TreeChange::Create { .. }, _, Some(origin))
                 if !self.client(origin.client).is_tree_op
                     && self.client(origin.client).has_work() =>
             {
-                return;
+                return self.on_parent_created(event, origin.client);
             }
             (
                 TreeChange::Create { .. } | TreeChange::Delete { .. } | TreeChange::Set { .. },

@@ -57,6 +57,13 @@ impl Writer<'_, '_> {
                 let change = format!("{} with {}", entries(dropped), entries(new));
                 from_leader("overwrite", change).headed("Overwrite")
             }
+            Fact::DroppedExpiry(client) => Clause::sentence(
+                id,
+                format!(
+                    "That discards its uncommitted expiry of {}'s lease.",
+                    self.name(client)
+                ),
+            ),
             Fact::Conflict { index, term, count } => {
                 let appends = count_in_words(count, "append", "appends");
                 let reason = format!("its entry {index} is from term {term}");
