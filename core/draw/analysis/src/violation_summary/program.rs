@@ -96,7 +96,9 @@ pub(super) fn summary_steps(
             let fault = search
                 .find_switch(violation)
                 .or_else(|| search.find_fault());
-            let start = fault.unwrap_or_else(|| nothing("The run comes to rest."));
+            let start = fault
+                .or_else(|| Some(nothing(&describe_only_request(run)?)))
+                .unwrap_or_else(|| nothing("The run comes to rest."));
             return [
                 start,
                 nothing(&merge_into_one_sentence(run, &outcome)),
@@ -109,6 +111,13 @@ pub(super) fn summary_steps(
         join(late).unwrap_or_else(|| nothing("No other event changes a variable.")),
         verdict,
     ]
+}
+
+/// `None` if the run has several requests, because naming one would blame it.
+fn describe_only_request(run: &Run) -> Option<String> {
+    let mut requests = run.trace().ids_of(RecordKind::Request);
+    let request = requests.next().filter(|_| requests.next().is_none())?;
+    Some(explain_handler(run, &run.handler(request)?).sentence)
 }
 
 /// The handlers before a record, newest first.
