@@ -137,7 +137,7 @@ fn shell_advice(line: Fragment<'_>, script: &str) -> Option<&'static str> {
     let name = line.text.split_once('=')?.0.split_whitespace().last()?;
     let is_used = script.contains(&format!("${name}")) || script.contains(&format!("${{{name}}}"));
     is_used.then_some(
-        "a script has no variables; remove this line, and write the value where it is used",
+        "a script has no shell variables; remove this line, and write the value where it is used",
     )
 }
 

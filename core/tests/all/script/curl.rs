@@ -492,8 +492,8 @@ fn a_second_ack_without_an_id_gets_a_note() {
 #[test]
 fn the_first_error_names_what_a_script_lacks() {
     for (text, advice) in [
-        ("KEY=x\ncurl n1/get/$KEY", "has no variables"),
-        ("export URL=n1\ncurl ${URL}/get/x", "has no variables"),
+        ("KEY=x\ncurl n1/get/$KEY", "has no shell variables"),
+        ("export URL=n1\ncurl ${URL}/get/x", "has no shell variables"),
         (
             "lab causal-kv\nX=$(curl n1/get/x)",
             "a line that starts with curl",

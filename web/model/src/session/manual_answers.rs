@@ -45,15 +45,14 @@ impl Session {
         let reply = find_record(&run, self.run.position(), node, RecordKind::Reply)?;
         let at_us = run.trace().record(reply).at_us;
 
-        // Try the answer. If the request has brought nothing, it sends no message.
+        // Try the answer. If the request has brought nothing, it ends without a message.
         let answer = offered_request(self, node, operation, None)?;
         run.seek_time(at_us, u32::MAX);
         let first = run.position();
         run.apply_action(answer.action, at_us);
         run.seek_time(run.scenario().until_us, RECORDS_MAX);
-        let answered = find_record(&run, first, node, RecordKind::Request)?;
-        let is_sent = find_record(&run, answered, node, RecordKind::Send)
-            .is_some_and(|send| handler_of(run.trace(), answered).contains(&send));
+        let end = find_record(&run, first, node, RecordKind::Reply).unwrap_or(RecordId::MAX);
+        let is_sent = find_record(&run, first, node, RecordKind::Send).is_some_and(|send| send < end);
         is_sent.then(|| FirstEffect {
             at_us,
             record: step_input(run.trace(), reply),

@@ -71,12 +71,9 @@ fn drawing_in_a_scenario_keeps_its_arrows() {
         );
         s.seek_time(s.end_us());
         let before = arrows(&s);
-        s.handle_draw_command(DrawCommand::AddLocalEvent(first_free_point(
-            s.run(),
-            0,
-            0.0,
-        )))
-        .expect("a valid edit");
+        let point = first_free_point(s.run(), 0, 0.0);
+        let result = s.handle_draw_command(DrawCommand::AddLocalEvent(point));
+        assert_eq!(result.is_ok(), can_draw(s.run()), "{}", builtin.id);
         assert_eq!(arrows(&s), before, "{}", builtin.id);
     }
 }
