@@ -139,7 +139,7 @@ fn a_text_file_is_not_shown_as_a_counter() {
     assert!(!text.iter().any(is_counter), "{text:#?}");
 
     let counter = labels("lab zk-lock\nc1 increment");
-    for label in ["Counter = 0", "0", "Counter = 1"] {
+    for label in ["Counter = 0", "counter 0", "Counter = 1"] {
         assert!(counter.contains(label), "{counter:#?}");
     }
 }

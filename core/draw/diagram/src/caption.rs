@@ -187,20 +187,26 @@ pub(crate) fn add_paragraph(scene: &mut Scene, text: &str) {
 pub(crate) fn add_steps(scene: &mut Scene, steps: &[&str], columns: usize) -> Vec<f32> {
     let top = scene.height;
     let width = scene.width / columns as f32;
-    let per_column = steps.len().div_ceil(columns).max(1);
+    let wrap = |text: &&str| Font::SMALL.wrap(text, width - INDENT - 2.0 * MARGIN);
+    let paragraphs = Vec::from_iter(steps.iter().map(wrap));
+    let height_of = |lines: &Vec<String>| LINE_HEIGHT * lines.len() as f32 + PARAGRAPH_GAP;
+    let column_height = paragraphs.iter().map(height_of).sum::<f32>() / columns as f32;
+
     let mut edges = Vec::new();
     let mut bottom = top;
-    for (column, texts) in steps.chunks(per_column).enumerate() {
-        let left = MARGIN + width * column as f32;
-        scene.height = top;
-        for text in texts {
-            edges.push(scene.height - PARAGRAPH_GAP / 2.0);
-            let centre = (left + LINE_HEIGHT / 2.0, scene.height + LINE_HEIGHT / 2.0);
-            scene.items.extend(number_badge(centre, edges.len()));
-            let lines = Font::SMALL.wrap(text, width - INDENT - 2.0 * MARGIN);
-            add_lines(scene, left + INDENT, lines, Font::SMALL);
-            scene.height += PARAGRAPH_GAP;
+    let mut column = 0;
+    for lines in paragraphs {
+        let middle = scene.height - top + height_of(&lines) / 2.0;
+        if middle > column_height && column + 1 < columns {
+            column += 1;
+            scene.height = top;
         }
+        let left = MARGIN + width * column as f32;
+        edges.push(scene.height - PARAGRAPH_GAP / 2.0);
+        let centre = (left + LINE_HEIGHT / 2.0, scene.height + LINE_HEIGHT / 2.0);
+        scene.items.extend(number_badge(centre, edges.len()));
+        add_lines(scene, left + INDENT, lines, Font::SMALL);
+        scene.height += PARAGRAPH_GAP;
         bottom = bottom.max(scene.height);
     }
     scene.height = bottom;

@@ -16,7 +16,7 @@ pub(crate) use clocks::mark_changes;
 pub(crate) use notes::DrawnSymbols;
 pub(crate) use partitions::Side;
 
-use crate::causes::{send_of, trigger_of};
+use crate::causes::trigger_of;
 use crate::index::{Arrow, RecordHints, SubjectId, changes_status, has_mark};
 use crate::lanes::Lanes;
 use crate::layout::clock::Clock;
@@ -25,7 +25,6 @@ use crate::words::Words;
 use crate::{DiagramIndex, DiagramView, LINK_LAYER};
 use lightcone_base::format::shorten;
 use lightcone_engine::Run;
-use lightcone_engine::story::handler_of;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{MessageId, NONE, Record, RecordId, RecordKind, Trace};
@@ -66,6 +65,8 @@ pub(crate) struct Mark {
 pub(crate) struct MarkBar {
     /// The lanes that took part, ascending.
     pub(crate) lanes: Vec<usize>,
+    /// The lane that sent the first message.
+    pub(crate) initiator: Option<usize>,
     pub(crate) hue: Hue,
 }
 
@@ -499,29 +500,13 @@ impl Content<'_> {
     /// The bar at a record, unless all who took part share one lane.
     fn bar(&self, id: RecordId) -> Option<MarkBar> {
         let bar = self.plan?.bars.get(&id)?;
-        // A process with several tracks takes part on those that its messages are about. The plan
-        // may come from a forecast, so the run may not have reached all of them yet.
-        let mut parts = Vec::new();
-        for &receive in bar.receives.iter().filter(|&&id| id < self.trace.len()) {
-            for end in [send_of(self.trace, receive), receive] {
-                let step = handler_of(self.trace, end);
-                let subject = self.subject(end, &(*step.start()..step.end() + 1));
-                parts.push((self.trace.record(end).node, subject));
-            }
-        }
-        let first_subject = parts.iter().find_map(|(_, subject)| *subject);
-        for &member in &bar.members {
-            if parts.iter().all(|(node, _)| *node != member) {
-                parts.push((member, first_subject));
-            }
-        }
-
-        let track = |(node, subject)| Some(self.lanes.track_of(self.lanes.open(node)?, subject));
-        let mut lanes = Vec::from_iter(parts.into_iter().filter_map(track));
+        let track = |&(node, subject)| Some(self.lanes.track_of(self.lanes.open(node)?, subject));
+        let mut lanes = Vec::from_iter(bar.members.iter().filter_map(track));
         lanes.sort_unstable();
         lanes.dedup();
         (lanes.len() > 1).then_some(MarkBar {
             lanes,
+            initiator: track(&bar.members[0]),
             hue: bar.hue,
         })
     }
@@ -660,9 +645,27 @@ impl Content<'_> {
         self.index.hints.record(id)
     }
 
+    /// Whether a record decides an election within a group, whose row would otherwise be empty.
+    fn decides_hidden_election(&self, id: RecordId) -> bool {
+        let Some(paper) = self.view.step_rows() else {
+            return false;
+        };
+        let log = &paper.story.log;
+        let episode = log.owner(id).map(|episode| log.episode(episode));
+        self.lanes.is_grouped(self.trace.record(id).node)
+            && !self.is_left_out(id)
+            && self.hints(id).is_some_and(|hints| hints.callout.is_some())
+            && episode.is_some_and(|episode| {
+                episode.round.is_some() && episode.request.is_none() && episode.deciding == id
+            })
+    }
+
     /// Whether a record that has no mark still needs to be seen.
     fn matters(&self, id: RecordId) -> bool {
         let record = self.trace.record(id);
+        if self.decides_hidden_election(id) {
+            return true;
+        }
         if let Some(plan) = self.plan
             && !self.is_pinned(id)
         {

@@ -35,6 +35,7 @@ pub use names::NameColumn;
 pub(crate) use names::{NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT};
 pub(crate) use ruler::TICK_GAP;
 pub use text::{Font, wrap_text};
+pub(crate) use text::{is_unbreakable, phrases};
 
 use crate::Orientation;
 use crate::defects::footprint_of;

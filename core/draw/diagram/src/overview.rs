@@ -10,6 +10,7 @@ mod rounds;
 mod selection;
 
 use crate::causes::send_of;
+use crate::index::SubjectId;
 use crate::{DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
@@ -76,12 +77,13 @@ pub(crate) struct Section {
 /// A closed round of messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Bar {
-    pub(crate) members: Vec<NodeId>,
+    /// Who took part, each with the subject that selects its track. The first has started the round.
+    pub(crate) members: Vec<(NodeId, Option<SubjectId>)>,
     pub(crate) hue: Hue,
     /// What the round is, such as "election" or "entry 2".
     pub(crate) name: String,
     episode: Option<EpisodeId>,
-    pub(crate) receives: Vec<RecordId>,
+    receives: Vec<RecordId>,
 }
 
 /// The records and bars that an overview draws.

@@ -6,6 +6,7 @@ use crate::common::scene_texts;
 use lightcone_core::engine::run;
 use lightcone_core::script::compile;
 use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::layout::wrap_text;
 use lightcone_diagram::scene::{Point, Rect, Scene, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{DiagramIndex, FigureRequest, Orientation};
@@ -306,7 +307,7 @@ fn a_bar_marks_the_cache_lines_that_it_is_about() {
     );
     let bar = bars(&scene).pop().unwrap();
     let dots = scene.items.iter().filter_map(|item| match item.shape {
-        Shape::Disc { at, .. } if bar.contains(at) => Some(at.0.round()),
+        Shape::Disc { at, .. } | Shape::Ring { at, .. } if bar.contains(at) => Some(at.0.round()),
         _ => None,
     });
     let lanes = [
@@ -318,4 +319,53 @@ fn a_bar_marks_the_cache_lines_that_it_is_about() {
         Vec::from_iter(dots),
         Vec::from_iter(lanes.iter().map(|at| at.0.round()))
     );
+
+    // C2 has started the round.
+    let filled = scene.items.iter().filter_map(|item| match item.shape {
+        Shape::Disc { at, .. } if bar.contains(at) => Some(at.0.round()),
+        _ => None,
+    });
+    assert_eq!(Vec::from_iter(filled), [lanes[1].0.round()]);
+}
+
+fn all_words(scene: &Scene) -> String {
+    scene_texts(scene).join(" ")
+}
+
+#[test]
+fn a_figure_says_what_no_request_explains() {
+    for (script, words) in [
+        (
+            "lab raft-lock; set servers=3 clients=2; seed 11; client_A acquire printer; \
+             isolate leader; client_B acquire printer; heal",
+            "discards its uncommitted expiry of client_A's lease",
+        ),
+        (
+            "lab raft-lock; seed 5; client_A acquire a; client_B acquire a; crash client_A",
+            "client_A's lease expires",
+        ),
+        (
+            "lab zk-lock; c1 lock; c2 lock; crash c1",
+            "c1’s session expires",
+        ),
+        ("lab zk-lock; c1 lock", "creates the missing parent node"),
+        ("lab zk-lock; c1 lock", "ZooKeeper: zk1, zk2, zk3."),
+    ] {
+        let text = all_words(&scene(script, DOWN));
+        assert!(text.contains(words), "{words}: {text}");
+    }
+}
+
+#[test]
+fn a_line_does_not_break_within_a_value() {
+    for width in 60..160 {
+        let lines = wrap_text(
+            "node1 keeps x = 2 and adds 10 % in term 3.",
+            12.0,
+            width as f32,
+        );
+        for phrase in ["x = 2", "10 %", "term 3."] {
+            assert!(lines.iter().any(|line| line.contains(phrase)), "{lines:?}");
+        }
+    }
 }

@@ -52,7 +52,8 @@ impl Session {
         run.apply_action(answer.action, at_us);
         run.seek_time(run.scenario().until_us, RECORDS_MAX);
         let end = find_record(&run, first, node, RecordKind::Reply).unwrap_or(RecordId::MAX);
-        let is_sent = find_record(&run, first, node, RecordKind::Send).is_some_and(|send| send < end);
+        let is_sent =
+            find_record(&run, first, node, RecordKind::Send).is_some_and(|send| send < end);
         is_sent.then(|| FirstEffect {
             at_us,
             record: step_input(run.trace(), reply),

@@ -184,6 +184,16 @@ impl Content<'_> {
         remarks
     }
 
+    /// Names the processes that share a lane, since the sentences speak of them singly.
+    pub(crate) fn explain_group(&self) -> Option<String> {
+        let lane = self.lanes.all.iter().find(|lane| lane.is_group)?;
+        let names = (0..).zip(self.run.display_names());
+        let members =
+            names.filter(|(node, _)| self.lanes.of_node(*node) == self.lanes.of_node(lane.node));
+        let members = Vec::from_iter(members.map(|(_, name)| name.as_str()));
+        Some(format!("{}: {}.", lane.name, members.join(", ")))
+    }
+
     /// What is not drawn, as plurals.
     pub(crate) fn hidden_things(&self) -> Vec<String> {
         let mut hidden = Vec::from_iter(self.idle_lanes());

@@ -139,14 +139,35 @@ impl Font {
     }
 }
 
+/// Whether the space between two texts is no place for a line break, as in "x = 2", "10 %" and
+/// "term 2".
+pub(crate) fn is_unbreakable(before: &str, after: &str) -> bool {
+    let is_number = after.trim_end_matches(['.', ',']).parse::<u32>().is_ok();
+    before.ends_with('=') || after.starts_with(['=', '%']) || is_number
+}
+
+/// The words of a text. Those that belong on one line are joined, if that `fits`.
+pub(crate) fn phrases(text: &str, fits: &dyn Fn(&str) -> bool) -> Vec<String> {
+    let mut phrases: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        match phrases.last_mut() {
+            Some(last) if is_unbreakable(last, word) && fits(&format!("{last} {word}")) => {
+                last.extend([" ", word]);
+            }
+            _ => phrases.push(word.into()),
+        }
+    }
+    phrases
+}
+
 /// Wraps a text to `available_px` pixels, splitting words that are too long.
 pub fn wrap_text(text: &str, size: f32, available_px: f32) -> Vec<String> {
     let fits = |line: &str| text_width(line, size, false) <= available_px;
     let mut lines = Vec::new();
     let mut line = String::new();
-    for word in text.split_whitespace() {
+    for word in phrases(text, &fits) {
         let longer = if line.is_empty() {
-            word.to_string()
+            word.clone()
         } else {
             format!("{line} {word}")
         };

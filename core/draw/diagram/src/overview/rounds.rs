@@ -7,7 +7,9 @@
 use super::selection::{Form, Selection};
 use super::{Bar, StepDetail};
 use crate::causes::{send_of, trigger_of};
+use crate::index::SubjectId;
 use crate::message_kinds::label_wordings;
+use lightcone_engine::story::handler_of;
 use lightcone_protocol::episodes::EpisodeId;
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
@@ -233,12 +235,28 @@ impl<'a> Selection<'a> {
             }
         };
         Bar {
-            members: round.members.iter().copied().collect(),
+            members: self.members_of(round),
             hue: hue.unwrap_or(Hue::Grey),
             name,
             episode: round.episode,
             receives: round.receives.clone(),
         }
+    }
+
+    /// A process with several tracks takes part on those that its messages are about.
+    fn members_of(&self, round: &Round) -> Vec<(NodeId, Option<SubjectId>)> {
+        let mut members = Vec::new();
+        for &receive in &round.receives {
+            for end in [send_of(self.trace, receive), receive] {
+                let mut records = std::iter::once(end).chain(handler_of(self.trace, end));
+                let subject = records.find_map(|id| self.index.hints.tracks.subject_of(id));
+                let member = (self.trace.record(end).node, subject);
+                if !members.contains(&member) {
+                    members.push(member);
+                }
+            }
+        }
+        members
     }
 
     /// The messages that name a round: what a client asks for, or else the first multicast.

@@ -112,12 +112,21 @@ impl<'a> Selection<'a> {
             .is_some_and(|step| story.steps[step].cites(id))
     }
 
+    /// Whether a message is bookkeeping that leaves together with a message that is not. What a step
+    /// says about their send is then about that other message.
+    fn is_incidental(&self, message: MessageId) -> bool {
+        let hints = &self.index.hints;
+        let send = self.trace.record(self.trace.message(message).send);
+        hints.is_hidden(message) && send.sent_messages().any(|other| !hints.is_hidden(other))
+    }
+
     /// An arrow is as prominent as either of its ends.
     fn prominence(&self, id: RecordId) -> Prominence {
         let log = &self.plan.story.log;
         let record = self.trace.record(id);
+        let is_incidental = || record.message_id().is_some_and(|id| self.is_incidental(id));
         match record.kind {
-            RecordKind::Receive | RecordKind::Drop => {
+            RecordKind::Receive | RecordKind::Drop if !is_incidental() => {
                 log.prominence(id).max(log.prominence(record.cause))
             }
             _ => log.prominence(id),
@@ -231,13 +240,9 @@ impl<'a> Selection<'a> {
     /// send is told.
     fn add_send(&mut self, id: RecordId, form: Form) {
         let is_told = self.prominence(id) > Prominence::Ordinary || self.is_cited(id);
-        let is_all_hidden = {
-            let mut sent = self.trace.record(id).sent_messages();
-            sent.all(|message| self.index.hints.is_hidden(message))
-        };
         let ends_alone = self.trace.record(id).sent_messages().len() == 1;
         for message in self.trace.record(id).sent_messages() {
-            if self.index.hints.is_hidden(message) && !(is_told && is_all_hidden) {
+            if self.is_incidental(message) || (self.index.hints.is_hidden(message) && !is_told) {
                 continue;
             }
             let ends = Vec::from_iter(self.index.ends_of(self.trace, message));

@@ -336,10 +336,11 @@ impl<'a> Artist<'a> {
         }
     }
 
-    /// A closed round, with a dot for each process that took part.
+    /// A closed round, with a dot for the process that started it, and a ring for each other one.
     fn draw_bar(&mut self, mark: &Mark, y: f32) {
         let Some(MarkBar {
             lanes: members,
+            initiator,
             hue,
         }) = &mark.bar
         else {
@@ -365,14 +366,19 @@ impl<'a> Artist<'a> {
             1.0,
         );
         for &lane in members {
-            self.painter.add(
-                Shape::Disc {
-                    at: (xs[lane], y),
-                    r: BAR_DOT_RADIUS,
-                },
-                ColourRole::ink(*hue),
-                1.0,
-            );
+            let at = (xs[lane], y);
+            let r = BAR_DOT_RADIUS;
+            let shape = if Some(lane) == *initiator {
+                Shape::Disc { at, r: r + 0.6 }
+            } else {
+                Shape::Ring {
+                    at,
+                    r,
+                    width: 1.2,
+                    filled: true,
+                }
+            };
+            self.painter.add(shape, ColourRole::ink(*hue), 1.0);
         }
         self.painter.scene.ballots.push((area, mark.id));
     }
@@ -558,11 +564,12 @@ impl<'a> Artist<'a> {
             remarks.push("Not to scale.".into());
         }
         if content.marks.iter().any(|mark| mark.bar.is_some()) {
-            remarks.push("Bar: a round among the marked processes.".into());
+            remarks.push("Bar: a round that starts at the filled dot.".into());
         }
         if lines.iter().any(|line| line.hitbox.in_flight) {
             remarks.push("Arrows that end between lanes have not been received.".into());
         }
+        remarks.extend(content.explain_group());
         if !graph.sides.is_empty() {
             remarks.extend(content.explain_sides());
         }

@@ -637,20 +637,22 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// The mark on a lane whose handler has written a record.
+    /// The mark whose handler has changed a lane's band at a record. It may be another process's, as
+    /// when an expiry makes a client's lock stale.
     fn mark_causing(&self, id: RecordId, lane: usize) -> Option<usize> {
         let marks = &self.content.marks;
         let first = marks.partition_point(|mark| mark.step.end <= id);
         let handler = marks[first..]
             .iter()
             .take_while(|mark| mark.step.start <= id);
+        let tracks = self.content.lanes.tracks_around(lane);
         let mut found = None;
         for (position, mark) in (first..).zip(handler) {
-            let is_on_lane = match &mark.bar {
+            let is_cause = match &mark.bar {
                 Some(bar) => bar.lanes.contains(&lane),
-                None => mark.lane == lane,
+                None => mark.lane == lane || !tracks.contains(&mark.lane),
             };
-            if is_on_lane && (found.is_none() || mark.id <= id) {
+            if is_cause && (found.is_none() || mark.id <= id) {
                 found = Some(position);
             }
         }

@@ -13,13 +13,15 @@ use super::columns::{Columns, NUMBER_RADIUS};
 use super::graph::{Band, Link, NodeKind, Span};
 use super::placement::Placement;
 use crate::Orientation;
+use crate::content::Mark;
 use crate::geometry::{direction, distance, distance_to_segment, lerp};
 use crate::layout::footprint::{Footprint, FootprintIndex};
-use crate::layout::{ArrowEnd, Font, SMALL_FONT};
+use crate::layout::{ArrowEnd, Font, SMALL_FONT, is_unbreakable};
 use crate::scene::Point;
 use crate::theme::ColourRole;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::{Hue, Stroke};
+use std::collections::BTreeSet;
 
 pub(super) const CLOCK_FONT: f32 = 13.0;
 pub(super) const TAG_LINE_PX: f32 = 12.5;
@@ -60,10 +62,14 @@ const TAG_OVER_LANE: f32 = 22.0;
 const TEXT_OVER_LANE: f32 = 3.0;
 /// A label whose middle lies beyond an end of its arrow reads as a note on that lane.
 const LABEL_BEYOND_ARROW: f32 = 20.0;
+/// A label on the lost copy of a multicast leaves the copy that arrives unexplained.
+const LABEL_ON_LOSS: f32 = 10.0;
 /// The prices of leaving a word out: a clock, another that the figure needs, and a minor one.
 const MISSING_CLOCK: f32 = 200.0;
 const MISSING_WORD: f32 = 70.0;
 const MISSING_MINOR_WORD: f32 = 14.0;
+/// The same for a minor word that nothing before it explains.
+const MISSING_EXPLANATION: f32 = 50.0;
 
 /// What a label belongs to, by its position in the graph.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -154,10 +160,15 @@ fn forms_of(wordings: &[String], font: Font) -> Vec<Form> {
     forms
 }
 
-/// Splits a text at the space that is nearest to its middle.
+/// Splits a text at the space that is nearest to its middle, between phrases if possible.
 fn halves(text: &str) -> Option<Vec<String>> {
     let spaces = text.match_indices(' ').map(|(at, _)| at);
-    let space = spaces.min_by_key(|at| (2 * at).abs_diff(text.len()))?;
+    let space = spaces.min_by_key(|&at| {
+        (
+            is_unbreakable(&text[..at], &text[at + 1..]),
+            (2 * at).abs_diff(text.len()),
+        )
+    })?;
     Some(vec![text[..space].into(), text[space + 1..].into()])
 }
 
@@ -616,7 +627,7 @@ impl Labeller<'_> {
         }
     }
 
-    /// The arrows that share a label: those of a multicast, and equal replies to it.
+    /// The arrows that share a label: those of a multicast, equal replies to it, and lost retries.
     fn arrow_groups(&self) -> Vec<Vec<usize>> {
         let graph = &self.layout.graph;
         let mut order = Vec::from_iter(0..graph.links.len());
@@ -633,7 +644,12 @@ impl Labeller<'_> {
                     && old_tail.row == new_tail.row
                     && graph.nodes[old.head].x == graph.nodes[new.head].x
                     && (new.tail < old.head || new.line.stroke == Stroke::Faint);
-                let shares_end = is_multicast || is_reply;
+                let is_retry = old_tail.x == new_tail.x
+                    && old_tail.row == new_tail.row
+                    && [old, new]
+                        .iter()
+                        .all(|link| link.line.end == ArrowEnd::Lost);
+                let shares_end = is_multicast || is_reply || is_retry;
                 shares_end && old.line.ink == new.line.ink && old.line.wordings == new.line.wordings
             };
             let mut recent = groups.iter_mut().rev().take(RECENT_GROUPS_MAX);
@@ -652,6 +668,7 @@ impl Labeller<'_> {
     /// faint, or the other groups.
     fn place_arrow_labels(&mut self, groups: &[Vec<usize>], are_needed: bool) {
         let links = &self.layout.graph.links;
+        let mut seen = BTreeSet::new();
         for group in groups {
             let is_strong = group
                 .iter()
@@ -676,6 +693,8 @@ impl Labeller<'_> {
             movers.extend(self.movers_around(first.tail).into_iter().skip(1));
             let cost = if is_strong {
                 MISSING_WORD
+            } else if seen.insert(first.line.wordings.last()) {
+                MISSING_EXPLANATION
             } else {
                 MISSING_MINOR_WORD
             };
@@ -699,7 +718,10 @@ impl Labeller<'_> {
         let line = &self.layout.graph.links[link].line;
         let length = distance(path[0], path[path.len() - 1]);
         let gap = if line.is_heavy { 2.6 } else { 1.8 };
-        let minor = f32::from(line.stroke == Stroke::Faint || line.end == ArrowEnd::Lost);
+        let arrow_price = match line.end {
+            ArrowEnd::Lost => LABEL_ON_LOSS,
+            _ => 2.0 * f32::from(line.stroke == Stroke::Faint),
+        };
         // An arrow along a lane has no room between its ends.
         let [tail_x, head_x] = [path[0].0, path[path.len() - 1].0];
         let is_between_ends = |x: f32| tail_x == head_x || (x < tail_x) != (x < head_x);
@@ -708,7 +730,7 @@ impl Labeller<'_> {
             let [from, to] = [path[position as usize], path[position as usize + 1]];
             let at = lerp(from, to, position.fract());
             let (dx, dy) = direction(from, to);
-            let price = form.price + 5.0 * (share - 0.45).abs() + 2.0 * minor;
+            let price = form.price + 5.0 * (share - 0.45).abs() + arrow_price;
             let mut add = |price: f32, centre: Point, along: Point| {
                 let area = Footprint::rotated(centre, along, form.width, form.height);
                 places.push(Place {
@@ -771,15 +793,21 @@ impl Labeller<'_> {
             // Where a sentence stands beside the mark, only one without an arrow needs a callout.
             let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
                 && content.trace.record(mark.id).code == 0;
-            let needs_callout = is_lone || !self.layout.has_sentences();
+            let has_hidden_cause = self.is_groups_own_doing(mark);
+            let needs_callout = is_lone || has_hidden_cause || !self.layout.has_sentences();
+            let callout_cost = if has_hidden_cause {
+                MISSING_EXPLANATION
+            } else {
+                MISSING_MINOR_WORD
+            };
             let callout = if needs_callout {
                 mark.callout.as_ref()
             } else {
                 None
             };
             let texts = [
-                (mark.note.as_ref(), Font::MUTED, 2.0 * MISSING_MINOR_WORD),
-                (callout, Font::SMALL.bold(), MISSING_MINOR_WORD),
+                (mark.note.as_ref(), Font::MUTED, MISSING_EXPLANATION),
+                (callout, Font::SMALL.bold(), callout_cost),
             ];
             for (text, font, cost) in texts {
                 let Some(text) = text else { continue };
@@ -789,6 +817,21 @@ impl Labeller<'_> {
                 self.choose(places, &forms, font.with_halo(), Fault { cost, movers });
             }
         }
+    }
+
+    /// Whether a mark's callout tells what a group does unasked, such as an expiry. The group's lane
+    /// hides the timeout that caused it.
+    fn is_groups_own_doing(&self, mark: &Mark) -> bool {
+        let VerticalLayout { content, paper, .. } = self.layout;
+        let log = &paper.story.log;
+        let is_unasked = |id| {
+            let hints = content.index.hints.record(id);
+            hints.is_some_and(|hints| hints.callout.is_some())
+                && log
+                    .owner(id)
+                    .is_some_and(|id| log.episode(id).request.is_none())
+        };
+        content.lanes.all[mark.lane].is_group && mark.step.clone().any(is_unasked)
     }
 
     fn place_name_of_bar(&mut self, node: usize, name: &str, hue: Hue) {

@@ -9,6 +9,7 @@ use super::VerticalLayout;
 use super::graph::{Link, Node, NodeKey, NodeKind, Slot};
 use super::labels::{Fault, TAG_LINE_PX, tag_lines};
 use crate::Orientation;
+use crate::index::changes_status;
 use crate::layout::footprint::{Footprint, FootprintIndex};
 use crate::layout::routing::{CLEARANCE, COLLISION_COST, route, route_loop};
 use crate::scene::Point;
@@ -282,6 +283,10 @@ impl<'a> Placer<'a> {
         if let NodeKind::Mark(mark) = node.kind {
             let content = &self.layout.content;
             self.process_ys[content.lanes.tracks_around(content.marks[mark].lane)].fill(y);
+            // Others may react to a fault in the same instant, without a message.
+            if changes_status(content.marks[mark].kind) {
+                self.floor = y;
+            }
         }
         let edge = y + node.half().1;
         self.mark_edges[node.lanes.clone()].fill(edge);

@@ -3,7 +3,7 @@
 use super::columns::Columns;
 use crate::KeyEvent;
 use crate::content::Content;
-use crate::layout::Font;
+use crate::layout::{Font, phrases};
 use lightcone_base::format::with_thousands;
 use lightcone_base::json::millis_text;
 use lightcone_engine::story::Story;
@@ -41,11 +41,12 @@ impl TextStyle {
 
     /// Wraps a text whose first line is shorter by `indent`.
     fn wrap(self, text: &str, width: f32, indent: f32) -> Vec<String> {
-        let mut words = text.split_whitespace().peekable();
+        let fits = |line: &str| self.font.width(line) <= width - indent;
+        let mut words = phrases(text, &fits).into_iter().peekable();
         let mut first = String::new();
         while let Some(word) = words.peek() {
             let longer = format!("{first} {word}").trim_start().to_string();
-            if self.font.width(&longer) > width - indent {
+            if !fits(&longer) {
                 break;
             }
             first = longer;

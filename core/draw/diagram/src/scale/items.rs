@@ -431,10 +431,12 @@ impl<'a> Collector<'a> {
         let bar = plan
             .bar_of(next.record)
             .filter(|bar| is_cause || plan.bar_of(start.record) == Some(*bar));
+        let node = self.run.trace().record(start.record).node;
         bar.is_some_and(|bar| {
             plan.bars[&bar]
                 .members
-                .contains(&self.run.trace().record(start.record).node)
+                .iter()
+                .any(|(member, _)| *member == node)
         })
     }
 

@@ -31,17 +31,30 @@ impl RunRow<'_> {
         // whose messages are all held moves only when the user acts.
         let is_still = self.view.now_us.is_none() || self.run.scenario().setup.is_always_holding();
         if is_still && lines.len() <= ROUTED_ARROWS_MAX {
-            self.move_chips_off_arrows(lines);
+            let homes = self.spot_areas();
+            self.move_chips_off_arrows(lines, &homes);
             self.route_around_marks(lines);
+            // A curve around an event may have had to cross a chip instead.
+            if lines.iter().any(|line| !line.bends.is_empty()) {
+                self.move_chips_off_arrows(lines, &homes);
+            }
         }
     }
 
-    fn move_chips_off_arrows(&mut self, lines: &[ArrowLine]) {
+    fn spot_areas(&self) -> Vec<Rect> {
+        Vec::from_iter(self.spots.iter().map(|spot| self.painter.spot_rect(spot)))
+    }
+
+    /// `homes` are the areas of the marks before any has moved.
+    fn move_chips_off_arrows(&mut self, lines: &[ArrowLine], homes: &[Rect]) {
         let mut arrows = FootprintIndex::new(Orientation::Right);
-        for ArrowLine { hitbox, .. } in lines {
-            arrows.insert(Footprint::of_segment(hitbox.from, hitbox.to, CLEARANCE), ());
+        for ArrowLine { hitbox, bends, .. } in lines {
+            let path = [&[hitbox.from], &bends[..], &[hitbox.to]].concat();
+            for piece in path.windows(2) {
+                arrows.insert(Footprint::of_segment(piece[0], piece[1], CLEARANCE), ());
+            }
         }
-        let mut areas = Vec::from_iter(self.spots.iter().map(|spot| self.painter.spot_rect(spot)));
+        let mut areas = self.spot_areas();
         for (i, mark) in self.content.marks.iter().enumerate() {
             if self.spots[i].chip.is_none() || mark.bar.is_some() {
                 continue;
@@ -60,8 +73,8 @@ impl RunRow<'_> {
             };
             let mut shifted = CHIP_SHIFTS.iter().flat_map(|&(along, across)| {
                 [-across, across].map(|share| Rect {
-                    x: area.x + along,
-                    y: area.y + share * area.h,
+                    x: homes[i].x + along,
+                    y: homes[i].y + share * area.h,
                     ..area
                 })
             });
@@ -90,8 +103,7 @@ impl RunRow<'_> {
             // The painter gives a message to the sender's own lane its loop.
             let is_growing = line.hitbox.in_flight && self.x_of_now().is_some();
             if (from.1 - to.1).abs() >= 1.0 && !is_growing {
-                let count_touched =
-                    |path: &[Point]| usize::from(touches_mark(&marks, path, from, to));
+                let count_touched = |path: &[Point]| weigh_collisions(&marks, path, from, to);
                 let (_, path) = route(from, to, 1.0, &count_touched);
                 line.bends = path[1..path.len() - 1].to_vec();
             }
@@ -99,20 +111,28 @@ impl RunRow<'_> {
     }
 }
 
-/// Whether a path comes too close to a mark other than those at the arrow's ends. A round mark is
-/// stored with its centre, and a chip with `None`.
-fn touches_mark(
+/// How bad it is that a path comes close to marks other than those at the arrow's ends. An event
+/// counts twice, because it would seem to relay the message. An event is stored with its centre, and
+/// a chip with `None`.
+fn weigh_collisions(
     marks: &FootprintIndex<Option<Point>>,
     path: &[Point],
     from: Point,
     to: Point,
-) -> bool {
-    path.windows(2).any(|piece| {
-        let corridor = Footprint::of_segment(piece[0], piece[1], CLEARANCE);
-        marks.any_overlapping(&corridor, |mark, at| match at {
-            Some(at) => at != from && at != to,
-            // A chip at the end of the arrow cannot be avoided.
-            None => mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
+) -> usize {
+    let touches = |is_event: bool| {
+        path.windows(2).any(|piece| {
+            let corridor = Footprint::of_segment(piece[0], piece[1], CLEARANCE);
+            marks.any_overlapping(&corridor, |mark, at| match at {
+                Some(at) => is_event && at != from && at != to,
+                // A chip at the end of the arrow cannot be avoided.
+                None => !is_event && mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
+            })
         })
-    })
+    };
+    if touches(true) {
+        2
+    } else {
+        usize::from(touches(false))
+    }
 }
