@@ -7,6 +7,7 @@ mod actions;
 mod causal;
 mod conditions;
 mod division;
+mod drawing;
 mod grouping;
 mod passages;
 mod silence;
@@ -15,6 +16,7 @@ mod survivors;
 
 pub(crate) use actions::explain_action;
 pub use division::handler_of;
+pub use drawing::is_drawing;
 
 use crate::Run;
 use causal::CausalNarrator;
@@ -279,6 +281,7 @@ impl StoryBuilder {
     fn read_until(&mut self, run: &Run, end: RecordId) {
         let log = Arc::make_mut(&mut self.log);
         let records = run.store.records();
+        let first_new = log.episodes().len() as u32;
         match &mut self.narrator {
             AnyNarrator::Lab(narrator) => {
                 run.store
@@ -287,6 +290,7 @@ impl StoryBuilder {
             }
             AnyNarrator::Causal(narrator) => narrator.read(run, end, log),
         }
+        drawing::hide_arrival_times(run, log, first_new);
     }
 }
 

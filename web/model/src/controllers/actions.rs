@@ -6,6 +6,7 @@ use crate::log_viewer::to_sentence;
 use crate::page::Page;
 use crate::requests;
 use crate::session::{DrawCommand, Session};
+use lightcone_engine::story::is_drawing;
 use lightcone_protocol::{LaneRequest, SituationSetup};
 use lightcone_spec::LinkChange;
 use lightcone_split::split_point;
@@ -109,6 +110,12 @@ pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
         s.apply_actions(vec![Action::Network(change)], name)
     });
 
+    if change.loss_ppm > Some(0) && is_drawing(page.store.read().run().scenario()) {
+        page.notices.info(
+            "Loss does not affect the messages that you have drawn. Click an arrow to drop it."
+                .into(),
+        );
+    }
     // This must not replace a notice about a new branch or a refusal.
     if has_messages && page.notices.text().is_none() {
         page.notices.info(format!("The run continues with {name}."));

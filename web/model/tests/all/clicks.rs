@@ -4,6 +4,7 @@ use crate::helpers::{assert_contains, fields, record_id, records};
 use crate::tab::Tab;
 use lightcone_core::spec::LinkChange;
 use lightcone_diagram::Caption;
+use lightcone_engine::story::Story;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::controllers::experiment::ExperimentCommand;
@@ -252,4 +253,23 @@ fn draw_says_what_to_do_in_a_run_with_a_fault() {
     tab.run(Command::Draw(DrawCommand::Toggle));
     assert!(!tab.session().is_drawing());
     assert_contains(tab.notice(), "the buttons on the lanes");
+}
+
+#[test]
+fn drawn_arrows_are_not_delayed_and_say_that_loss_spares_them() {
+    let mut tab = scripted(
+        "lab vector-clocks\nat 7: P1 send P2 a\nat 7: deliver P1->P2#1 in 30\n\
+         at 50: P2 send P3 b\nat 50: deliver P2->P3#1 in 25",
+    );
+    let story = Story::of(tab.session().run());
+    assert_eq!(story.title, "Two messages");
+    assert!(!story.to_string().contains("network"), "{story}");
+    assert!(!format!("{:?}", tab.scene().items).contains("delayed"));
+
+    let change = LinkChange {
+        loss_ppm: Some(500_000),
+        ..LinkChange::default()
+    };
+    tab.run(Command::SetNetwork(change, "50% loss".into()));
+    assert_contains(tab.notice(), "Click an arrow to drop it.");
 }

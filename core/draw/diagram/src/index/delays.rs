@@ -2,6 +2,7 @@
 
 use super::DiagramIndex;
 use lightcone_engine::Run;
+use lightcone_engine::story::is_drawing;
 use lightcone_trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind};
 
 /// With more delays than this, they are the run's schedule, and none of them stands out.
@@ -13,6 +14,8 @@ pub(super) struct Delays {
     messages: Vec<(MessageId, u16)>,
     /// The number of messages that the indexed records have sent.
     sent_count: MessageId,
+    /// In a drawing, no message is late.
+    is_drawing: bool,
 }
 
 impl Delays {
@@ -46,6 +49,7 @@ impl Delays {
         self.messages.retain(|known| *known != (message, copy));
         if message < self.sent_count && record.at_us + wait_us > trace.message(message).due_us {
             self.messages.push((message, copy));
+            self.is_drawing = is_drawing(run.scenario());
         }
     }
 }
@@ -54,7 +58,7 @@ impl DiagramIndex {
     /// The delayed messages that stand out, each with the number of its copy.
     pub(crate) fn delayed(&self) -> &[(MessageId, u16)] {
         match &self.delays.messages {
-            messages if messages.len() > DELAYS_MAX => &[],
+            messages if messages.len() > DELAYS_MAX || self.delays.is_drawing => &[],
             messages => messages,
         }
     }

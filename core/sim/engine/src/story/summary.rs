@@ -73,7 +73,7 @@ impl StepWriter<'_> {
         self.log
             .episodes()
             .iter()
-            .filter(|episode| *episode.kind == EpisodeKind::ACTION)
+            .filter(|episode| *episode.kind == EpisodeKind::ACTION && !episode.is_trivial)
             .map(|episode| episode.first)
     }
 

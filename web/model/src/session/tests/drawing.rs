@@ -1,6 +1,8 @@
 //! Editing a run as a drawing.
 
-use crate::session::{DrawCommand, LanePoint, Session, default_scenario, first_free_point};
+use crate::session::{
+    DrawCommand, LanePoint, Session, can_draw, default_scenario, first_free_point,
+};
 use lightcone_labs::BUILT_IN;
 use lightcone_scenario::Scenario;
 use lightcone_trace::{NodeId, RecordKind};
