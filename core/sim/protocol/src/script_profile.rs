@@ -60,6 +60,8 @@ pub struct ScriptProfile {
     pub has_sequential_requests: bool,
     /// Display names for the timers whose ids do not explain themselves.
     pub timer_names: &'static [(&'static str, &'static str)],
+    /// The setting for the duration of a disk write, by which a diagram finds the write's cause.
+    pub disk_time_setting: Option<&'static str>,
     /// The title of a view that sums up others, with their titles. They share a menu entry.
     pub combined_view: Option<(&'static str, &'static [&'static str])>,
     /// Scripts with `vary` and `measure` lines, each with a `title` line.
@@ -107,6 +109,7 @@ impl ScriptProfile {
         server_argument: None,
         has_sequential_requests: false,
         timer_names: &[],
+        disk_time_setting: None,
         combined_view: None,
         experiments: &[],
         measures: &[],

@@ -20,7 +20,7 @@ use lightcone_trace::hints::{
     BandHint, BandShape, CutHint, Hint, Hue, MessageHint, RunHints, Stroke,
 };
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -68,8 +68,8 @@ struct ProcessHints {
     role: &'static str,
     /// The message that started the process's current step, if a message did.
     input: Option<MessageId>,
-    /// The latest one that is not routine.
-    last_receive: Option<RecordId>,
+    /// The receives that may have begun a disk write which has not ended yet, oldest first.
+    recent_receives: VecDeque<RecordId>,
     /// The messages of the process's last multicast that answered no message. Empty unless that
     /// multicast was routine or bookkeeping.
     last_heartbeat: Range<MessageId>,
@@ -92,8 +92,10 @@ pub(crate) struct HintTable {
     /// The messages that the latest record has shown to be more than bookkeeping.
     pub(super) revealed: Vec<MessageId>,
     /// For each timer that is neither routine nor a timeout, the latest receive at its process that
-    /// is not routine either.
+    /// is not routine either, and came early enough to have begun a disk write.
     pub(crate) receives_before_timers: BTreeMap<RecordId, RecordId>,
+    /// The duration of a disk write.
+    disk_us: u64,
     processes: Vec<ProcessHints>,
     /// The current hint of each message, by message id.
     messages: Vec<Rc<MessageHint>>,
@@ -247,13 +249,21 @@ impl HintTable {
             self.run.groups = vec![group];
             self.groups_need_overview = true;
         }
+        let scenario = run.scenario();
+        if let Some(setting) = scenario.lab.script_profile().disk_time_setting {
+            self.disk_us = scenario
+                .setup
+                .fields
+                .int(scenario.lab.spec().setup, setting);
+        }
+
         let process = ProcessHints {
             state_band: None,
             running_band: None,
             status: Status::Up,
             role: "",
             input: None,
-            last_receive: None,
+            recent_receives: VecDeque::new(),
             last_heartbeat: 0..0,
             first_loss: None,
         };
@@ -425,16 +435,21 @@ impl HintTable {
         is_routine: &dyn Fn(MessageId) -> bool,
     ) {
         let record = run.trace().record(id);
-        let last_receive = &mut self.processes[usize::from(record.node)].last_receive;
+        let is_early = |id: RecordId| run.trace().record(id).at_us + self.disk_us <= record.at_us;
+        let receives = &mut self.processes[usize::from(record.node)].recent_receives;
+        while receives.get(1).is_some_and(|&next| is_early(next)) {
+            receives.pop_front();
+        }
+
         let routine_timers = run.scenario().lab.spec().diagram.routine_timers;
         if record.kind == RecordKind::Receive && !is_routine(record.message) {
-            *last_receive = Some(id);
+            receives.push_back(id);
         } else if record.kind == RecordKind::Timeout
             && run.is_plain_timer(record)
             && run
                 .timer_of(record)
                 .is_some_and(|timer| !routine_timers.contains(&timer))
-            && let Some(receive) = last_receive.take()
+            && let Some(receive) = receives.pop_front_if(|id| is_early(*id))
         {
             self.receives_before_timers.insert(id, receive);
         }

@@ -98,6 +98,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("message", "\"hello\""),
         ("consumer_id", "\"worker\""),
     ];
+    profile.disk_time_setting = Some("disk_ms");
     profile.key_fields = &["queue"];
     profile.subject = Some(("queue", "Queue"));
     profile.timer_names = &[
