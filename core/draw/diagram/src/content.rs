@@ -65,7 +65,7 @@ pub(crate) struct Mark {
 pub(crate) struct MarkBar {
     /// The lanes that took part, ascending.
     pub(crate) lanes: Vec<usize>,
-    /// The lane that sent the first message.
+    /// The lane that sent the message after which the bar is named.
     pub(crate) initiator: Option<usize>,
     pub(crate) hue: Hue,
 }
@@ -653,6 +653,7 @@ impl Content<'_> {
         let log = &paper.story.log;
         let episode = log.owner(id).map(|episode| log.episode(episode));
         self.lanes.is_grouped(self.trace.record(id).node)
+            && !self.view.excerpt.is_authored(self.run)
             && !self.is_left_out(id)
             && self.hints(id).is_some_and(|hints| hints.callout.is_some())
             && episode.is_some_and(|episode| {

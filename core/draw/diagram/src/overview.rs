@@ -77,7 +77,7 @@ pub(crate) struct Section {
 /// A closed round of messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Bar {
-    /// Who took part, each with the subject that selects its track. The first has started the round.
+    /// Who took part, each with the subject that selects its track. The first leads the round.
     pub(crate) members: Vec<(NodeId, Option<SubjectId>)>,
     pub(crate) hue: Hue,
     /// What the round is, such as "election" or "entry 2".

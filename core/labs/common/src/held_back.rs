@@ -162,10 +162,19 @@ impl HeldBack {
             _ => Some(counted),
         };
         let longest = cause.map(|cause| {
-            [
+            let mut wordings = vec![
                 format!("{sentence} in the buffer for {cause}"),
                 format!("{sentence} for {cause}"),
-            ]
+            ];
+            // What a write waits for says more than its value, if the keys tell the two apart.
+            if let [only] = names[..]
+                && let Some((key, _)) = only.split_once('=')
+                && let [awaited, _] = Vec::from_iter(cause.split('='))[..]
+                && key != awaited
+            {
+                wordings.push(format!("{key} waits for {awaited}"));
+            }
+            wordings
         });
         Some(BandHint {
             wordings: longest

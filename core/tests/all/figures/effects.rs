@@ -369,3 +369,25 @@ fn a_line_does_not_break_within_a_value() {
         }
     }
 }
+
+#[test]
+fn a_message_that_arrives_during_a_disk_write_is_not_its_cause() {
+    // The replica's "stored" for the first ack arrives while the owner writes the second.
+    let (run, index) = crate::common::run_builtin_with_index("queue", "happy-path");
+    let scene = figure(&run, &index, PAGE).scene;
+    let labels = scene
+        .arrows
+        .iter()
+        .map(|arrow| run.message_label(arrow.message));
+    let replies = labels.filter(|label| label.starts_with("stored"));
+    assert_eq!(Vec::from_iter(replies), ["stored p1-1", "stored p1-2"]);
+}
+
+#[test]
+fn a_figure_of_few_steps_keeps_the_arrows_that_they_tell() {
+    for (scenario, label) in [("snapshot", "SNAP"), ("counter", "write 30")] {
+        let (run, index) = crate::common::run_builtin_with_index("zk-lock", scenario);
+        let text = all_words(&figure(&run, &index, PAGE).scene);
+        assert!(text.contains(label), "{scenario}: {text}");
+    }
+}

@@ -17,13 +17,20 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A pause of this many message delays interrupts a round.
 const SILENCE_DELAYS: f64 = 5.0;
-/// Fewer messages are as clear as arrows, except in a step that is closed altogether.
-const MESSAGES_MIN: usize = 3;
 /// A message may continue any of this many latest rounds.
 const OPEN_ROUNDS_MAX: usize = 3;
 /// The number of labels in the name of a bar, and the length above which one is shortened.
 const LABELS_MAX: usize = 2;
 const LABEL_CHARS_MAX: usize = 12;
+
+/// Fewer messages are as clear as arrows, in a step with this detail.
+fn messages_min(detail: Option<StepDetail>) -> usize {
+    match detail {
+        Some(StepDetail::Bars) => 2,
+        Some(StepDetail::Arrows) => 5,
+        _ => 3,
+    }
+}
 
 /// The messages of an episode, by their receives and in the order of their sends.
 struct Round {
@@ -167,8 +174,7 @@ impl<'a> Selection<'a> {
     /// it.
     fn place_of_bar(&self, round: &Round, effects: &Effects) -> Option<RecordId> {
         let receives = BTreeSet::from_iter(round.receives.iter().copied());
-        let is_closed = self.detail_at(round.last_receive) == Some(StepDetail::Bars);
-        if receives.len() < MESSAGES_MIN - usize::from(is_closed) {
+        if receives.len() < messages_min(self.detail_at(round.last_receive)) {
             return None;
         }
 
@@ -178,6 +184,19 @@ impl<'a> Selection<'a> {
         };
         let first_effect = receives.iter().map(effect_of).min()?;
         let place = *receives.range(..=first_effect).next_back()?;
+
+        // A sender may deliver its own message later, but before anyone else has received it.
+        let start = *handler_of(self.trace, send_of(self.trace, round.receives[0])).end();
+        let is_own_chip =
+            |&id: &RecordId| self.has_chip(id) && self.plan.story.log.owner(id) == round.episode;
+        if self
+            .events
+            .range(start.min(place)..place)
+            .filter(|&&id| id > start)
+            .any(is_own_chip)
+        {
+            return None;
+        }
 
         for &receive in &receives {
             let send = send_of(self.trace, receive);
@@ -235,7 +254,7 @@ impl<'a> Selection<'a> {
             }
         };
         Bar {
-            members: self.members_of(round),
+            members: self.members_of(round, main[0]),
             hue: hue.unwrap_or(Hue::Grey),
             name,
             episode: round.episode,
@@ -243,8 +262,9 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// A process with several tracks takes part on those that its messages are about.
-    fn members_of(&self, round: &Round) -> Vec<(NodeId, Option<SubjectId>)> {
+    /// A process with several tracks takes part on those that its messages are about. The sender of
+    /// the `main` message comes first.
+    fn members_of(&self, round: &Round, main: MessageId) -> Vec<(NodeId, Option<SubjectId>)> {
         let mut members = Vec::new();
         for &receive in &round.receives {
             for end in [send_of(self.trace, receive), receive] {
@@ -256,10 +276,12 @@ impl<'a> Selection<'a> {
                 }
             }
         }
+        members.sort_by_key(|(node, _)| *node != self.trace.message(main).from);
         members
     }
 
     /// The messages that name a round: what a client asks for, or else the first multicast.
+    /// Bookkeeping names only a round that has nothing else.
     fn main_messages(&self, messages: &[MessageId]) -> Vec<MessageId> {
         let first = self.trace.message(messages[0]);
         let is_request = |&id: &MessageId| {
@@ -278,7 +300,8 @@ impl<'a> Selection<'a> {
                     .len()
                     > 1
             };
-            main.push(*messages.iter().find(is_multicast).unwrap_or(&messages[0]));
+            let rank = |id: &&MessageId| (self.index.hints.is_hidden(**id), !is_multicast(id));
+            main.extend(messages.iter().min_by_key(rank));
         }
         main
     }

@@ -1,15 +1,17 @@
 //! Divides the width among the lanes, the steps' numbers and their sentences.
 
 use super::Style;
-use super::graph::CHIP_DISTANCE;
+use super::graph::room_for_chip;
 use super::rows::TextStyle;
 use crate::content::{Content, Side};
-use crate::layout::{Font, chip_width};
+use crate::layout::Font;
 use crate::scene::Point;
 use crate::{FigurePreset, lanes::Lane};
 
 /// The lanes' share of the width beside sentences: for up to four lanes, five, and more.
 const LANE_SHARES: [f32; 3] = [0.55, 0.59, 0.62];
+/// The same beside an author's sentences, which are few and short.
+const AUTHORED_LANE_SHARE: f32 = 0.66;
 /// The additional share of the width that the lanes get if events have clocks beside them.
 const CLOCK_SHARE: f32 = 0.06;
 pub(super) const NUMBER_RADIUS: f32 = 8.5;
@@ -73,7 +75,11 @@ impl Columns {
             } else {
                 0.0
             };
-            let share = LANE_SHARES[content.lanes.count().clamp(4, 6) - 4];
+            let share = if view.excerpt.is_authored(content.run) {
+                AUTHORED_LANE_SHARE
+            } else {
+                LANE_SHARES[content.lanes.count().clamp(4, 6) - 4]
+            };
             view.width * (share + for_clocks - style.narrowing)
         } else if shows_times {
             view.width - NUMBER_COLUMN_PX - TIME_COLUMN_PX
@@ -249,10 +255,11 @@ fn margin(content: &Content, lane: usize, margin_max: f32) -> f32 {
     for mark in content.marks.iter().filter(|mark| mark.lane == lane) {
         let clock = mark.clock.as_ref().map_or(0.0, |clock| clock.width());
         let note = mark.note.as_ref().map_or(0.0, |n| Font::SMALL.width(n));
-        let chip = mark.chip.as_deref().map_or(0.0, chip_width);
-        wanted = wanted
-            .max(clock.max(note) + 14.0)
-            .max(chip + CHIP_DISTANCE + 1.0);
+        let chip = mark
+            .chip
+            .as_deref()
+            .map_or(0.0, |text| room_for_chip(content, text));
+        wanted = wanted.max(clock.max(note) + 14.0).max(chip + 1.0);
     }
     let name = (NAME_FONT.width(&outer.name) / 2.0 + 3.0).min(1.5 * margin_max);
     wanted.min(margin_max).max(name)

@@ -336,7 +336,7 @@ impl<'a> Artist<'a> {
         }
     }
 
-    /// A closed round, with a dot for the process that started it, and a ring for each other one.
+    /// A closed round, with a dot for the process that led it, and a ring for each other one.
     fn draw_bar(&mut self, mark: &Mark, y: f32) {
         let Some(MarkBar {
             lanes: members,
@@ -564,7 +564,7 @@ impl<'a> Artist<'a> {
             remarks.push("Not to scale.".into());
         }
         if content.marks.iter().any(|mark| mark.bar.is_some()) {
-            remarks.push("Bar: a round that starts at the filled dot.".into());
+            remarks.push("Bar: a round of messages, led by the filled dot.".into());
         }
         if lines.iter().any(|line| line.hitbox.in_flight) {
             remarks.push("Arrows that end between lanes have not been received.".into());

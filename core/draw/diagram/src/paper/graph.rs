@@ -33,7 +33,19 @@ pub(super) const DOT_RADIUS: f32 = 2.4;
 const CHIP_OVERLAP: f32 = 5.0;
 const CHIP_CLEARANCE: f32 = 12.0;
 /// From an outer lane to a chip beside it.
-pub(super) const CHIP_DISTANCE: f32 = 9.0;
+const CHIP_DISTANCE: f32 = 9.0;
+/// How far the ring around a chip or a bar reaches.
+const RING_PADDING: f32 = 5.0;
+
+/// The room that a chip needs outside an outer lane, with any ring.
+pub(super) fn room_for_chip(content: &Content, text: &str) -> f32 {
+    let ring = if content.view.lit.is_empty() {
+        0.0
+    } else {
+        RING_PADDING
+    };
+    CHIP_DISTANCE + chip_width(text) + ring
+}
 
 /// Orders the nodes of one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -193,6 +205,15 @@ impl Graph {
         self
     }
 
+    /// Whether only its tag shows that a band is another state than the one before it.
+    pub(super) fn looks_like_previous(&self, band: usize) -> bool {
+        let [.., previous, own] = &self.bands[..=band] else {
+            return false;
+        };
+        (previous.lane, previous.hint.hue) == (own.lane, own.hint.hue)
+            && previous.hint.wordings.last() != own.hint.wordings.last()
+    }
+
     /// The node that stands for a record: its mark or its cross, or else the last node before it.
     pub(super) fn node_near(&self, content: &Content, id: RecordId) -> Option<usize> {
         let key = match content.mark_of(id) {
@@ -263,7 +284,11 @@ impl GraphBuilder<'_> {
         let x = self.columns.xs[mark.lane];
         let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
         let emphasis = self.content.emphasis(&self.offending, &represents);
-        let ring = if emphasis.has_ring() { 5.0 } else { 0.0 };
+        let ring = if emphasis.has_ring() {
+            RING_PADDING
+        } else {
+            0.0
+        };
         let mut lanes = mark.lane..mark.lane + 1;
         let shape = if let Some(bar) = &mark.bar {
             lanes = bar.lanes[0]..bar.lanes[bar.lanes.len() - 1] + 1;
@@ -305,7 +330,7 @@ impl GraphBuilder<'_> {
             _ => return None,
         };
         let mut chips = event.flat_map(|mark| &mark.chip);
-        let fits = chips.all(|text| CHIP_DISTANCE + chip_width(text) <= room);
+        let fits = chips.all(|text| room_for_chip(self.content, text) <= room);
         fits.then_some(side * (CHIP_DISTANCE + chip_width(mark.chip.as_ref()?) / 2.0))
     }
 

@@ -10,7 +10,7 @@
 
 use super::VerticalLayout;
 use super::columns::{Columns, NUMBER_RADIUS};
-use super::graph::{Band, Link, NodeKind, Span};
+use super::graph::{Band, Link, Node, NodeKind, Span};
 use super::placement::Placement;
 use crate::Orientation;
 use crate::content::Mark;
@@ -52,6 +52,7 @@ const HORIZONTAL: Point = (1.0, 0.0);
 // The prices of a place's drawbacks. Each is roughly the height in pixels that the figure may grow
 // to avoid it.
 const SHORTER_WORDING: f32 = 14.0;
+const LOST_NUMBER: f32 = 25.0;
 /// For each pixel beyond `TAG_LENGTH_PX`.
 const LONG_TAG: f32 = 0.45;
 /// For each pixel between a tag and the start of its band, and for passing the lane's next mark.
@@ -158,6 +159,18 @@ fn forms_of(wordings: &[String], font: Font) -> Vec<Form> {
         add(0.0, vec![text]);
     }
     forms
+}
+
+/// A shorter wording is worse if it leaves out a number, such as a timestamp or a token.
+fn charge_for_lost_numbers(forms: &mut [Form]) {
+    let count_digits = |form: &Form| {
+        let chars = form.lines.iter().flat_map(|line| line.chars());
+        chars.filter(char::is_ascii_digit).count()
+    };
+    let all = forms.first().map_or(0, count_digits);
+    for form in forms.iter_mut().filter(|form| count_digits(form) < all) {
+        form.price += LOST_NUMBER;
+    }
 }
 
 /// Splits a text at the space that is nearest to its middle, between phrases if possible.
@@ -516,6 +529,8 @@ impl Labeller<'_> {
             }
             let cost = if band.needs_tag() {
                 MISSING_WORD
+            } else if self.layout.graph.looks_like_previous(position) {
+                MISSING_EXPLANATION
             } else {
                 MISSING_MINOR_WORD
             };
@@ -634,6 +649,10 @@ impl Labeller<'_> {
         order.retain(|&link| !graph.links[link].line.wordings.is_empty());
         order.sort_by_key(|&link| graph.links[link].tail);
 
+        let reaches_nobody = |tail: &Node| {
+            let mut sent = tail.outgoing.iter();
+            sent.all(|&link| graph.links[link].line.end == ArrowEnd::Lost)
+        };
         let mut groups: Vec<Vec<usize>> = Vec::new();
         for link in order {
             let new = &graph.links[link];
@@ -646,9 +665,8 @@ impl Labeller<'_> {
                     && (new.tail < old.head || new.line.stroke == Stroke::Faint);
                 let is_retry = old_tail.x == new_tail.x
                     && old_tail.row == new_tail.row
-                    && [old, new]
-                        .iter()
-                        .all(|link| link.line.end == ArrowEnd::Lost);
+                    && reaches_nobody(old_tail)
+                    && reaches_nobody(new_tail);
                 let shares_end = is_multicast || is_reply || is_retry;
                 shares_end && old.line.ink == new.line.ink && old.line.wordings == new.line.wordings
             };
@@ -682,7 +700,10 @@ impl Labeller<'_> {
                 ink => ink,
             };
             let font = Font::SMALL.bold_if(is_strong).in_ink(ink).with_halo();
-            let forms = forms_of(&first.line.wordings, font);
+            let mut forms = forms_of(&first.line.wordings, font);
+            if is_strong {
+                charge_for_lost_numbers(&mut forms);
+            }
             let mut places = Vec::new();
             for &link in group.iter().take(ARROWS_TRIED) {
                 for (form_index, form) in forms.iter().enumerate() {

@@ -90,7 +90,7 @@ impl Highlights {
     }
 
     /// Whether an author has chosen the steps.
-    pub(super) fn is_authored(&self, run: &Run) -> bool {
+    pub(crate) fn is_authored(&self, run: &Run) -> bool {
         !self.events.iter().any(KeyEvent::is_automatic)
             && self
                 .events

@@ -15,6 +15,7 @@ use crate::preset::FigurePreset;
 use crate::{DiagramView, Mode, Orientation};
 use lightcone_engine::story::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 /// More marks fill over ten pages, and are drawn along an axis instead.
 const MARKS_MAX: usize = 1_500;
@@ -42,6 +43,10 @@ const ROOMY_STYLES: [Style; 3] = [
     Style::PLAIN,
     Style::new(1.4, 0.0),
 ];
+/// A figure with at most this many steps takes a second page rather than lose the arrows of a step.
+const FEW_STEPS_MAX: usize = 12;
+/// How many pages a figure may fill before its repair, if it needs a second one anyway.
+const SECOND_PAGE_FILL: f32 = 1.5;
 /// A figure with more defects is too crowded, although it fits.
 const PASSABLE_DEFECTS_MAX: usize = 2;
 /// A figure with fewer arrows for each curve looks bent.
@@ -52,6 +57,9 @@ const STYLES_TRIED_MAX: usize = 4;
 const REPAIR_SHARE: f32 = 0.06;
 /// The size of the smallest text in a vertical figure, and the least in any figure.
 const TYPE_PT: f32 = 8.0;
+
+/// The position of a step, and the detail to which it is reduced.
+type Closing = (usize, StepDetail);
 
 /// A view with the figure that it gives.
 struct Candidate {
@@ -222,30 +230,67 @@ impl Planner<'_> {
         self.with_least_compression(&base)
     }
 
+    fn is_whole_page(&self) -> bool {
+        self.request.height_max_mm >= FigureRequest::PAGE_HEIGHT_MM
+    }
+
+    /// The least of these numbers of closings with which the rows take at most `room`.
+    fn fitting_count(
+        &self,
+        base: &DiagramView,
+        closings: &[Closing],
+        counts: RangeInclusive<usize>,
+        room: f32,
+    ) -> Option<usize> {
+        let counts = Vec::from_iter(counts);
+        let is_too_tall = |&count: &usize| {
+            let view = self.with_closings(base, &closings[..count]);
+            self.height(&view).is_none_or(|height| height > room)
+        };
+        match is_too_tall(&counts[0]) {
+            true => counts.get(counts.partition_point(is_too_tall)).copied(),
+            false => Some(counts[0]),
+        }
+    }
+
+    /// The only closings that a figure of few steps accepts: outlines, of the steps that contain no
+    /// event of an author's. `None` if it has many steps, or these do not fit it on two pages.
+    fn gentle_closings(
+        &self,
+        base: &DiagramView,
+        outlines: &[Closing],
+        room: f32,
+    ) -> Option<Vec<Closing>> {
+        let events = &base.excerpt.events;
+        let is_overview = self.chooser.request.level == DetailLevel::Overview;
+        if !self.is_whole_page() || events.len() > FEW_STEPS_MAX || is_overview {
+            return None;
+        }
+        let authored = events.iter().filter(|event| !event.is_automatic());
+        // A fault starts a step, but its sentence is also about what it interrupts.
+        let records = authored.flat_map(|event| [event.id.saturating_sub(1), event.id]);
+        let told = Vec::from_iter(records.filter_map(|id| self.chooser.story.step_at(id)));
+        let mut closings = outlines.to_vec();
+        closings.retain(|(step, _)| !told.contains(step));
+        let height = self.height(&self.with_closings(base, &closings))?;
+        (height <= 2.0 * room).then_some(closings)
+    }
+
     /// Gives up as little detail as it takes to fit: first rounds close into bars, and then the
     /// servers share a lane. If neither is enough, the figure takes further pages.
     fn with_least_compression(&self, base: &DiagramView) -> Option<Candidate> {
-        let closings = self.closings();
-        let outlines = closings.partition_point(|(_, detail)| *detail == StepDetail::Outline);
-        let view = |base: &DiagramView, count: usize| {
-            self.with_range(self.with_plan(base, &closings[..count]))
-        };
+        let mut closings = self.closings();
+        let mut outlines = closings.partition_point(|(_, detail)| *detail == StepDetail::Outline);
+        let outlined = self.with_closings(base, &closings[..outlines]);
+        let room = (1.0 - REPAIR_SHARE) * self.room(&outlined, self.height(&outlined)?);
+        if let Some(gentle) = self.gentle_closings(base, &closings[..outlines], room) {
+            outlines = gentle.len();
+            closings = gentle;
+        }
+        let view = |base: &DiagramView, count: usize| self.with_closings(base, &closings[..count]);
         let least = match self.chooser.request.level {
             DetailLevel::Overview => outlines,
             _ => 0,
-        };
-        let counts = Vec::from_iter(least..=closings.len());
-        let outlined = view(base, outlines);
-        let room = (1.0 - REPAIR_SHARE) * self.room(&outlined, self.height(&outlined)?);
-        let fitting_count = |base: &DiagramView| {
-            let is_too_tall = |&count: &usize| {
-                self.height(&view(base, count))
-                    .is_none_or(|height| height > room)
-            };
-            match is_too_tall(&least) {
-                true => counts.get(counts.partition_point(is_too_tall)).copied(),
-                false => Some(least),
-            }
         };
 
         let mut bases = vec![base.clone()];
@@ -259,7 +304,9 @@ impl Planner<'_> {
         }
         let mut best: Option<Candidate> = None;
         for base in &bases {
-            let count = fitting_count(base).unwrap_or(closings.len());
+            let count = self
+                .fitting_count(base, &closings, least..=closings.len(), room)
+                .unwrap_or(closings.len());
             // Fewer arrows leave more room for the words, but no word is worth all arrows of a step.
             let counts = [count, count.max(outlines), closings.len()];
             for (attempt, count) in counts.into_iter().enumerate() {
@@ -278,12 +325,13 @@ impl Planner<'_> {
         // If it needs several pages anyway, it can keep the featured arrows.
         let base = bases.last()?;
         let Some(best) = best.filter(|best| best.fits) else {
-            return self.finish(view(base, outlines));
+            let count =
+                self.fitting_count(base, &closings, least..=outlines, SECOND_PAGE_FILL * room);
+            return self.finish(view(base, count.unwrap_or(outlines)));
         };
 
         // Another page is better than a full one that misleads.
-        let is_whole_page = self.request.height_max_mm >= FigureRequest::PAGE_HEIGHT_MM;
-        if is_whole_page && best.misleads && !best.is_passable() {
+        if self.is_whole_page() && best.misleads && !best.is_passable() {
             let outlined = view(base, outlines);
             let roomy = ROOMY_STYLES
                 .into_iter()
@@ -299,7 +347,7 @@ impl Planner<'_> {
 
     /// The steps in the order in which they give up detail: repeats first, and first occurrences
     /// last. All become outlines before any becomes a bar.
-    fn closings(&self) -> Vec<(usize, StepDetail)> {
+    fn closings(&self) -> Vec<Closing> {
         let story = self.chooser.story;
         let open = self.chooser.open_steps();
         let mut seen = BTreeSet::new();
@@ -334,10 +382,10 @@ impl Planner<'_> {
         is_new
     }
 
-    fn with_plan(&self, base: &DiagramView, closings: &[(usize, StepDetail)]) -> DiagramView {
+    fn with_closings(&self, base: &DiagramView, closings: &[Closing]) -> DiagramView {
         let closed = BTreeMap::from_iter(closings.iter().copied());
         let detail = |step: usize| closed.get(&step).copied().unwrap_or(StepDetail::Arrows);
-        self.chooser.with_plan(base, Compression::Outlines, &detail)
+        self.with_range(self.chooser.with_plan(base, Compression::Outlines, &detail))
     }
 
     /// Limits a view to an author's story, and hides its idle lanes.

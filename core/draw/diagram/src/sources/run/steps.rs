@@ -294,7 +294,17 @@ impl RunRow<'_> {
                 && (spot.at.0 - centre.0).abs() < (at.0 - centre.0).abs()
         });
         if is_far || is_nearer_to_other_mark {
-            let end = point_before_end(centre, at, self.painter.mark_radius() + 2.0);
+            let chip = self
+                .spots
+                .iter()
+                .find(|spot| spot.at == at && spot.chip.is_some());
+            let end = match chip.map(|spot| self.painter.spot_rect(spot)) {
+                Some(chip) => (
+                    centre.0.clamp(chip.x, chip.right()),
+                    centre.1.clamp(chip.y, chip.bottom()),
+                ),
+                None => point_before_end(centre, at, self.painter.mark_radius() + 2.0),
+            };
             self.painter
                 .line([centre, end], 1.0, None, ColourRole::Text, 0.8);
         }

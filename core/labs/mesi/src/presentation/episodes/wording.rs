@@ -181,10 +181,7 @@ fn describe_request(cx: &Cx<'_>, id: RecordId, follows_access: bool) -> Clause {
     let name = transaction.name();
     let line = line_name(cx, line);
     match transaction {
-        Transaction::WriteBack => {
-            let must = clause(cx, id, "must", format!("write {line} back to make room"));
-            with_terse_form(must, format!("write {line} back"))
-        }
+        Transaction::WriteBack => clause(cx, id, "must", format!("write {line} back to make room")),
         _ if follows_access => clause(cx, id, "issue", format!("a {name}")),
         _ => {
             let issue = clause(cx, id, "issue", format!("a {name} for {line}"));

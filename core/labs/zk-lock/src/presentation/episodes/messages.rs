@@ -250,7 +250,14 @@ impl Episodes {
                     joins = client.featured_create != Some(episode);
                     client.featured_create = Some(episode);
                 }
-                let is_notable = is_new && (client.is_tree_op || is_delete);
+                // A watch is a cause of its notification.
+                let is_watch = matches!(
+                    op,
+                    Op::Exists { watch: true, .. }
+                        | Op::List { watch: true, .. }
+                        | Op::GetAndWatch { .. }
+                );
+                let is_notable = is_new && (client.is_tree_op || is_delete || is_watch);
                 if joins || is_notable {
                     event.log.feature(event.id);
                 }
