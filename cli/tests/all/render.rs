@@ -356,8 +356,7 @@ fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
         "--caption",
         "--detail",
     ];
-    let [closed, open] = [&["overview"][..], &["overview", "--open", "2,3"]]
-        .map(|more| stdout(&lightcone(&[&args, more].concat())));
+    let closed = stdout(&lightcone(&[&args[..], &["overview"]].concat()));
     let steps = result["steps"].as_array().expect("a list");
     assert_eq!(steps.len(), 6);
     for text in steps
@@ -367,10 +366,19 @@ fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
     {
         assert!(closed.contains(text.as_str().expect("a text")), "{text}");
     }
-    assert_eq!(
-        [closed, open].map(|svg| svg.matches(">watch</text>").count()),
-        [0, 2]
-    );
+    let count_elections = |more: &[&str]| {
+        let raft = [
+            &["render", "raft-lock/leader-crash"],
+            &args[2..],
+            &["overview"],
+            more,
+        ];
+        stdout(&lightcone(&raft.concat()))
+            .matches(">RequestVote<")
+            .count()
+    };
+    assert_eq!(count_elections(&[]), 0);
+    assert_eq!(count_elections(&["--open", "2,3"]), 1);
     assert_rejected(
         &[&args[..], &["overview", "--open", "7"]].concat(),
         "--open: there is no step 7; the figure has 6 steps",

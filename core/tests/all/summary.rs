@@ -281,7 +281,7 @@ fn a_run_without_steps_is_told_in_the_words_of_its_protocol() {
         ),
         ("total-order", &["A, timestamp 1", "A and B wait", "A", "B"]),
         ("causal-multicast", &["question (1,0,0)", "reply waits"]),
-        ("causal-kv", &["put x", "y=answer waits", "no value"]),
+        ("causal-kv", &["put x", "y waits for x", "no value"]),
         (
             "zk-lock",
             &[

@@ -263,7 +263,7 @@ fn drawn_arrows_are_not_delayed_and_say_that_loss_spares_them() {
     );
     let story = Story::of(tab.session().run());
     assert_eq!(story.title, "Two messages");
-    assert!(!story.to_string().contains("network"), "{story}");
+    assert!(!format!("{:?}", story.steps).contains("network"));
     assert!(!format!("{:?}", tab.scene().items).contains("delayed"));
 
     let change = LinkChange {

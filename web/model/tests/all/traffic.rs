@@ -233,7 +233,7 @@ fn mesi_reaches_every_state_and_evicts_a_dirty_line() {
                 "{transition}"
             );
         }
-        assert!(traffic.count_told("evicts its dirty copy") >= 1);
+        assert!(traffic.count_told("back to make room") >= 1);
     }
 }
 

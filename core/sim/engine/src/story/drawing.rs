@@ -6,22 +6,24 @@ use lightcone_scenario::Scenario;
 use lightcone_trace::{Action, MessageChange, RecordKind};
 use std::cell::LazyCell;
 
-/// Whether actions decide what happens to most messages, in a lab whose runs can be drawn.
+/// Whether actions decide what happens to every message, in a lab whose runs can be drawn. A drawing
+/// of several messages may be followed by ordinary ones.
 pub fn is_drawing(scenario: &Scenario) -> bool {
     if !scenario.lab.capabilities().drawing {
         return false;
     }
-    let mut sends = 0;
+    let mut sends: usize = 0;
     let mut fixed = 0;
     for planned in &scenario.acts {
         match &planned.act {
             Action::Request(request) if request.operation.name != "local" => sends += 1,
+            Action::Message { .. } if fixed + 1 < sends => return false,
             Action::Message { .. } => fixed += 1,
             Action::Workload(_) => return false,
             _ => {}
         }
     }
-    2 * fixed > sends
+    fixed >= sends.clamp(1, 2)
 }
 
 /// Keeps the arrival times of a drawing out of the steps, from the episode `first` on.

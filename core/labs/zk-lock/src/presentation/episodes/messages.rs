@@ -250,6 +250,11 @@ impl Episodes {
                     joins = client.featured_create != Some(episode);
                     client.featured_create = Some(episode);
                 }
+                let is_notable = is_new && (client.is_tree_op || is_delete);
+                if joins || is_notable {
+                    event.log.feature(event.id);
+                }
+
                 // A watch is a cause of its notification.
                 let is_watch = matches!(
                     op,
@@ -257,9 +262,8 @@ impl Episodes {
                         | Op::List { watch: true, .. }
                         | Op::GetAndWatch { .. }
                 );
-                let is_notable = is_new && (client.is_tree_op || is_delete || is_watch);
-                if joins || is_notable {
-                    event.log.feature(event.id);
+                if is_new && is_watch {
+                    event.log.cite(event.id);
                 }
             }
             (
