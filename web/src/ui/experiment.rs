@@ -222,7 +222,9 @@ fn render_status(
     let is_complete = results.outcomes.len() == results.run_count;
     html! {
         <div class="experiment-status" role="status" aria-busy={screen.is_running().to_string()}>
-            <p class={(is_complete && problems.is_empty() && screen.futility.is_none()).then_some("passed")}>
+            <p
+                class={(is_complete && problems.is_empty() && screen.futility.is_none()).then_some("passed")}
+            >
                 { results.status() }
                 { " " }
                 if screen.is_running() {

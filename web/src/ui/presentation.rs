@@ -58,7 +58,10 @@ pub(crate) fn header(page: &Page, on_command: &Callback<Command>) -> Html {
                         { "Back to the talk" }
                     </button>
                 }
-                <button class="quiet to-speaker" onclick={send(on_command, GuideCommand::SpeakerView)}>
+                <button
+                    class="quiet to-speaker"
+                    onclick={send(on_command, GuideCommand::SpeakerView)}
+                >
                     { "Speaker view" }
                 </button>
                 <button

@@ -51,7 +51,9 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
             } else if s.story.steps().is_empty() {
                 <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
             }
-            <ol ref={list}>
+            <ol
+                ref={list}
+            >
                 { for listed.map(item) }
             </ol>
             if props.frame.is_expanded {

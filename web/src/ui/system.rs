@@ -260,7 +260,9 @@ impl SystemView {
                         <Shapes drawing={Rc::new(dial.draw(0.0))} />
                     }
                 </g>
-                <g class="labels" aria-hidden="true"><Shapes drawing={picture.labels.clone()} /></g>
+                <g class="labels" aria-hidden="true">
+                    <Shapes drawing={picture.labels.clone()} />
+                </g>
                 <g ref={props.animation.messages_element()}>
                     { for picture.messages.iter().map(message) }
                 </g>

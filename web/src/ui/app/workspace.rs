@@ -285,7 +285,10 @@ impl App {
                 if self.page.guide.player.is_some() {
                     { guide::view(&self.page, model, on_command) }
                 }
-                <div {class} key={model.get().lab().spec().id}>
+                <div
+                    {class}
+                    key={model.get().lab().spec().id}
+                >
                     { for SECTIONS.map(section) }
                     if let Some(player) = self.page.guide_with_optional_controls() {
                         { guide::controls_button(&player, on_command) }

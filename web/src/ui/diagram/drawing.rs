@@ -75,11 +75,7 @@ pub(crate) fn DrawingBar(
                 <b>{ "Rename:" }</b>
                 { format!(" {click} an arrow, or double-{click} an event.") }
             </p>
-            <button
-                disabled={rename.is_none()}
-                onclick={rename}
-                title="Rename the selected event"
-            >
+            <button disabled={rename.is_none()} onclick={rename} title="Rename the selected event">
                 { "Rename" }
             </button>
             <button

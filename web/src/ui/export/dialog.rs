@@ -83,8 +83,7 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
                 }) }
                 if let Some([name, _]) = compared_names
                     && props.file.is_none()
-                    && *subject != Subject::Comparison
-                {
+                    && *subject != Subject::Comparison {
                     <p class="contents">
                         { format!("This has only “{name}”. For the other run, swap the sides.") }
                     </p>

@@ -117,7 +117,9 @@ fn render_versions(
             text += ", before a large edit";
         }
         let onclick = send_once(on_command, WorkCommand::OpenEarlier(*version));
-        buttons.push(html! { <button class="link" {onclick}>{ text }</button> });
+        buttons.push(html! {
+            <button class="link" {onclick}>{ text }</button>
+        });
     }
     html! {
         if !buttons.is_empty() {

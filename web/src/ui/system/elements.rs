@@ -30,7 +30,9 @@ pub(super) fn Shapes(props: &ShapesProps) -> Html {
 /// A card or message that is no button.
 pub(super) fn render_plain(drawing: &Rc<Drawing>) -> Html {
     html! {
-        <g><Shapes drawing={drawing.clone()} /></g>
+        <g>
+            <Shapes drawing={drawing.clone()} />
+        </g>
     }
 }
 
