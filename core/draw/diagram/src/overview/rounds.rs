@@ -281,7 +281,7 @@ impl<'a> Selection<'a> {
     }
 
     /// The messages that name a round: what a client asks for, or else the first multicast.
-    /// Bookkeeping names only a round that has nothing else.
+    /// A minor message names only a round that has nothing else.
     fn main_messages(&self, messages: &[MessageId]) -> Vec<MessageId> {
         let first = self.trace.message(messages[0]);
         let is_request = |&id: &MessageId| {
@@ -300,7 +300,7 @@ impl<'a> Selection<'a> {
                     .len()
                     > 1
             };
-            let rank = |id: &&MessageId| (self.index.hints.is_hidden(**id), !is_multicast(id));
+            let rank = |id: &&MessageId| (self.is_minor(**id), !is_multicast(id));
             main.extend(messages.iter().min_by_key(rank));
         }
         main

@@ -783,7 +783,7 @@ impl Labeller<'_> {
                     let centre = (at.0 + side * offset, at.1);
                     if is_between_ends(centre.0) {
                         add(price + 3.0, centre, HORIZONTAL);
-                    } else if line.stroke != Stroke::Faint {
+                    } else if line.stroke != Stroke::Faint || form.width > (head_x - tail_x).abs() {
                         add(price + LABEL_BEYOND_ARROW, centre, HORIZONTAL);
                     }
                 }
@@ -826,8 +826,17 @@ impl Labeller<'_> {
             } else {
                 None
             };
+            // An author's sentences do not tell each request.
+            let heading = mark
+                .column
+                .as_ref()
+                .filter(|_| content.view.excerpt.is_authored(content.run));
             let texts = [
-                (mark.note.as_ref(), Font::MUTED, MISSING_EXPLANATION),
+                (
+                    mark.note.as_ref().or(heading),
+                    Font::MUTED,
+                    MISSING_EXPLANATION,
+                ),
                 (callout, Font::SMALL.bold(), callout_cost),
             ];
             for (text, font, cost) in texts {

@@ -283,7 +283,11 @@ impl Planner<'_> {
         let mut outlines = closings.partition_point(|(_, detail)| *detail == StepDetail::Outline);
         let outlined = self.with_closings(base, &closings[..outlines]);
         let room = (1.0 - REPAIR_SHARE) * self.room(&outlined, self.height(&outlined)?);
+        // An author's steps speak of the single servers, and one lane cannot show their sides.
+        let mut may_group =
+            !base.excerpt.is_authored(self.run) && !self.chooser.has_divided_group();
         if let Some(gentle) = self.gentle_closings(base, &closings[..outlines], room) {
+            may_group = false;
             outlines = gentle.len();
             closings = gentle;
         }
@@ -294,8 +298,6 @@ impl Planner<'_> {
         };
 
         let mut bases = vec![base.clone()];
-        // An author's steps speak of the single servers, and one lane cannot show their sides.
-        let may_group = !base.excerpt.is_authored(self.run) && !self.chooser.has_divided_group();
         if !base.expanded.is_empty() && may_group {
             bases.push(DiagramView {
                 expanded: Vec::new(),
