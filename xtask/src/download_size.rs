@@ -8,7 +8,7 @@ use std::{fs, io};
 
 /// For the largest lab, with gzip. It is just above the current size, to make growth a decision.
 /// `test --full` fails above it, and `dist` warns.
-pub(crate) const BYTES_MAX: u64 = 1_420_000;
+pub(crate) const BYTES_MAX: u64 = 1_445_000;
 
 /// The parts that no link to a built-in lab waits for.
 const OTHER_PARTS: [&str; 5] = ["details", "program", "script", "teaching", split::LAST_PART];
