@@ -19,6 +19,10 @@ const SECONDS_MIN: f64 = 0.02;
 const MEGABYTES_MIN: f64 = 2.0;
 /// Under a tenth of the most slides, since the start-up may get one too.
 const SLIDES: usize = 19;
+/// The same for a program, whose requests take several steps each.
+const PROGRAM_SLIDES: usize = 8;
+/// The cheapest round counts, since noise only adds time.
+const ROUNDS: usize = 3;
 const GAP_MS: usize = 200;
 
 struct Case {
@@ -92,7 +96,7 @@ const CASES: [Case; 11] = [
     Case {
         lab: "program/isis",
         operations: &["broadcast"],
-        line: |i| format!("P{} broadcast m{i}", i % 3 + 1),
+        line: |i| format!("P{} broadcast", i % 2 + 1),
         size: 30,
     },
     Case {
@@ -164,6 +168,13 @@ fn cost(case: &Case, form: Form, size: usize) -> [f64; 2] {
     }
 }
 
+fn least_cost(case: &Case, form: Form, size: usize) -> [f64; 2] {
+    let rounds = (0..ROUNDS).map(|_| cost(case, form, size));
+    rounds
+        .min_by(|a, b| a[0].total_cmp(&b[0]))
+        .expect("there is a round")
+}
+
 fn main() -> ExitCode {
     let arguments = Vec::from_iter(std::env::args().skip(1));
     let is_benchmark = arguments.iter().any(|argument| argument == "--bench");
@@ -179,10 +190,12 @@ fn main() -> ExitCode {
             }
             let size = match form {
                 _ if !is_benchmark => 1,
+                Form::Slides if case.lab.starts_with("program/") => PROGRAM_SLIDES,
                 Form::Slides => SLIDES,
                 _ => case.size,
             };
-            let [base, small, large] = [0, size, 10 * size].map(|size| cost(case, form, size));
+            let [base, small, large] =
+                [0, size, 10 * size].map(|size| least_cost(case, form, size));
             let [time, memory] = [(0, SECONDS_MIN), (1, MEGABYTES_MIN)]
                 .map(|(i, min)| (large[i] - base[i]) / (small[i] - base[i]).max(min));
             let is_steep = is_benchmark && time.max(memory) > GROWTH_MAX;
