@@ -288,7 +288,7 @@ fn a_run_without_steps_is_told_in_the_words_of_its_protocol() {
                 "ZooKeeper",
                 "Holds",
                 "Crashed",
-                "Waits for c1",
+                "Waits for c2",
                 "watch fires",
                 "getChildren",
             ],

@@ -146,13 +146,7 @@ impl Component for SystemView {
                     { render_buttons(&s, &self.picture, &ctx.props().on_command) }
                 }
                 if !self.options.user_positions.is_empty() {
-                    <button
-                        class="more tidy"
-                        onclick={link.callback(|_| Msg::ResetPositions)}
-                        title="Move every process back to its default position"
-                    >
-                        { "Tidy up" }
-                    </button>
+                    { render_tidy_button(link.callback(|_| Msg::ResetPositions)) }
                 }
                 <p class="system-note" role="status">{ self.note }</p>
                 <p class="sr">{ describe_network(&frame.network, source.run.display_names()) }</p>
@@ -298,6 +292,14 @@ pub(crate) fn point_at_message(
     if s.selection.pointed_message() != message {
         drop(s);
         on_command.emit(SessionCommand::HoverMessage(message).into());
+    }
+}
+
+fn render_tidy_button(onclick: Callback<MouseEvent>) -> Html {
+    html! {
+        <button class="more tidy" {onclick} title="Move every process back to its default position">
+            { "Tidy up" }
+        </button>
     }
 }
 

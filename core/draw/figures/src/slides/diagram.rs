@@ -16,6 +16,8 @@ use std::sync::Arc;
 
 /// Where the latest event stands in a diagram that is too long for a page.
 const SCROLLED_POSITION: f64 = 0.88;
+/// With more steps, the diagram is a timeline. An overview is framed again for each page.
+const OVERVIEW_STEPS_MAX: usize = 24;
 
 pub(super) struct DiagramSeries {
     story: Arc<Story>,
@@ -57,7 +59,8 @@ impl DiagramSeries {
         base.left_out.clone_from(&framing.idle_lanes);
 
         // Pages within one fold would all show the same grey column, and each lay out its records.
-        if framing.overview.is_some() && share_a_fold(story, &steps) {
+        let needs_timeline = steps.len() > OVERVIEW_STEPS_MAX || share_a_fold(story, &steps);
+        if framing.overview.is_some() && needs_timeline {
             base.mode = Mode::Timeline(numbers_as_headings(&steps));
             base.order.clone_from(&framing.order);
             base.expanded.clone_from(&framing.expanded);
