@@ -213,3 +213,11 @@ test.describe('offline', () => {
     await expect.poll(() => labels(page, 'local')).toEqual(['offline']);
   });
 });
+
+test('beside the editor, a finished protocol offers a fresh run', async ({ page }) => {
+  await start(page, '#lab=program/two-phase-commit');
+  await page.getByRole('button', { name: 'Code', exact: true }).click();
+  await expect(page.locator('.cm-editor')).toBeVisible({ timeout: 60_000 });
+  await page.getByText('Keep sending requests').click();
+  await expect(page.getByRole('button', { name: 'Start a fresh run' })).toBeVisible({ timeout: 60_000 });
+});
