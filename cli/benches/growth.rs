@@ -103,7 +103,7 @@ const CASES: [Case; 11] = [
         lab: "program/rpc",
         operations: &["put"],
         line: |i| format!("client put {i}"),
-        size: 100,
+        size: 400,
     },
 ];
 
