@@ -391,3 +391,13 @@ fn a_figure_of_few_steps_keeps_the_arrows_that_they_tell() {
         assert!(text.contains(label), "{scenario}: {text}");
     }
 }
+
+#[test]
+fn the_snoop_of_an_owner_is_drawn_although_its_state_stays() {
+    let scene = scene(
+        "lab mesi; set protocol=moesi; C1 write x 4; C2 read x; C3 read x",
+        RIGHT,
+    );
+    // Each access has a request and a grant, and each read a snoop at C1.
+    assert_eq!(scene.arrows.len(), 8);
+}

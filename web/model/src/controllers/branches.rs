@@ -7,6 +7,7 @@ use crate::page::{KeyPress, Page};
 use crate::platform::CanvasId;
 use crate::session::Session;
 use lightcone_base::json::InputError;
+use lightcone_diagram::legend::LegendSymbol;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{Axis, DiagramView, lay_out};
 use lightcone_split::split_point;
@@ -164,16 +165,22 @@ pub(crate) fn paint_compared_run(
         lower_view.from = view.from + offset;
         lower_view.to = view.to + offset;
     }
-    let mut scene = lay_out(&compare.run, &compare.index, &lower_view, &compare.frame);
+    let mut lower = lay_out(&compare.run, &compare.index, &lower_view, &compare.frame);
     mark_comparison(
         compare,
         1,
         &compare.run,
         &compare.index,
-        &mut scene,
+        &mut lower,
         &lower_view,
     );
-    page.canvases.paint(CanvasId::Compared, scene, page.theme);
+
+    // One legend serves both diagrams.
+    let mut legend = LegendSymbol::all(session.index());
+    legend.retain(|entry| scene.legend.contains(entry) || lower.legend.contains(entry));
+    scene.legend.retain(|entry| !legend.contains(entry));
+    scene.legend.splice(..0, legend);
+    page.canvases.paint(CanvasId::Compared, lower, page.theme);
 }
 
 #[split_point("tools")]

@@ -80,3 +80,13 @@ fn a_figure_has_both_runs_below_their_names() {
         assert!(!msi.contains(">E<") && msi.contains("BusUpgr"));
     }
 }
+
+#[test]
+fn the_legend_has_the_states_of_both_runs() {
+    let mut tab = Tab::at_end("mesi", "intro");
+    let moesi = CompareTarget::Setting("protocol", "\"moesi\"".into());
+    tab.run(BranchCommand::CompareWithNew(moesi).into());
+    tab.go_to_end();
+    let symbols = tab.page.canvases.footer().symbols;
+    assert!(symbols.iter().any(|(_, meaning)| *meaning == "Owned"));
+}

@@ -189,12 +189,8 @@ impl<'a> Selection<'a> {
         let start = *handler_of(self.trace, send_of(self.trace, round.receives[0])).end();
         let is_own_chip =
             |&id: &RecordId| self.has_chip(id) && self.plan.story.log.owner(id) == round.episode;
-        if self
-            .events
-            .range(start.min(place)..place)
-            .filter(|&&id| id > start)
-            .any(is_own_chip)
-        {
+        let mut between = self.events.range(start + 1..).take_while(|&&id| id < place);
+        if between.any(is_own_chip) {
             return None;
         }
 
@@ -270,12 +266,15 @@ impl<'a> Selection<'a> {
             for end in [send_of(self.trace, receive), receive] {
                 let mut records = std::iter::once(end).chain(handler_of(self.trace, end));
                 let subject = records.find_map(|id| self.index.hints.tracks.subject_of(id));
-                let member = (self.trace.record(end).node, subject);
-                if !members.contains(&member) {
-                    members.push(member);
-                }
+                members.push((self.trace.record(end).node, subject));
             }
         }
+        // A message without a subject, such as a server's OK, is about that of its round.
+        let common = members.iter().find_map(|(_, subject)| *subject);
+        let members = members
+            .into_iter()
+            .map(|(node, subject)| (node, subject.or(common)));
+        let mut members = Vec::from_iter(BTreeSet::from_iter(members));
         members.sort_by_key(|(node, _)| *node != self.trace.message(main).from);
         members
     }
@@ -291,6 +290,13 @@ impl<'a> Selection<'a> {
         let mut main = Vec::from_iter(messages.iter().copied().filter(is_request));
         if main.iter().any(|&id| !self.is_minor(id)) {
             main.retain(|&id| !self.is_minor(id));
+        }
+        // A round that goes on to a third party, such as a file, has to say what it does there.
+        if let [only] = main[..] {
+            let roles = [first.from, self.trace.message(only).to].map(|node| self.run.role(node));
+            let is_onward =
+                |&&id: &&MessageId| !roles.contains(&self.run.role(self.trace.message(id).to));
+            main.extend(messages.iter().rfind(is_onward));
         }
         if main.is_empty() {
             let is_multicast = |&&id: &&MessageId| {

@@ -9,7 +9,7 @@ use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::hints::{
     BandHint, BandKey, BandShape, Hint, Hue, MessageHint, RunHints, Stroke,
 };
-use lightcone_trace::{NodeId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -43,6 +43,8 @@ pub(crate) struct Hints {
     states: BTreeMap<(NodeId, Rc<str>), LineState>,
     /// The line that each cache's own band shows. It has room for only one.
     shown: BTreeMap<NodeId, Rc<str>>,
+    /// The latest snoop that each cache has received.
+    snoops: BTreeMap<NodeId, MessageId>,
     /// The state and the line that each cache's current band shows.
     drawn: BTreeMap<NodeId, (LineState, Option<Rc<str>>)>,
     /// The lines that each cache has a track for.
@@ -220,6 +222,9 @@ impl DiagramHints<Mesi> for Hints {
         );
         match cx.record.kind {
             RecordKind::Request => self.on_request(cx, hints),
+            RecordKind::Receive if matches!(cx.received(), Some(Message::Snoop { .. })) => {
+                self.snoops.insert(node, cx.record.message);
+            }
             RecordKind::Crash => self.states.retain(|(cache, _), _| *cache != node),
             // The bus learns of a crash without a message, so its mark has to say what it is.
             RecordKind::Local if node == bus => {
@@ -258,6 +263,9 @@ impl DiagramHints<Mesi> for Hints {
                 if matches!(commit.transaction, Transaction::BusRd | Transaction::BusRdX) {
                     let source = commit.supplier.map_or("memory", |cache| cx.ctx.name(cache));
                     hints.push(Hint::Footnote(bus, format!("data from {source}")));
+                    // A cache in O or S supplies the line without changing its state.
+                    let snoop = commit.supplier.and_then(|cache| self.snoops.get(&cache));
+                    hints.extend(snoop.copied().map(Hint::Reveal));
                 }
                 hints.push(Hint::Band(bus, None));
             }

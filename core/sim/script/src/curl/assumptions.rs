@@ -65,7 +65,7 @@ fn unnamed_nodes(
     (count < nodes.len()).then(|| {
         Suggestion::line(
             format!(
-                "the run has {} {setting}, although no line names the last",
+                "the run has {} {setting}, more than the script addresses",
                 nodes.len()
             ),
             format!("set {setting}={count}"),
