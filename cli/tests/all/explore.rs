@@ -76,6 +76,11 @@ fn a_search_can_be_sharded_merged_and_resumed() {
     assert!(first.status.success() && second.status.success());
     let merged = stdout_json(&lightcone(&["explore", "--merge", &a, &b]));
     assert_eq!(merged["runs"], 64);
+    assert!(
+        std::fs::read_to_string(&b)
+            .unwrap()
+            .contains(r#""shard":[2,2]"#)
+    );
     let coverage = |v: &Value| v["coverage"].as_u64().expect("the field is a number");
     assert!(
         coverage(&merged) >= coverage(&stdout_json(&first)).max(coverage(&stdout_json(&second)))

@@ -155,6 +155,7 @@ impl<'a> Explorer<'a> {
         let text = report::random_report_json(
             self.result_json(rate, outcome),
             self.inputs,
+            self.shard,
             self.search.coverage(),
             outcome.failing_scenario(),
         );

@@ -154,6 +154,7 @@ fn read_features(doc: &JsonValue<'_>) -> Result<Coverage, InputError> {
 pub(super) fn random_report_json(
     mut result: JsonObject,
     inputs: SearchInputs<'_>,
+    shard: Shard,
     coverage: &Coverage,
     failing: Option<&Scenario>,
 ) -> String {
@@ -161,6 +162,8 @@ pub(super) fn random_report_json(
         .text("format", REPORT_FORMAT)
         .raw("scenario", &inputs.base.to_json_line())
         .raw("limits", &inputs.limits_json());
+    // Without it, two shards could write the same text, which a merge takes for one report.
+    result.list("shard", [shard.number.to_string(), shard.count.to_string()]);
     result.raw(
         "bad",
         &failing.map_or("null".into(), Scenario::to_json_line),
