@@ -7,7 +7,7 @@ import { test } from '../fixtures.ts';
 /** Close to the width of the manual's text, so that labels stay readable. */
 const WIDTH_PX = 900;
 
-const LABS = ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'zk-lock', 'raft-lock', 'queue', 'mesi'];
+const LABS = ['vector-clocks', 'total-order', 'causal-kv', 'raft-lock', 'queue', 'mesi'];
 
 const FAULTS = `set processes=3
 at 5: pause P2
@@ -39,16 +39,19 @@ function scriptIn(document: string): string {
 /** The command and standard input of each figure. */
 const FIGURES: Record<string, [string, string?]> = {
   ...Object.fromEntries(LABS.map((lab) => [lab, [`render ${lab}/intro --detail summary --caption`]])),
+  // These two are clearer in the layout that Export chooses.
+  'causal-multicast': ['render causal-multicast/intro --preset page --caption'],
+  'zk-lock': ['render zk-lock/intro --preset page --caption'],
   faults: ['render - --detail summary --labels none --axis time --caption', FAULTS],
   'every-event': ['render - --detail all --labels none --axis order', ELECTION],
-  overview: ['render zk-lock/counter --detail overview'],
+  overview: ['render zk-lock/counter --detail overview --steps 3-6'],
   rounds: ['render raft-lock/leader-crash --detail overview'],
   homework: ['render examples/homework.lightcone'],
   history: ['history examples/history.txt'],
   system: ['render raft-lock/minority-leader --view system --step 3'],
   transitions: ['render mesi/intro --view transitions'],
   ring: ['render program/chord/textbook --view ring'],
-  readme: ['render - --detail summary --axis story --caption --without title,settings', scriptIn('README.md')],
+  readme: ['render - --preset page --caption --without title,settings', scriptIn('README.md')],
   experiment: ['render -', scriptIn('docs/experiments.md')],
   'half-page': ['render raft-lock/intro-crash --preset half --caption --steps 2-4'],
 };
