@@ -116,10 +116,10 @@ test('words are changed by a click in the preview, and the sentences are copied 
   await openMoreExportOptions(dialog);
   await dialog.getByText('All words', { exact: true }).click();
   const leader = dialog.getByRole('textbox', { name: 'Leader, term 1', exact: true });
-  await leader.fill('Ketua, periode 2');
+  await leader.fill('Pemimpin, periode 2');
   await leader.press('Enter');
   await expect(dialog.getByRole('alert')).toContainText('cannot be changed');
-  await leader.fill('Ketua, periode 1');
+  await leader.fill('Pemimpin, periode 1');
   await leader.press('Enter');
   await expect(dialog.getByRole('textbox', { name: 'Candidate, term 1', exact: true })).toHaveValue('Candidate, periode 1');
 
@@ -130,7 +130,7 @@ test('words are changed by a click in the preview, and the sentences are copied 
   await chooseExport(dialog, 'SVG');
   const [download] = await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
   const svg = await text(download);
-  for (const words of ['>Ketua,', 'periode 1', '>Pemilihan &lt;pertama&gt;<']) expect(svg).toContain(words);
+  for (const words of ['>Pemimpin,', 'periode 1', '>Pemilihan &lt;pertama&gt;<']) expect(svg).toContain(words);
 });
 
 test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@phone' }, async ({ page }) => {

@@ -24,6 +24,10 @@ const TIME_COLUMN_PX: f32 = 56.0;
 const PITCH_MAX: f32 = 170.0;
 /// The least room outside an outer lane.
 const MARGIN_MIN: f32 = 30.0;
+/// The room beside a tag in the margin, for its padding and half of its band.
+const TAG_SURROUNDINGS_PX: f32 = 16.0;
+/// A wider tag in the margin has to take two lines.
+const TAG_LINE_WIDTH_MAX: f32 = 56.0;
 /// The bounds on the distance between the tracks of a lane.
 const TRACK_SPACING_MIN: f32 = 19.0;
 const TRACK_SPACING_MAX: f32 = 40.0;
@@ -247,9 +251,8 @@ fn margin(content: &Content, lane: usize, margin_max: f32) -> f32 {
     let outer = &content.lanes.all[lane];
     let mut wanted = MARGIN_MIN;
     for start in content.index.hints.lane_bands(outer, &content.records) {
-        if let Some(word) = start.band.as_ref().and_then(|band| band.wordings.first()) {
-            let width = Font::SMALL.bold().width(&content.words.apply(word));
-            wanted = wanted.max((width + 16.0).min(72.0));
+        if let Some(tag) = start.band.as_ref().and_then(|band| band.wordings.first()) {
+            wanted = wanted.max(room_for_tag(&content.words.apply(tag)));
         }
     }
     for mark in content.marks.iter().filter(|mark| mark.lane == lane) {
@@ -263,4 +266,12 @@ fn margin(content: &Content, lane: usize, margin_max: f32) -> f32 {
     }
     let name = (NAME_FONT.width(&outer.name) / 2.0 + 3.0).min(1.5 * margin_max);
     wanted.min(margin_max).max(name)
+}
+
+/// A tag can break between words, but each word must fit.
+fn room_for_tag(text: &str) -> f32 {
+    let font = Font::SMALL.bold();
+    let line = font.width(text).min(TAG_LINE_WIDTH_MAX);
+    let words = text.split(' ').map(|word| font.width(word));
+    words.fold(line, f32::max) + TAG_SURROUNDINGS_PX
 }
