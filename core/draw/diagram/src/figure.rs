@@ -398,8 +398,7 @@ pub(crate) fn told_records(run: &Run, view: &DiagramView, story: &Story) -> Vec<
     let clauses = steps
         .filter(|step| !step.is_folded)
         .flat_map(|step| &step.clauses);
-    let mut losses = explaining_losses(run, story);
-    losses.retain(|(step, _)| shown.contains(step));
+    let losses = explaining_losses(run, story, shown.iter().copied());
     let mut told = Vec::from_iter(clauses.map(|clause| clause.record));
     told.extend(losses.into_iter().map(|(_, loss)| loss));
     told.sort_unstable();

@@ -156,7 +156,7 @@ impl OverviewPlan {
             closed: BTreeMap::new(),
         };
 
-        let losses = losses::explaining_losses(run, story);
+        let losses = losses::explaining_losses(run, story, 0..story.steps.len());
         for &(step, loss) in &losses {
             let send = run.trace().record(loss).cause;
             let first_cause = &mut plan.sections[step].first_cause;

@@ -14,10 +14,15 @@ const RECORDS_SEARCHED_MAX: RecordId = 2_000;
 /// More losses in a row say nothing new.
 const LOSSES_MAX: usize = 3;
 
-/// The `drop` records, each with the position of the step that it explains.
-pub(crate) fn explaining_losses(run: &Run, story: &Story) -> Vec<(usize, RecordId)> {
+/// The `drop` records that explain the steps at these positions, each with its step's position.
+pub(crate) fn explaining_losses(
+    run: &Run,
+    story: &Story,
+    positions: impl IntoIterator<Item = usize>,
+) -> Vec<(usize, RecordId)> {
     let mut found = Vec::new();
-    for (position, step) in story.steps.iter().enumerate() {
+    for position in positions {
+        let step = &story.steps[position];
         if !step.is_folded {
             for (timeout, peer) in told_timeouts(run.trace(), story, step) {
                 let losses = losses_before(run.trace(), timeout, peer);
