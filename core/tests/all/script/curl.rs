@@ -104,6 +104,13 @@ fn an_ack_comes_from_the_consumer_of_its_message() {
 }
 
 #[test]
+fn an_ack_with_an_unknown_key_does_not_blame_its_message() {
+    let demo = queue_demo("", r#"p1-1","colour":"red"#);
+    let error = compile(&demo, None).unwrap_err().to_string();
+    assert!(error.contains("colour"), "{error}");
+}
+
+#[test]
 fn a_demo_does_not_wait_for_the_visibility_timeout() {
     assert_same_run(&queue_demo("", "p1-1"), &queue_demo("wait 100\n", "p1-1"));
 }

@@ -58,8 +58,8 @@ impl Scheduler<'_> {
             && latest.reply(run).is_none())
     }
 
-    /// Completes what a statement has been read as: it gives an anonymous request its sender, and
-    /// an error about a message's id the ids that exist.
+    /// Completes what a statement has been read as: it gives an anonymous request its sender. If an
+    /// invalid request names an unknown message, the error lists the ids that exist.
     pub(super) fn with_sender(
         &mut self,
         statement: &Statement,
@@ -75,9 +75,9 @@ impl Scheduler<'_> {
         };
         let body = command.words.get(3);
         let message_id = body.and_then(|body| body_text(body, MESSAGE_ID_KEY));
-        if let (Err(error), Some(id), Some(body)) = (&effect, &message_id, body)
-            && error.message.contains(MESSAGE_ID_KEY)
+        if let (Err(_), Some(id), Some(body)) = (&effect, &message_id, body)
             && answers_delivery(route)
+            && deliveries(self.run()?).all(|(delivered, _)| delivered != *id)
         {
             return body.error(format!(
                 "there is no message {}; {}",
