@@ -7,7 +7,7 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::KeyEvent;
 use lightcone_engine::measure::Measurements;
 use lightcone_engine::story::Story;
-use lightcone_engine::{NOT_SETTLED, Run};
+use lightcone_engine::{Run, UncheckedReason, unchecked_reasons};
 use lightcone_trace::Action;
 use std::collections::BTreeMap;
 
@@ -76,9 +76,9 @@ fn load_lines(run: &Run, measured: &Measurements) -> Vec<String> {
 
 fn rule_lines(run: &Run) -> Vec<String> {
     let violations = run.violations();
-    let unchecked = run.unchecked_rules();
+    let unchecked = unchecked_reasons(run);
     let holds = |name: &&str| {
-        violations.iter().all(|v| v.rule != *name) && unchecked.iter().all(|u| u.rule != *name)
+        violations.iter().all(|v| v.rule != *name) && unchecked.iter().all(|(rule, _)| rule != name)
     };
     let rules = run.scenario().lab.spec().rules;
     let held: Vec<&str> = rules.iter().map(|rule| rule.name).filter(holds).collect();
@@ -112,15 +112,14 @@ fn rule_lines(run: &Run) -> Vec<String> {
     }
 
     let mut by_reason: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for rule in &unchecked {
-        by_reason.entry(&rule.reason).or_default().push(rule.rule);
+    for (rule, reason) in &unchecked {
+        let reason = match reason {
+            UncheckedReason::NotSettled => "add --settle to check liveness",
+            _ => reason.clause(),
+        };
+        by_reason.entry(reason).or_default().push(rule);
     }
     for (reason, rules) in by_reason {
-        let reason = if reason == NOT_SETTLED {
-            "add --settle to check liveness"
-        } else {
-            reason
-        };
         lines.push(format!(
             "{FAINT}– not checked:{FAINT:#} {} ({reason})",
             rules.join(", ")

@@ -31,7 +31,7 @@ pub mod story;
 pub use lightcone_protocol::erased::HintedRecord;
 pub use run::{
     HintSource, MessageInTransit, NOT_SETTLED, Obstacle, PlayedOut, Run, ScenarioBuilder,
-    ViolationReport, WaitReason, is_ignored_request, raised_error, run, state_machine,
-    traffic_pattern,
+    UncheckedReason, ViolationReport, WaitReason, is_ignored_request, raised_error, run,
+    state_machine, traffic_pattern, unchecked_reasons,
 };
 pub use sim::RECORDS_MAX;

@@ -23,6 +23,7 @@ mod play_out;
 #[cfg(test)]
 mod tests;
 mod traffic;
+mod unchecked;
 
 pub use builder::ScenarioBuilder;
 pub use frame::{raised_error, state_machine};
@@ -30,15 +31,14 @@ pub use hints::HintSource;
 pub use in_transit::{MessageInTransit, Obstacle};
 pub use play_out::{PlayedOut, WaitReason};
 pub use traffic::{is_ignored_request, traffic_pattern};
+pub use unchecked::{NOT_SETTLED, UncheckedReason, unchecked_reasons};
 
 use super::hash::TraceHasher;
 use super::record_store::RecordStore;
 use super::sim::settle::SettleState;
 use super::sim::{ActionPlan, NO_TIME_LIMIT, RunShared, World};
 use lightcone_base::sort::sort_by_key;
-use lightcone_protocol::{
-    BrokenAssumption, Interrupt, Interruption, InterruptionKind, UncheckedRule,
-};
+use lightcone_protocol::{BrokenAssumption, Interrupt, Interruption, InterruptionKind};
 use lightcone_scenario::Scenario;
 use lightcone_spec::RuleKind;
 use lightcone_trace::Violation;
@@ -55,9 +55,6 @@ const BATCH_RECORDS: u32 = if cfg!(test) { 90 } else { 65_536 };
 const SNAPSHOTS_MAX: usize = 256;
 /// A number of records that no run reaches.
 const NO_RECORD_LIMIT: u32 = u32::MAX;
-
-/// Why a liveness rule is among [`Run::unchecked_rules`] while the run is still going.
-pub const NOT_SETTLED: &str = "the run has not settled";
 
 /// A recorded run with a cursor. Records after the cursor are the known future; acting at the
 /// cursor replaces them.
@@ -558,7 +555,8 @@ impl Run {
     ///
     /// A program's rule that only returns false is reported by its own description, and the
     /// processes that this names are no evidence. Their records are part of released trace hashes,
-    /// so they are left out only here.
+    /// so they are left out only here. Only the sentence identifies such a violation, because the
+    /// verdict in a feedback link stores nothing else about it.
     fn shown_records(&self, id: RecordId, violation: &Violation) -> Vec<RecordId> {
         let rule = self.scenario.lab.spec().rule(violation.rule);
         let quoted = rule.filter(|rule| {
@@ -570,41 +568,6 @@ impl Run {
             Some(_) => Vec::from_iter(violation.events.last().copied()),
             None => violation.events.clone(),
         }
-    }
-
-    /// The rules that were not violated before the cursor, but were not checked either. All others
-    /// hold.
-    pub fn unchecked_rules(&self) -> Vec<UncheckedRule> {
-        let world = self.cursor();
-        let machine = &self.store.machine;
-        let skipped = machine.unchecked(&*world.protocol_state);
-        let is_stopped = self
-            .interruption
-            .as_ref()
-            .is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
-        let has_settled = matches!(world.settling, SettleState::Done { .. });
-
-        let mut unchecked = Vec::new();
-        for rule in machine.spec().rules {
-            let mut violations = world.violations.iter();
-            if violations.any(|violated| violated.rule == rule.name) {
-                continue;
-            }
-            let reason = if is_stopped {
-                "the run did not finish"
-            } else if let Some(skipped) = skipped.iter().find(|skipped| skipped.rule == rule.name) {
-                &skipped.reason
-            } else if rule.sort == RuleKind::Liveness && !has_settled {
-                NOT_SETTLED
-            } else {
-                continue;
-            };
-            unchecked.push(UncheckedRule {
-                rule: rule.name,
-                reason: reason.into(),
-            });
-        }
-        unchecked
     }
 
     /// The assumptions that were broken before the cursor, in that order. After one, rules that

@@ -6,7 +6,7 @@ use crate::ui::forms::SwitchesPanel;
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::screen::SectionProps;
 use lightcone_base::format::{capitalised, pluralize};
-use lightcone_engine::{NOT_SETTLED, Run, ViolationReport};
+use lightcone_engine::{Run, UncheckedReason, ViolationReport, unchecked_reasons};
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Tool};
 use lightcone_model::session::Session;
@@ -150,14 +150,17 @@ fn render_rule(
 /// The CSS class of a sign for the state of all rules, and a heading. Liveness rules wait for the
 /// run to settle.
 pub(crate) fn rules_summary(run: &Run) -> (Option<&'static str>, &'static str) {
-    let unchecked = run.unchecked_rules();
+    let unchecked = unchecked_reasons(run);
     if run.is_violated() {
         (Some("cross"), "A rule is violated")
     } else if !run.broken_assumptions().is_empty() {
         (None, "An assumption is broken")
     } else if unchecked.is_empty() {
         (Some("tick"), "All rules hold")
-    } else if unchecked.iter().all(|rule| rule.reason == NOT_SETTLED) {
+    } else if unchecked
+        .iter()
+        .all(|(_, reason)| *reason == UncheckedReason::NotSettled)
+    {
         (Some("tick"), "All safety rules hold")
     } else {
         (None, "No rule is violated")

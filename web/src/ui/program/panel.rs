@@ -8,14 +8,14 @@ use super::testing::TestResults;
 use crate::platform::{self, Editor};
 use crate::ui::controls::{Dropdown, close_dropdown, send};
 use lightcone_base::format::{identifier_to_words, pluralize};
-use lightcone_engine::{NOT_SETTLED, raised_error};
+use lightcone_engine::{UncheckedReason, raised_error, unchecked_reasons};
 use lightcone_labs::program::help::{STUB_FILE, STUB_FILE_NAME};
 use lightcone_labs::program::{examples, guide, source_edit};
 use lightcone_model::Model;
 use lightcone_model::controllers::program::{RejectedEdit, TestRun};
 use lightcone_model::program::ProgramCommand;
 use lightcone_model::session::Session;
-use lightcone_protocol::{Interruption, InterruptionKind, UncheckedRule};
+use lightcone_protocol::{Interruption, InterruptionKind};
 use lightcone_python_rpc::StopReason;
 use lightcone_spec::{Program, ProgramError};
 use lightcone_trace::RecordKind;
@@ -188,20 +188,20 @@ pub(crate) fn ProgramPanel(
 /// The status line while no rule is violated.
 fn status_text(session: &Session) -> String {
     let run = session.run();
-    let unchecked = run
-        .unchecked_rules()
+    let unchecked = unchecked_reasons(run)
         .into_iter()
-        .find(|unchecked| unchecked.reason != NOT_SETTLED);
+        .find(|(_, reason)| *reason != UncheckedReason::NotSettled);
     let mut recent = (0..run.position()).rev().take(REFUSAL_RECORDS_MAX);
     match recent.find(|id| run.trace().record(*id).kind == RecordKind::Refused) {
         Some(id) => format!("An action was {}.", run.screen_label(id)),
         None if let Some(assumption) = run.broken_assumptions().first() => {
             assumption.explain.clone()
         }
-        None if let Some(UncheckedRule { rule, reason }) = unchecked => {
+        None if let Some((rule, reason)) = unchecked => {
             format!(
-                "The rule “{}” is not checked: {reason}.",
-                identifier_to_words(rule)
+                "The rule “{}” is not checked: {}.",
+                identifier_to_words(rule),
+                reason.clause()
             )
         }
         None if session.lab().spec().rules.len() == 1 => {

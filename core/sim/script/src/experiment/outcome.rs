@@ -7,7 +7,7 @@ use crate::{CompiledScript, Result, compile_script};
 use lightcone_base::format::with_thousands;
 use lightcone_base::json::millis_text;
 use lightcone_engine::measure::{Measure, Measurements};
-use lightcone_engine::{NOT_SETTLED, Run};
+use lightcone_engine::{Run, UncheckedReason, unchecked_reasons};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
@@ -201,11 +201,11 @@ fn check_rules(run: &Run) -> Outcome {
             spec.plain_name(violation.rule)
         ));
     }
-    for unchecked in run.unchecked_rules() {
-        if unchecked.reason != NOT_SETTLED {
+    for (rule, reason) in unchecked_reasons(run) {
+        if reason != UncheckedReason::NotSettled {
             problems.push(format!(
                 "the rule “{}” is not checked",
-                spec.plain_name(unchecked.rule)
+                spec.plain_name(rule)
             ));
         }
     }
