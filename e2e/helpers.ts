@@ -327,18 +327,19 @@ export async function text(download: Download): Promise<string> {
   return (await readFile(await download.path())).toString('utf8');
 }
 
+/** The file that an action saves. Only the test's own time limit applies, because an unoptimised page exports slowly. */
+export async function downloadOf(page: Page, action: () => Promise<unknown>): Promise<Download> {
+  const [download] = await Promise.all([page.waitForEvent('download', { timeout: 0 }), action()]);
+  return download;
+}
+
 /** Saves the scenario, or a file from the export dialog. `choices` are the dialog's buttons to press first. */
 export async function save(page: Page, ...choices: string[]): Promise<Download> {
-  const download = page.waitForEvent('download');
-  if (choices[0] === 'Scenario') {
-    await headerCommand(page, 'Save scenario');
-    return download;
-  }
+  if (choices[0] === 'Scenario') return downloadOf(page, () => headerCommand(page, 'Save scenario'));
   await headerCommand(page, 'Export…');
   const dialog = page.getByRole('dialog', { name: 'Export' });
   for (const choice of choices) await chooseExport(dialog, choice);
-  await button(dialog, 'Save file').click();
-  return download;
+  return downloadOf(page, () => button(dialog, 'Save file').click());
 }
 
 /** Opens a file through the main menu. */

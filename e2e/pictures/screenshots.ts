@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '../fixtures.ts';
-import { frames, openFile, place, ready, records, scriptText, start, toEnd } from '../helpers.ts';
+import { downloadOf, frames, openFile, place, ready, records, scriptText, start, toEnd } from '../helpers.ts';
 import { button, choose, headerCommand, region } from '../screen.ts';
 
 const FOLDER = join(import.meta.dirname, '..', '..', 'docs', 'figures');
@@ -60,12 +60,12 @@ test('the tutorial', async ({ page }) => {
   await dialog.getByLabel('From step').selectOption({ index: 1 });
   await dialog.getByLabel('Size').selectOption('Half page');
   await capture(page, 'tutorial-export', dialog);
-  await Promise.all([page.waitForEvent('download'), button(dialog, 'Save file').click()]);
+  await downloadOf(page, () => button(dialog, 'Save file').click());
 
   await headerCommand(page, 'Export…');
   await button(dialog, 'Report…').click();
   await dialog.getByLabel('Your name').fill('Ada');
-  await Promise.all([page.waitForEvent('download'), button(dialog, 'Save PDF').click()]);
+  await downloadOf(page, () => button(dialog, 'Save PDF').click());
 });
 
 test('a violation', async ({ page }) => {

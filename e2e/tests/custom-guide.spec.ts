@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { clean } from '../axe.ts';
 import { run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
-import { drag, frames, openFile, place, records, start } from '../helpers.ts';
+import { downloadOf, drag, frames, openFile, place, records, start } from '../helpers.ts';
 
 const HOMEWORK = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'assignments.md'), 'utf8').split(/````.*\n/)[1]!;
 const guide = (page: Page) => page.getByRole('region', { name: 'Guide', exact: true });
@@ -76,7 +76,7 @@ test('an assignment is handed out, solved, handed in and graded', async ({ page,
   await expect(button(page, 'Save answer file')).toBeDisabled();
   await page.getByRole('textbox', { name: 'Your name' }).pressSequentially('Ada King');
   await clean(page, 'handing in');
-  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save answer file').click()]);
+  const download = await downloadOf(page, () => button(page, 'Save answer file').click());
   await download.saveAs(info.outputPath('answers', download.suggestedFilename()));
   const link = await copied(page, 'Copy answer link');
   writeFileSync(info.outputPath('answers', 'link.txt'), link);

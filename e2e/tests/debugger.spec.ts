@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { code, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, frames, hash, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
+import { clock, downloadOf, frames, hash, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
 import { button, choose, openTool, region } from '../screen.ts';
 
 const VOTERS = `PROCESSES = 5
@@ -90,7 +90,7 @@ test('the debugger shows the handler of an event or a line, the history of a var
     await page.getByRole('listbox', { name: 'Completions' }).getByRole('option').first().click();
     await expect(page.locator('.cm-line').last()).toHaveText(completed);
   }
-  const [download] = await Promise.all([page.waitForEvent('download'), choose(page, /^File: /, 'Download stub file')]);
+  const download = await downloadOf(page, () => choose(page, /^File: /, 'Download stub file'));
   expect(download.suggestedFilename()).toBe('lightcone.pyi');
   expect(await text(download)).toContain('def send(');
 });

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, place, ready, records, start, text } from '../helpers.ts';
+import { atEnd, downloadOf, place, ready, records, start, text } from '../helpers.ts';
 import { button, headerCommand } from '../screen.ts';
 
 async function openReport(page: Page): Promise<void> {
@@ -11,7 +11,7 @@ async function openReport(page: Page): Promise<void> {
 }
 
 async function saved(page: Page, name: string): Promise<string> {
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
+  const download = await downloadOf(page, () => page.getByRole('button', { name }).click());
   return text(download);
 }
 

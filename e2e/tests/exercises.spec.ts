@@ -1,6 +1,6 @@
 // Generated exercises, and the initial clocks that textbook exercises need.
 import { expect, test } from '../fixtures.ts';
-import { empty, start } from '../helpers.ts';
+import { downloadOf, empty, start } from '../helpers.ts';
 import { headerCommand, showSection } from '../screen.ts';
 
 test('an exercise opens from a link, checks and explains answers, and saves its sheet', async ({ page }) => {
@@ -18,10 +18,7 @@ test('an exercise opens from a link, checks and explains answers, and saves its 
   for (const [i, answer] of answers.entries()) await fields.nth(i).fill(answer.slice('The answer is '.length, -1));
   await dialog.getByRole('button', { name: 'Check' }).click();
   await expect(dialog.getByRole('status')).toHaveText('6 of 6 correct.');
-  const [download] = await Promise.all([
-    page.waitForEvent('download'),
-    dialog.getByRole('button', { name: 'Save sheet' }).click(),
-  ]);
+  const download = await downloadOf(page, () => dialog.getByRole('button', { name: 'Save sheet' }).click());
   expect(download.suggestedFilename()).toBe('causal-multicast-hold-back-2-7.pdf');
   const open = () => headerCommand(page, 'Exercise…');
   await dialog.getByRole('button', { name: 'Close' }).click();

@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import { join } from 'node:path';
 import { SITE_FOLDER, expect, test } from '../fixtures.ts';
-import { PANIC_ERRORS, provokePanic, ready, start, text } from '../helpers.ts';
+import { PANIC_ERRORS, downloadOf, provokePanic, ready, start, text } from '../helpers.ts';
 import { button } from '../screen.ts';
 
 test.describe('a panic', () => {
@@ -22,10 +22,7 @@ test.describe('a panic', () => {
     expect(kept).toContain('"crash":{"node":"P3"}');
     await page.getByText('Error details').click();
     await expect(page.locator('#failed-what')).toContainText('asked for a failure');
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      panel.getByRole('button', { name: 'Save scenario' }).click(),
-    ]);
+    const download = await downloadOf(page, () => panel.getByRole('button', { name: 'Save scenario' }).click());
     expect(download.suggestedFilename()).toBe('rescued.lightcone.json');
     expect(await text(download)).toBe(kept);
     await panel.getByRole('button', { name: 'Reopen scenario' }).click();

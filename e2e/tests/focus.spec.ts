@@ -1,7 +1,7 @@
 // The keyboard focus is never lost, and never far from its goal.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, clock, records, start, toEnd } from '../helpers.ts';
+import { atEnd, clock, downloadOf, records, start, toEnd } from '../helpers.ts';
 import { openTool } from '../screen.ts';
 
 const focused = (page: Page) => page.evaluate(() => document.activeElement?.tagName ?? 'BODY');
@@ -58,8 +58,7 @@ test('crashing the leader and saving a PNG takes at most 30 presses of Tab', asy
   await expect.poll(() => records(page, 'crash')).toHaveLength(1);
   await activate('Skip to Export');
   await activate('Export…');
-  const download = page.waitForEvent('download');
-  await activate('Save file');
-  expect((await download).suggestedFilename()).toMatch(/\.png$/);
+  const download = await downloadOf(page, () => activate('Save file'));
+  expect(download.suggestedFilename()).toMatch(/\.png$/);
   expect(tabs, `${tabs} presses of Tab`).toBeLessThanOrEqual(30);
 });

@@ -1,7 +1,7 @@
 // Robustness: long sessions, unavailable storage and panics.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { PANIC_ERRORS, breakRendering, halt, hash, ready, shownMs, start, toEnd } from '../helpers.ts';
+import { PANIC_ERRORS, breakRendering, downloadOf, halt, hash, ready, shownMs, start, toEnd } from '../helpers.ts';
 import { headerCommand, openMenu } from '../screen.ts';
 
 /** Loads a run with incompressible payloads, which is too long for a link. */
@@ -51,7 +51,7 @@ for (const [name, take] of Object.entries(STORAGES)) {
     expect(await page.evaluate(() => window.lightcone.scenario())).toEqual(before);
     await long(page, 7);
     await expect(page.getByRole('alert')).toContainText('your work is not saved');
-    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Save all work' }).click()]);
+    const file = await downloadOf(page, () => page.getByRole('button', { name: 'Save all work' }).click());
     expect(file.suggestedFilename()).toMatch(/\.json$/);
   });
 }

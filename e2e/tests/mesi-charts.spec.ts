@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, frames, halt, start, timeText } from '../helpers.ts';
+import { clock, downloadOf, frames, halt, start, timeText } from '../helpers.ts';
 import { openTool, textAlternative } from '../screen.ts';
 
 /** Opens a scenario, paused at `ms`, and shows the metrics. */
@@ -35,9 +35,8 @@ test('charts agree with the totals, follow the cursor and are saved as CSV', asy
 
   await page.evaluate(() => window.lightcone.run(300));
   await expect(chart(page, 'Bus transactions so far')).not.toContainText(transactions);
-  const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Export charts as CSV' }).click();
-  expect(await readFile(await (await download).path(), 'utf8')).toContain('Bus transactions so far BusUpgr');
+  const download = await downloadOf(page, () => page.getByRole('button', { name: 'Export charts as CSV' }).click());
+  expect(await readFile(await download.path(), 'utf8')).toContain('Bus transactions so far BusUpgr');
 });
 
 test('the charts pass axe and do not overflow', { tag: '@full' }, async ({ page }) => {

@@ -6,7 +6,7 @@ import { buildCli, run } from '../cli.ts';
 import { IS_FULL } from '../depth.ts';
 import { code, open, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
-import { hash, load, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
+import { downloadOf, hash, load, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
 import { chooseLab, expandSection } from '../screen.ts';
 
 const PROGRAMS = join(import.meta.dirname, '..', '..', 'programs');
@@ -54,7 +54,7 @@ test('the editor indents, undoes, marks errors, inserts examples and saves the r
   await button(page, 'Help').click();
   await panel(page).getByRole('button', { name: 'def greet(' }).click();
   await expect(page.locator('.request-picker')).toContainText('greet');
-  const [download] = await Promise.all([page.waitForEvent('download'), fileCommand(page, 'Save')]);
+  const download = await downloadOf(page, () => fileCommand(page, 'Save'));
   expect(await text(download)).toContain('\n    def greet(self');
 
   await fileCommand(page, 'New program');

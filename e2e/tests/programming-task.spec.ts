@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { run } from '../cli.ts';
 import { code, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
-import { openFile, start } from '../helpers.ts';
+import { downloadOf, openFile, start } from '../helpers.ts';
 
 const ASSIGNMENT = readFileSync(join(import.meta.dirname, '..', '..', 'examples', 'fifo.md'), 'utf8');
 const between = (text: string, first: string, last: string) => text.split(first)[1]?.split(last)[0] ?? '';
@@ -46,7 +46,7 @@ test('a program is written, tested, kept, handed in and graded', async ({ page, 
   await expect(status).toContainText('The code has changed since it passed the tests.');
   await button(page, 'Hand in').click();
   await page.getByRole('textbox', { name: 'Your name' }).fill('Ada');
-  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save answer file').click()]);
+  const download = await downloadOf(page, () => button(page, 'Save answer file').click());
   const answer = info.outputPath('answers', 'ada.json');
   await download.saveAs(answer);
   writeFileSync(info.outputPath('answers', 'assignment.md'), ASSIGNMENT);

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { load, start, text } from '../helpers.ts';
+import { downloadOf, load, start, text } from '../helpers.ts';
 import { button, headerCommand } from '../screen.ts';
 
 const FIXTURES = join(import.meta.dirname, '..', '..', 'web', 'model', 'tests', 'fixtures', '0a3abb14');
@@ -50,7 +50,7 @@ test('the drafts of sheets and reports from the release still open', async ({ pa
   await expect(field(page, 'Introduction')).toHaveValue('Due on Friday.');
   await expect(field(page, 'Your text').last()).toHaveValue('See lecture 5.');
   await expect(page.getByRole('dialog').getByRole('checkbox')).toBeChecked();
-  const [key] = await Promise.all([page.waitForEvent('download'), button(page, 'Key (CSV)').click()]);
+  const key = await downloadOf(page, () => button(page, 'Key (CSV)').click());
   expect(rowsBelowHeader(await text(key))).toEqual(rowsBelowHeader(fixture('documents.key.csv')));
   await page.keyboard.press('Escape');
 
