@@ -6,7 +6,7 @@ import { GROUP } from '../gestures.ts';
 import { PANIC_ERRORS, atEnd, place, provokePanic, records, start, toEnd } from '../helpers.ts';
 import { button, expandSection, openMenu, openTool, showView } from '../screen.ts';
 
-test('the canvas has a description, nothing is animated, and every panel passes axe', { tag: '@phone' }, async ({ page }) => {
+test('the canvas has a description, nothing is animated, and every panel passes axe', { tag: '@full-phone' }, async ({ page }) => {
   await atEnd(page);
   const label = page.locator('#diagram');
   await expect(label).toHaveAttribute('aria-label', /3 processes, \d+ events so far, at 175 milliseconds/);

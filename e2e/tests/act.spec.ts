@@ -81,7 +81,7 @@ async function lane(page: Page, process: number, share = 0.5): Promise<{ x: numb
   return { x: box.x + box.width * share, y };
 }
 
-test('requests from the form add rows, marks and arrows, and update the clocks', { tag: '@phone' }, async ({ page }) => {
+test('requests from the form add rows, marks and arrows, and update the clocks', { tag: '@full-phone' }, async ({ page }) => {
   await empty(page);
   expect(await shownClock(page, 'P1')).toEqual(['0', '0', '0']);
   const before = await picture(page);

@@ -133,7 +133,7 @@ test('words are changed by a click in the preview, and the sentences are copied 
   for (const words of ['>Pemimpin,', 'periode 1', '>Pemilihan &lt;pertama&gt;<']) expect(svg).toContain(words);
 });
 
-test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@phone' }, async ({ page }) => {
+test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@full-phone' }, async ({ page }) => {
   const before = await byHand(page);
   const download = await save(page, 'SVG', 'Visible part', 'As on screen', 'Print');
   expect(download.suggestedFilename()).toBe('textbook.svg');

@@ -137,7 +137,7 @@ test("an export can be limited to a time range or an event's causes", async ({ p
   expect(past.length).toBeLessThan(all.length);
 });
 
-test('the dialog traps focus, shows a preview and copies images and text', { tag: '@phone' }, async ({ page, context }) => {
+test('the dialog traps focus, shows a preview and copies images and text', { tag: '@full-phone' }, async ({ page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await atEnd(page);
   await page.keyboard.press('p');

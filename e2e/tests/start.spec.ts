@@ -5,7 +5,7 @@ import { hash, toEnd } from '../helpers.ts';
 import { button } from '../screen.ts';
 import { readGuide } from '../trace.ts';
 
-test('a lab opens from its card, and the last run and the last step of a guide are one click away', { tag: '@phone' }, async ({ page }) => {
+test('a lab opens from its card, and the last run and the last step of a guide are one click away', { tag: '@full-phone' }, async ({ page }) => {
   await page.goto('./');
   await expect(page.getByRole('list', { name: 'Labs' }).getByRole('link', { name: /^Guide to / })).toHaveCount(8);
   const recent = page.getByRole('list', { name: 'Your work' }).getByRole('link');

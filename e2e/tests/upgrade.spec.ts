@@ -139,7 +139,7 @@ test('a first visitor who gets the stale page gets the new one by waiting', FULL
 });
 
 for (const isFirstVersion of [false, true]) {
-  test(`a gallery link opens after an upgrade${isFirstVersion ? ' from 0.1.0' : ''}`, async ({ page, course }) => {
+  test(`a gallery link opens after an upgrade${isFirstVersion ? ' from 0.1.0' : ''}`, isFirstVersion ? FULL : {}, async ({ page, course }) => {
     if (isFirstVersion) course.published = asFirstVersion(course.older);
     await firstVisit(page, course.url);
     course.published = course.current;
