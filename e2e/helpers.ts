@@ -327,10 +327,15 @@ export async function text(download: Download): Promise<string> {
   return (await readFile(await download.path())).toString('utf8');
 }
 
-/** The file that an action saves. Only the test's own time limit applies, because an unoptimised page exports slowly. */
-export async function downloadOf(page: Page, action: () => Promise<unknown>): Promise<Download> {
-  const [download] = await Promise.all([page.waitForEvent('download', { timeout: 0 }), action()]);
+/** The file that an action saves. */
+export async function downloadOf(page: Page, action: () => Promise<unknown>, options: { timeout?: number } = {}): Promise<Download> {
+  const [download] = await Promise.all([page.waitForEvent('download', options), action()]);
   return download;
+}
+
+/** Saves from the open export dialog. Only the test's own time limit applies, because an unoptimised page exports slowly. */
+export function saveExport(page: Page): Promise<Download> {
+  return downloadOf(page, () => button(page, 'Save file').click(), { timeout: 0 });
 }
 
 /** Saves the scenario, or a file from the export dialog. `choices` are the dialog's buttons to press first. */
@@ -339,7 +344,7 @@ export async function save(page: Page, ...choices: string[]): Promise<Download> 
   await headerCommand(page, 'Export…');
   const dialog = page.getByRole('dialog', { name: 'Export' });
   for (const choice of choices) await chooseExport(dialog, choice);
-  return downloadOf(page, () => button(dialog, 'Save file').click());
+  return saveExport(page);
 }
 
 /** Opens a file through the main menu. */

@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '../fixtures.ts';
-import { downloadOf, frames, openFile, place, ready, records, scriptText, start, toEnd } from '../helpers.ts';
+import { downloadOf, frames, openFile, place, ready, records, saveExport, scriptText, start, toEnd } from '../helpers.ts';
 import { button, choose, headerCommand, region } from '../screen.ts';
 
 const FOLDER = join(import.meta.dirname, '..', '..', 'docs', 'figures');
@@ -60,7 +60,7 @@ test('the tutorial', async ({ page }) => {
   await dialog.getByLabel('From step').selectOption({ index: 1 });
   await dialog.getByLabel('Size').selectOption('Half page');
   await capture(page, 'tutorial-export', dialog);
-  await downloadOf(page, () => button(dialog, 'Save file').click());
+  await saveExport(page);
 
   await headerCommand(page, 'Export…');
   await button(dialog, 'Report…').click();

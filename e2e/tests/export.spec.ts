@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, downloadOf, hash, openFile, save, start, still, text, toEnd as seekToEnd } from '../helpers.ts';
+import { atEnd, hash, openFile, save, saveExport, start, still, text, toEnd as seekToEnd } from '../helpers.ts';
 import { button, chooseExport, headerCommand, openMoreExportOptions } from '../screen.ts';
 
 async function toEnd(page: Page): Promise<string> {
@@ -27,7 +27,7 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
   const controls = dialog.locator('a, button, input, select, summary, textarea, [tabindex]').filter({ visible: true });
   expect(await controls.count()).toBeLessThanOrEqual(15);
   await expect(dialog.getByRole('img', { name: 'Export preview' })).toBeVisible();
-  const download = await downloadOf(page, () => button(dialog, 'Save file').click());
+  const download = await saveExport(page);
   expect(download.suggestedFilename()).toBe('vector-clocks-page.png');
   // The same figure as SVG has text that can be read.
   const words = await page.evaluate(
@@ -43,7 +43,7 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
   await headerCommand(page, 'Export…');
   for (const name of ['PNG', 'Visible part', 'As on screen', '2×']) await chooseExport(dialog, name);
   for (const name of ['Title', 'Settings', 'Sentences']) await dialog.getByRole('checkbox', { name }).uncheck();
-  const png = await downloadOf(page, () => button(dialog, 'Save file').click());
+  const png = await saveExport(page);
   expect(png.suggestedFilename()).toBe('textbook.png');
   const bytes = await readFile(await png.path());
   expect([...bytes.subarray(0, 8)]).toEqual([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a]);
@@ -71,7 +71,7 @@ test('a figure that is too tall for half a page says so, and its PDF has several
   for (const name of ['Half page', 'Down']) await chooseExport(dialog, name);
   await expect(dialog.locator('figcaption')).toContainText(/The figure is \d+ mm tall, which is more than 120 mm; step.* would fit/);
   await chooseExport(dialog, 'PDF');
-  const download = await downloadOf(page, () => button(dialog, 'Save file').click());
+  const download = await saveExport(page);
   expect(download.suggestedFilename()).toBe('figure-8-half.pdf');
   expect((await text(download)).match(/\/MediaBox/g)?.length).toBeGreaterThan(1);
 });
@@ -128,7 +128,7 @@ test('words are changed by a click in the preview, and the sentences are copied 
   const html = await page.evaluate(async () => (await (await navigator.clipboard.read())[0]!.getType('text/html')).text());
   expect(html).toMatch(/<ol.*<li.*periode 1/s);
   await chooseExport(dialog, 'SVG');
-  const download = await downloadOf(page, () => button(dialog, 'Save file').click());
+  const download = await saveExport(page);
   const svg = await text(download);
   for (const words of ['>Pemimpin,', 'periode 1', '>Pemilihan &lt;pertama&gt;<']) expect(svg).toContain(words);
 });

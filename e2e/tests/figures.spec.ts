@@ -1,7 +1,7 @@
 // Figures in the export dialog and on paper.
 import { readFileSync } from 'node:fs';
 import { expect, test } from '../fixtures.ts';
-import { downloadOf, start } from '../helpers.ts';
+import { saveExport, start } from '../helpers.ts';
 import { chooseExport } from '../screen.ts';
 
 test('a figure has the chosen steps, fills a slide and prints on one page', async ({ page }) => {
@@ -11,7 +11,7 @@ test('a figure has the chosen steps, fills a slide and prints on one page', asyn
     await page.getByRole('button', { name: 'Export…' }).click();
   };
   const save = async () => {
-    const file = await downloadOf(page, () => dialog.getByRole('button', { name: 'Save file' }).click());
+    const file = await saveExport(page);
     return readFileSync(await file.path(), 'utf8');
   };
   await open();
@@ -27,7 +27,7 @@ test('a figure has the chosen steps, fills a slide and prints on one page', asyn
 
   await open();
   for (const name of ['Slide, 16:9', 'PNG', '1×']) await chooseExport(dialog, name);
-  const file = await downloadOf(page, () => dialog.getByRole('button', { name: 'Save file' }).click());
+  const file = await saveExport(page);
   const png = readFileSync(await file.path());
   expect(png.readUInt32BE(16)).toBeGreaterThanOrEqual(1920);
   expect(png.readUInt32BE(20)).toBeGreaterThanOrEqual(1080);

@@ -3,7 +3,7 @@ import type { Download, Locator, Page } from '@playwright/test';
 import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, downloadOf, isSmall, text, trace } from '../helpers.ts';
+import { atEnd, downloadOf, isSmall, saveExport, text, trace } from '../helpers.ts';
 import { chooseExport, headerCommand, openMoreExportOptions } from '../screen.ts';
 
 function dialog(page: Page): Locator {
@@ -22,7 +22,7 @@ async function pick(page: Page, ...names: string[]): Promise<void> {
 async function saved(page: Page, ...names: string[]): Promise<Download> {
   await open(page);
   await pick(page, ...names);
-  const download = await downloadOf(page, () => dialog(page).getByRole('button', { name: 'Save file' }).click());
+  const download = await saveExport(page);
   await expect(dialog(page)).toHaveCount(0);
   return download;
 }
@@ -71,7 +71,7 @@ test('an SVG has the selected size, colours and caption, and plays without scrip
   await open(page);
   await pick(page, 'SVG', 'Column, 85 mm', 'Dark');
   await dialog(page).getByRole('checkbox', { name: 'Link' }).check();
-  const download = await downloadOf(page, () => dialog(page).getByRole('button', { name: 'Save file' }).click());
+  const download = await saveExport(page);
   const svg = await text(download);
   const seen = await page.evaluate((source) => {
     const doc = new DOMParser().parseFromString(source, 'image/svg+xml');
@@ -90,7 +90,7 @@ test('an SVG has the selected size, colours and caption, and plays without scrip
   await pick(page, 'Page, 170 mm');
   await openMoreExportOptions(dialog(page));
   await dialog(page).getByRole('checkbox', { name: 'Animated' }).check();
-  const animated = await downloadOf(page, () => dialog(page).getByRole('button', { name: 'Save file' }).click());
+  const animated = await saveExport(page);
   const moved = await page.evaluate(async (source) => {
     const frame = document.body.appendChild(document.createElement('div'));
     frame.innerHTML = source;

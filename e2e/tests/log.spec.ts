@@ -2,7 +2,7 @@
 import type { Download, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { downloadOf, start, text } from '../helpers.ts';
+import { saveExport, start, text } from '../helpers.ts';
 import { VIEW_MENU, button, choose, chooseLab, headerCommand, openMenu, region } from '../screen.ts';
 
 const file = (name: string, content: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(content) });
@@ -26,8 +26,7 @@ async function saveSvg(page: Page): Promise<Download> {
   await headerCommand(page, 'Export…');
   await expect(page.getByRole('img', { name: 'Export preview' })).toBeVisible();
   await page.getByLabel('Format', { exact: true }).selectOption('SVG');
-  const download = await downloadOf(page, () => button(page, 'Save file').click());
-  return download;
+  return saveExport(page);
 }
 
 test('two logs merge into one diagram that can be inspected, searched and saved', async ({ page }) => {
