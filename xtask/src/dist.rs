@@ -5,7 +5,7 @@ use crate::process::{Failure, command, on_path, output, refuse_arguments, run as
 use crate::tools::install::Entry;
 use crate::tools::node;
 use crate::tools::programs::WASM_BINDGEN;
-use crate::{compress, download_size, files};
+use crate::{compress, download_size, files, wasm_binary};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
@@ -131,6 +131,10 @@ pub(crate) fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
         );
         return Ok(());
     };
+    // The splitter also writes the names of labels, which wasm-opt would warn about.
+    let module = wasm_binary::strip_except_function_names(&files::read(wasm)?)
+        .map_err(|e| format!("{}: {e}", wasm.display()))?;
+    files::write(wasm, module)?;
     let smaller = wasm.with_extension("wasm.tmp");
     wasm_opt
         .args(PASSES)
