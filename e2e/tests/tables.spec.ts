@@ -18,13 +18,13 @@ function cells(pane: Locator): Promise<string[][]> {
   return rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent.trim())));
 }
 
-test('tables show their rows and conclusion, and Copy offers them in each format', async ({ page, context }) => {
+test('tables show their rows and conclusion, and their menu copies them in each format', async ({ page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   const clipboard = () => page.evaluate(() => navigator.clipboard.readText());
 
   const clocks = await finalView(page, 'vector-clocks', 'Clock table');
   await expect.poll(() => cells(clocks)).toContainEqual(['b1', 'receives m1', '(0, 0, 0)', '(2, 1, 0)']);
-  await choose(clocks, 'Copy Clock table', 'Markdown');
+  await choose(clocks, 'View in this pane: Clock table', 'Markdown');
   await expect.poll(clipboard).toContain('| Event | What happens | Before | After |\n');
   const copied = (await clipboard()).trim().split('\n').slice(2).map((line) => line.slice(2, -2).split(' | '));
   const withoutDescription = (rows: string[][]) => rows.map(([name, , before, after]) => [name, before, after]);
@@ -35,7 +35,7 @@ test('tables show their rows and conclusion, and Copy offers them in each format
   await expect.poll(() => cells(deliveries)).toEqual([['P1', 'A B', '62 ms'], ['P2', 'A B', '48 ms'], ['P3', 'A B', '58 ms']]);
   await expect(deliveries.getByText('Every process has delivered A, then B.')).toBeVisible();
   for (const [format, row] of Object.entries({ Text: 'P1       A, B', CSV: 'P1,"A, B"', LaTeX: 'P1 & A, B' })) {
-    await choose(deliveries, 'Copy Deliveries', format);
+    await choose(deliveries, 'View in this pane: Deliveries', format);
     await expect.poll(clipboard, format).toContain(row);
   }
   await expect(page.getByText('Copied the table to the clipboard.')).toBeVisible();

@@ -2,7 +2,7 @@
 
 use crate::ui::controls::{menu_choice, send, table_head, use_whole_rows};
 use crate::ui::log_viewer::ReadingView;
-use crate::ui::screen::{PaneFrame, copy_menu, pane_menu};
+use crate::ui::screen::{PaneFrame, copy_formats, pane_menu};
 use lightcone_model::command::Command;
 use lightcone_model::imported::{FileView, ImportedCommand, ImportedFile};
 use lightcone_model::log_viewer::LogViewerState;
@@ -47,26 +47,19 @@ fn render_header(
     on_command: &Callback<Command>,
 ) -> Html {
     let title: &str = view.into();
-    let (description, aside) = match view {
-        FileView::Reading => {
-            let lines_used = file.log.get().describe_lines_used();
-            (
-                "The first lines, with the words that were taken for the process, time and \
-                 clock.",
-                html! {
-                    <small>{ lines_used }</small>
-                },
-            )
-        }
-        FileView::File => ("The text, with the selected line.", html! {}),
+    let (description, copy) = match view {
+        FileView::Reading => (
+            "The first lines, with the words that were taken for the process, time and clock.",
+            None,
+        ),
+        FileView::File => ("The text, with the selected line.", None),
         FileView::Events | FileView::Operations => {
             let copied = file.clone();
-            let copy = copy_menu(
-                title,
-                Rc::new(move || copied.table(0..copied.item_count())),
-                on_command,
-            );
-            ("Everything in the diagram, from left to right.", copy)
+            let table = Rc::new(move || copied.table(0..copied.item_count()));
+            (
+                "Everything in the diagram, from left to right.",
+                Some(copy_formats(table, on_command)),
+            )
         }
     };
 
@@ -78,10 +71,13 @@ fn render_header(
             on_command,
         )
     };
+    let choices = file.views().iter().map(choice).collect();
     html! {
         <>
-            { pane_menu(title, file.views().iter().map(choice).collect(), description.into()) }
-            { aside }
+            { pane_menu(title, choices, copy, description.into()) }
+            if view == FileView::Reading {
+                <small>{ file.log.get().describe_lines_used() }</small>
+            }
         </>
     }
 }
@@ -97,9 +93,7 @@ fn render_content(
     let key = format!("{title} {}", file.title());
     let current = match view {
         FileView::Reading => {
-            return html! {
-                <ReadingView {key} file={file.clone()} {on_command} />
-            };
+            return html! { <ReadingView {key} file={file.clone()} {on_command} /> };
         }
         FileView::File => page
             .imported
@@ -107,9 +101,7 @@ fn render_content(
             .map(|line| line.saturating_sub(1)),
         FileView::Events | FileView::Operations => file.selected_position(),
     };
-    html! {
-        <Rows {key} file={file.clone()} {view} {current} {on_command} />
-    }
+    html! { <Rows {key} file={file.clone()} {view} {current} {on_command} /> }
 }
 
 /// The page of rows that the user has turned to. It is shown until another row is marked.
@@ -205,9 +197,7 @@ fn turn_button(
             area.set_scroll_top(0);
         }
     };
-    html! {
-        <button class="quiet more" {onclick}>{ text }</button>
-    }
+    html! { <button class="quiet more" {onclick}>{ text }</button> }
 }
 
 fn render_items(

@@ -101,29 +101,21 @@ pub(crate) fn Panes(props: &PanesProps) -> Html {
 fn render_view(s: &Session, model: &Model, view: &ViewId, on_command: &Callback<Command>) -> Html {
     let title: &str = &view.title();
     match view {
-        ViewId::Relation => html! {
-            <RelationView model={model.clone()} {on_command} />
-        },
-        ViewId::ClockTable => html! {
-            <ClockTable model={model.clone()} {on_command} />
-        },
+        ViewId::Relation => html! { <RelationView model={model.clone()} {on_command} /> },
+        ViewId::ClockTable => html! { <ClockTable model={model.clone()} {on_command} /> },
         _ if s.comparison().is_some() => compared_view(model, title),
         _ if is_variables(view) && s.program().is_some() => variables_view(model, on_command),
         // The key keeps a view from inheriting the previous one's scroll position.
         _ => {
             let model = model.clone();
-            html! {
-                <LabPanel key={title} {model} title={title.to_string()} {on_command} />
-            }
+            html! { <LabPanel key={title} {model} title={title.to_string()} {on_command} /> }
         }
     }
 }
 
 #[split_point("tools")]
 fn compared_view(model: &Model, title: &str) -> Html {
-    html! {
-        <ComparedView model={model.clone()} title={title.to_string()} />
-    }
+    html! { <ComparedView model={model.clone()} title={title.to_string()} /> }
 }
 
 fn render_pane(
@@ -151,16 +143,14 @@ fn render_pane(
     let hint = pane_hint(&s, view);
 
     let model = model.clone();
+    let copy = is_table.then(|| copy_formats(Rc::new(move || table(&model.get())), on_command));
     let header = html! {
         <>
             if let Some(pane) = pane {
-                { view_picker(&s, pane, view, panel, offered, on_command) }
+                { view_picker(&s, pane, view, panel, offered, copy, on_command) }
             }
             if !hint.is_empty() {
                 <small>{ hint }</small>
-            }
-            if is_table {
-                { copy_menu(title, Rc::new(move || table(&model.get())), on_command) }
             }
             // A phone's title leaves no room for this button.
             if *view != ViewId::System && crate::platform::is_narrow_screen() {
@@ -245,6 +235,7 @@ fn view_picker(
     view: &ViewId,
     panel: Option<&Panel>,
     offered: &[ViewId],
+    copy: Option<Html>,
     on_command: &Callback<Command>,
 ) -> Html {
     let compared = s.comparison().map(|comparison| comparison.run.views());
@@ -285,10 +276,11 @@ fn view_picker(
             }
         </>
     };
-    pane_menu(&view.title_among(s.panels()), choices, description)
+    pane_menu(&view.title_among(s.panels()), choices, copy, description)
 }
 
-pub(crate) fn pane_menu(title: &str, choices: Html, description: Html) -> Html {
+/// `copy` has the formats of a view that is a table.
+pub(crate) fn pane_menu(title: &str, choices: Html, copy: Option<Html>, description: Html) -> Html {
     html! {
         <Dropdown
             class="quiet pane-menu"
@@ -298,6 +290,7 @@ pub(crate) fn pane_menu(title: &str, choices: Html, description: Html) -> Html {
             { choices }
             <hr />
             <p class="says">{ description }</p>
+            { copy }
         </Dropdown>
     }
 }
@@ -313,17 +306,16 @@ fn write_table(table: &TextTable, format: TableFormat) -> String {
 }
 
 /// The table is made only when it is copied.
-pub(crate) fn copy_menu(
-    title: &str,
+pub(crate) fn copy_formats(
     table: Rc<dyn Fn() -> TextTable>,
     on_command: &Callback<Command>,
 ) -> Html {
     let item = |(format, name)| copy_item(name, format, table.clone(), on_command.clone());
     html! {
-        <Dropdown class="quiet bare more" label={format!("Copy {title}")} text="Copy">
+        <>
             <h3>{ "Copy as" }</h3>
-            { for TableFormat::ALL.map(item) }
-        </Dropdown>
+            <div class="segmented wide">{ for TableFormat::ALL.map(item) }</div>
+        </>
     }
 }
 
@@ -364,11 +356,12 @@ pub(crate) fn ToolPane(
 ) -> Html {
     let copy = |table: fn(&Session) -> TextTable| {
         let model = model.clone();
-        copy_menu(
-            tool.title(),
-            Rc::new(move || table(&model.get())),
-            on_command,
-        )
+        let label = format!("Copy {}", tool.title());
+        html! {
+            <Dropdown class="quiet bare more" {label} text="Copy">
+                { copy_formats(Rc::new(move || table(&model.get())), on_command) }
+            </Dropdown>
+        }
     };
     let area = if *is_maximised {
         MainArea::Diagram
