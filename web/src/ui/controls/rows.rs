@@ -100,15 +100,19 @@ fn set_style(area: &HtmlElement, name: &str, value: &str) {
 fn shrink_to_fit(area: &HtmlElement) {
     set_style(area, "--spare", "0");
     let is_short = rows(area).len() <= SHORT_TABLE_ROWS;
+    let mut scale_for_width = None;
     for scale in SCALES {
         set_style(area, "--scale", &scale.to_string());
-        let is_too_tall = is_short && area.scroll_height() > area.client_height();
-        if !is_too_tall && area.scroll_width() <= area.client_width() {
+        if area.scroll_width() > area.client_width() {
+            continue;
+        }
+        if !is_short || area.scroll_height() <= area.client_height() {
             return;
         }
+        scale_for_width.get_or_insert(scale);
     }
-    // No scale fits. The table has to scroll anyway, so show it at its full size.
-    set_style(area, "--scale", "1");
+    // The table has to scroll anyway, so shrink it only if that shows all its columns.
+    set_style(area, "--scale", &scale_for_width.unwrap_or(1.0).to_string());
 }
 
 fn scroll_to_current_row(area: &HtmlElement) {
