@@ -131,7 +131,10 @@ function documentLines(): Line[] {
       const rowHeight = element.closest('.variables tr')?.getBoundingClientRect().height ?? 0;
       const isTooLarge = rowHeight > box.bottom - clip.top || area.scrollWidth > area.clientWidth;
       if (area.matches('.variables') && isTooLarge) mayHide = 'anything';
-      clip.left = Math.max(clip.left, box.left);
+      // Their values scroll under the opaque column of names.
+      const name = area.matches('.variables') && element.closest('.variables > table > * > tr')?.firstElementChild;
+      const isBehindName = name && !name.contains(element) && getComputedStyle(name).position === 'sticky';
+      clip.left = Math.max(clip.left, box.left, isBehindName ? name.getBoundingClientRect().right : -Infinity);
       clip.right = Math.min(clip.right, box.right);
       clip.bottom = Math.min(clip.bottom, box.bottom);
     }
