@@ -8,7 +8,7 @@ import { LAPTOP } from '../on-screen.ts';
 import { VIEW_MENU, button, chooseLab, expandSection, openMenu, openTool, region, showSection, showView } from '../screen.ts';
 
 const LABS = ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'raft-lock', 'mesi', 'zk-lock', 'queue'];
-const CONTROLS_MAX = 41;
+const CONTROLS_MAX = 40;
 
 /** Opens a lab's introduction at its end. The lab of Python programs has no link of its own. */
 async function openIntroduction(page: Page, lab: string): Promise<void> {
