@@ -72,7 +72,7 @@ test("a pane's menu leads to each view, and the caches fit its width", { tag: '@
     const picker = button(page, /^View in this pane: /).first();
     const open = async () => openMenu(page, (await picker.getAttribute('aria-label'))!);
     const titles: string[] = await page.evaluate(() => (window.lightcone.frame() as any).panels.map((p: any) => p.title));
-    const offered = await (await open()).getByRole('button').allTextContents();
+    const offered = await (await open()).getByRole('button').and(page.locator(':not([aria-label="Copy as"] > *)')).allTextContents();
     const entries = titles.map((title) => (['Logs', 'Votes'].includes(title) ? 'Votes and logs' : title));
     expect(offered).toEqual(expect.arrayContaining([...entries, 'System', 'Relation', 'Clock table']));
     for (const title of offered.reverse()) {

@@ -314,7 +314,9 @@ pub(crate) fn copy_formats(
     html! {
         <>
             <h3>{ "Copy as" }</h3>
-            <div class="segmented wide">{ for TableFormat::ALL.map(item) }</div>
+            <div class="segmented wide" role="group" aria-label="Copy as">
+                { for TableFormat::ALL.map(item) }
+            </div>
         </>
     }
 }
