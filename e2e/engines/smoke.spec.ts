@@ -178,6 +178,7 @@ test('a guide opens, and a background search finds a failing run', async ({ engi
     engine.run(() => [...document.querySelectorAll('.explore label')].some((e) => e.textContent === 'no acks' && e.querySelector('input')!.checked));
   await clickUntil(engine, '.explore label', 'no acks', isTicked);
   await click(engine, '.explore button', 'Start');
+  await expect.poll(() => text(engine, '.explore .result'), { message: 'The click starts a search.' }).not.toBe('');
   await expect.poll(() => text(engine, '.explore .came'), { timeout: 60_000 }).toMatch(/^Run [\d,]+ violates a rule\.$/);
   // The layout is stored, and the tests share one page.
   await engine.run(() => localStorage.clear());
