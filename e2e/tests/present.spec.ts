@@ -1,7 +1,7 @@
 // A presentation continues the run in large type, moves only when the speaker says so, and accepts actions.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { frames, place, records, shownMs, start, toEnd } from '../helpers.ts';
+import { frames, load, place, records, shownMs, start, toEnd } from '../helpers.ts';
 import { VIEW_MENU, button, openMenu } from '../screen.ts';
 import { readGuide } from '../trace.ts';
 
@@ -33,6 +33,9 @@ const smallestType = (page: Page, selector: string) =>
 test('a speaker crashes the leader of a paused live run, in type for the back row', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await start(page, '#lab=raft-lock&scenario=intro-clients');
+  // With CheckQuorum, the followers would ignore S2, and the winner would depend on the moment of the pause.
+  const scenario = await page.evaluate(() => window.lightcone.scenario());
+  await load(page, { ...scenario, setup: { prevote: false, check_quorum: false, clients: 2 } });
   await toEnd(page);
   await button(page, 'System').click();
   await button(page, 'Keep running').click();
@@ -53,7 +56,7 @@ test('a speaker crashes the leader of a paused live run, in type for the back ro
   expect(await smallestType(page, '#system .node text')).toBeGreaterThanOrEqual(18);
   await page.keyboard.press('Space');
   await expect(page.locator('[data-node="S2"]')).toContainText('Leader');
-  await expect(page.getByRole('log', { name: 'Live steps' })).toContainText('S2 wins');
+  await expect(page.getByRole('log', { name: 'Live steps' })).toContainText(/S2 [^.]*wins/);
 });
 
 test('the presented diagram is magnified, and a click still finds its message', async ({ page }) => {
