@@ -48,6 +48,10 @@ test('the theme follows the system until the user selects one', async ({ page })
   expect(await theme()).toBe('dark');
   const dark = await ground();
   await expect.poll(async () => (await paper())[0]).toBeLessThan(60);
+  await page.emulateMedia({ colorScheme: 'light' });
+  await expect.poll(async () => (await paper())[0]).toBeGreaterThan(200);
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await expect.poll(ground).toBe(dark);
   await headerCommand(page, 'Light theme');
   await expect.poll(theme).toBe('light');
   expect(await ground()).not.toBe(dark);

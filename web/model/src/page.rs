@@ -18,6 +18,7 @@ mod saved_files;
 mod saving;
 mod screen;
 mod startup;
+mod theme;
 mod url_sync;
 mod visibility;
 mod workers;
@@ -47,7 +48,6 @@ use crate::imported::ImportedScreen;
 use crate::panel_layout::PanelLayout;
 use crate::platform::{Callback, Platform, Region, callback};
 use crate::screen::ScreenState;
-use crate::storage::StorageArea;
 use crate::work::WorkStore;
 use frame_throttle::FrameThrottle;
 use lightcone_diagram::theme::Theme;
@@ -55,8 +55,6 @@ use lightcone_guides::glossary::Glossary;
 use lightcone_scenario::Labs;
 use std::rc::Rc;
 use url_sync::UrlState;
-
-const THEME_STORAGE_KEY: &str = "lightcone.theme";
 
 /// Short, so that the notice is gone before the user takes a screenshot.
 const DIAGRAM_ONLY_NOTICE_MS: u32 = 2_000;
@@ -144,23 +142,6 @@ impl Page {
     pub(crate) fn diagram_length(&self) -> f64 {
         let orientation = self.store.read().lane_settings.orientation();
         self.canvases.diagram_length(orientation)
-    }
-
-    pub(crate) fn toggle_theme(&mut self) {
-        self.theme = if self.theme == Theme::Dark {
-            Theme::Light
-        } else {
-            Theme::Dark
-        };
-        let name = if self.theme == Theme::Dark {
-            "dark"
-        } else {
-            "light"
-        };
-        self.platform
-            .storage()
-            .write(StorageArea::Local, THEME_STORAGE_KEY, name);
-        self.platform.set_theme(self.theme);
     }
 
     /// Toggles showing only the diagram.

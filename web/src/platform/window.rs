@@ -9,6 +9,8 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
 
+const DARK_THEME_QUERY: &str = "(prefers-color-scheme: dark)";
+
 thread_local! {
     /// The current scenario, for the failure panel.
     static CRASH_REPORT_SCENARIO: RefCell<String> = const { RefCell::new(String::new()) };
@@ -248,7 +250,18 @@ pub(crate) fn window_height() -> f64 {
         .unwrap_or_default()
 }
 
-/// Evaluates a media query such as `(prefers-color-scheme: dark)`.
+pub(crate) fn prefers_dark_theme() -> bool {
+    matches_media(DARK_THEME_QUERY)
+}
+
+pub(crate) fn on_system_theme_change(on_change: impl Fn() + 'static) {
+    if let Ok(Some(query)) = window().match_media(DARK_THEME_QUERY) {
+        let listener = Closure::<dyn Fn()>::new(on_change).into_js_value();
+        query.set_onchange(Some(listener.unchecked_ref()));
+    }
+}
+
+/// Evaluates a media query such as `(pointer: coarse)`.
 pub(crate) fn matches_media(query: &str) -> bool {
     window()
         .match_media(query)

@@ -26,6 +26,8 @@ pub enum Message {
     ChangedByScript,
     /// A size changed, or an embedded page was scrolled into view.
     Resized,
+    /// The operating system has switched between light and dark.
+    SystemThemeChanged,
     /// A command from the page itself, or from a key.
     Command(Command),
     /// A command from a control, with the run that it was rendered for.
@@ -119,6 +121,7 @@ impl Page {
                     }
                 });
             }
+            Message::SystemThemeChanged => self.follow_system_theme(),
             Message::FromControl(command, shown) => {
                 if !self.still_applies(&command, &shown) {
                     // The control is out of date. Ignore the click, and render to update it.

@@ -2,11 +2,9 @@
 
 use super::frame_throttle::FrameThrottle;
 use super::screen::{TOOL_STORAGE_KEY, load_saved_layout};
+use super::theme::initial_theme;
 use super::url_sync::{UrlState, initial_session, is_start_url};
-use super::{
-    Canvases, Dialogs, Downloads, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode,
-    THEME_STORAGE_KEY,
-};
+use super::{Canvases, Dialogs, Downloads, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode};
 use crate::Store;
 use crate::canvas_state::SceneRef;
 use crate::controllers::memory_trace::MEMORY_TRACE_STORAGE_KEY;
@@ -20,7 +18,6 @@ use crate::screen::ScreenState;
 use crate::session::Session;
 use crate::storage::StorageArea;
 use crate::work::WorkStore;
-use lightcone_diagram::theme::Theme;
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -116,22 +113,6 @@ impl Page {
         }
         memory_trace::restore(self, trace);
         self.restore_tool(tool);
-    }
-}
-
-/// The stored theme, or else the system's.
-fn initial_theme(platform: &dyn Platform) -> Theme {
-    // An embedding page may set the theme.
-    let stored = || {
-        platform
-            .storage()
-            .read(StorageArea::Local, THEME_STORAGE_KEY)
-    };
-    match platform.query_param("theme").or_else(stored).as_deref() {
-        Some("dark") => Theme::Dark,
-        Some("light") => Theme::Light,
-        _ if platform.prefers_dark_theme() => Theme::Dark,
-        _ => Theme::Light,
     }
 }
 

@@ -5,6 +5,7 @@ use crate::helpers::shown_ms;
 use crate::tab::Tab;
 use lightcone_diagram::theme::Theme;
 use lightcone_model::command::Command;
+use lightcone_model::page::Message;
 use lightcone_model::program::ProgramCommand;
 
 const TEXTBOOK: &str = "#lab=vector-clocks&scenario=textbook";
@@ -19,8 +20,26 @@ fn the_theme_follows_the_system_until_the_user_chooses_one() {
         TEXTBOOK,
     );
     assert_eq!(tab.page.theme, Theme::Dark);
+    assert_eq!(theme_after_system_change(&mut tab), Theme::Light);
+    assert_eq!(theme_after_system_change(&mut tab), Theme::Dark);
+
     tab.press("t");
     assert_eq!(tab.new_tab(TEXTBOOK).page.theme, Theme::Light);
+    assert_eq!(theme_after_system_change(&mut tab), Theme::Light);
+    assert_eq!(theme_after_system_change(&mut tab), Theme::Light);
+}
+
+#[test]
+fn an_embed_keeps_the_theme_that_its_page_has_set() {
+    let mut tab = Tab::open(&format!("?embed&theme=light{TEXTBOOK}"));
+    assert_eq!(theme_after_system_change(&mut tab), Theme::Light);
+}
+
+/// Switches the system between light and dark, and returns the page's theme.
+fn theme_after_system_change(tab: &mut Tab) -> Theme {
+    tab.browser.device.borrow_mut().prefers_dark_theme ^= true;
+    tab.send(Message::SystemThemeChanged);
+    tab.page.theme
 }
 
 #[test]

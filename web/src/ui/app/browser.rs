@@ -236,7 +236,7 @@ impl Platform for Browser {
     }
 
     fn prefers_dark_theme(&self) -> bool {
-        platform::matches_media("(prefers-color-scheme: dark)")
+        platform::prefers_dark_theme()
     }
 
     fn prefers_reduced_motion(&self) -> bool {

@@ -54,6 +54,7 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
 
     let retry = sender(|| Message::Command(Command::RetryDownload));
     platform::add_window_listener("lightcone-site-complete", move |_: Event| retry());
+    platform::on_system_theme_change(sender(|| Message::SystemThemeChanged));
     platform::when_fonts_are_ready(sender(|| Message::Resized));
     platform::on_python_resume(sender(|| {
         Message::Command(Command::Program(ProgramCommand::Resume))
