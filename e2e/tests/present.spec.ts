@@ -56,7 +56,7 @@ test('a speaker crashes the leader of a paused live run, in type for the back ro
   expect(await smallestType(page, '#system .node text')).toBeGreaterThanOrEqual(18);
   await page.keyboard.press('Space');
   await expect(page.locator('[data-node="S2"]')).toContainText('Leader');
-  await expect(page.getByRole('log', { name: 'Live steps' })).toContainText(/S2 [^.]*wins/);
+  await expect(page.getByRole('log', { name: 'Live steps' })).toContainText('S2 starts an election for term 2 and wins');
 });
 
 test('the presented diagram is magnified, and a click still finds its message', async ({ page }) => {
