@@ -1,6 +1,7 @@
 //! Opens the links, files and stored work that users have from the releases. See the fixtures'
 //! READMEs.
 
+mod versions_and_layouts;
 mod work_and_words;
 
 use crate::browser::Browser;
