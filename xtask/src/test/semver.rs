@@ -11,7 +11,7 @@ use crate::process::{command, output, run, target_folder};
 use crate::tools::programs::SEMVER_CHECKS;
 use std::path::{Path, PathBuf};
 
-const RELEASE: &str = "834d38b90d4cddfae987fc24aaa26c5a79b90812";
+const RELEASE: &str = "5c61802727b1f4e73a30e3139c76257a57ae7ad5";
 
 pub(super) fn check(root: &Path, count: &mut TestCounts) -> Result<(), String> {
     if output(&mut command(root, "git", &["cat-file", "-e", RELEASE])).is_none() {
