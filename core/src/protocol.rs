@@ -12,9 +12,9 @@ pub use lightcone_protocol::{
     DynamicRole, Effect, EffectKind, Extensions, FromLog, FromMemoryTrace, HintContext, Interrupt,
     Interruption, InterruptionKind, LaneRequest, Language, LoadProgram, LoadProgramWithTests,
     MarkedRequests, MessageFilter, Meter, Narration, Of, PastSearch, Reading, ReplyStatus, RowSend,
-    RuleViolations, ScriptProfile, Situation, SituationSetup, StateCheck, TimingAdvice,
-    TracePrefix, TrackHint, TrackOwner, TrafficRequest, TypedTrace, UncheckedRule, context,
-    former_hooks,
+    RuleViolations, ScriptProfile, Situation, SituationSetup, StateCheck, SummaryHint,
+    TimingAdvice, TracePrefix, TrackHint, TrackOwner, TrafficRequest, TypedTrace, UncheckedRule,
+    context, former_hooks,
 };
 
 // Former names.

@@ -53,6 +53,8 @@ pub struct StoryStep {
     pub episodes: Vec<EpisodeId>,
     /// Whether it stands for a repetition.
     pub is_folded: bool,
+    /// Whether it tells only what the story's conditions say too, so that a figure leaves it out.
+    pub is_condition: bool,
 }
 
 impl StoryStep {
@@ -232,7 +234,8 @@ impl StoryBuilder {
             narrator: &self.narrator,
         };
         let passages = writer.passages(grouping::group_episodes(run, &self.log));
-        let steps = division::divide(&writer, &passages, earlier_steps);
+        let mut steps = division::divide(&writer, &passages, earlier_steps);
+        conditions::mark_steps(run, &mut steps);
         let (variant, conditions) = conditions::describe(run);
         Story {
             variant,

@@ -17,6 +17,7 @@ use super::{
     Presentation, ProcessView, Reading, Situation, TimingAdvice, TracePrefix, TrackHint,
     TrafficRequest, TypedTrace, UncheckedRule,
 };
+use crate::SummaryHint;
 use crate::episodes::{EpisodeLog, Narrator, NarratorQuery, Wording};
 use crate::meter::MeterCursor;
 use crate::{MarkedRequests, ReplyStatus};
@@ -301,6 +302,10 @@ impl<P: Presentation> ProtocolAdapter<P> {
 impl<P: Presentation> DynHints for Box<dyn DiagramHints<P>> {
     fn cuts(&self) -> &[CutHint] {
         DiagramHints::cuts(&**self)
+    }
+
+    fn summary_hints(&self) -> &[SummaryHint] {
+        DiagramHints::summary_hints(&**self)
     }
 }
 

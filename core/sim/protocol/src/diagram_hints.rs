@@ -30,11 +30,57 @@ pub trait DiagramHints<P: Protocol>: DynClone {
         &[]
     }
 
+    /// What a summary may fold or shorten, as found by the latest call of
+    /// [`DiagramHints::observe`].
+    fn summary_hints(&self) -> &[SummaryHint] {
+        &[]
+    }
+
     /// Processes that share a lane only in an overview whose story is not about them. For a lab
     /// without [`RunHints::groups`].
     fn overview_group(&self, _ctx: &Context<P>) -> Option<LaneGroup> {
         None
     }
+}
+
+/// A hint about what a summary may fold or shorten. The diagram decides whether it does.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SummaryHint {
+    /// A message is *plumbing*: part of a round trip that changes nothing visible. The round trip
+    /// begins with `first`, and ends at the sender of `first`. The legend calls it `name`.
+    Plumbing {
+        message: MessageId,
+        first: MessageId,
+        name: &'static str,
+        /// The user's request that needs nothing but this round trip. A step that tells the request
+        /// keeps it.
+        request: Option<RecordId>,
+    },
+    /// A member of the lab's group has sent a client on to another. That is plumbing while the
+    /// group shares a lane.
+    Redirect {
+        redirect: MessageId,
+        request: MessageId,
+    },
+    /// A message carries or forwards a request, which its sender repeats on a timer until it is
+    /// answered. A sender has one request at a time in each `stream`.
+    Attempt {
+        message: MessageId,
+        stream: u16,
+        /// The numbers that identify the request.
+        request: [u32; 3],
+    },
+    /// A message belongs to a round among servers that only prepares another. The round's bar is
+    /// called `name`.
+    Preliminary {
+        message: MessageId,
+        name: &'static str,
+    },
+    /// This record's chip may have this text, unless that also stands for a different chip.
+    ShortChip(String),
+    /// A letter stands for a text that is too long for a chip.
+    Letter { letter: String, text: String },
 }
 
 /// The lane that a track is part of.

@@ -11,6 +11,7 @@ use super::{
     BrokenAssumption, CrashNotice, DynamicRole, EffectKind, Interrupt, InvalidValue, LaneRequest,
     Reading, RuleViolation, Situation, TimingAdvice, TrackHint, TrafficRequest, UncheckedRule,
 };
+use crate::SummaryHint;
 use crate::episodes::{EpisodeLog, NarratorQuery, Wording};
 use crate::{MarkedRequests, ReplyStatus};
 use dyn_clone::DynClone;
@@ -91,6 +92,11 @@ dyn_clone::clone_trait_object!(DynState);
 pub trait DynHints: Any + DynClone {
     /// See [`DiagramHints::cuts`](crate::DiagramHints::cuts).
     fn cuts(&self) -> &[CutHint] {
+        &[]
+    }
+
+    /// See [`DiagramHints::summary_hints`](crate::DiagramHints::summary_hints).
+    fn summary_hints(&self) -> &[SummaryHint] {
         &[]
     }
 }

@@ -45,7 +45,7 @@ pub use check::{
 };
 #[doc(hidden)]
 pub use compat::Of;
-pub use diagram_hints::{DiagramHints, HintContext, TrackHint, TrackOwner};
+pub use diagram_hints::{DiagramHints, HintContext, SummaryHint, TrackHint, TrackOwner};
 pub use effects::{CrashNotice, Effect, EffectKind, Input, Out};
 pub use extensions::{CrashDetector, Debugger, Extensions};
 pub use interrupt::{Interrupt, Interruption, InterruptionKind};

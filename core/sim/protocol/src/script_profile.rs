@@ -11,6 +11,9 @@ pub struct ScriptProfile {
     pub size_settings: &'static [&'static str],
     /// The settings that give an initial state which the start-up would change.
     pub state_settings: &'static [&'static str],
+    /// The numbers that a caption states unless they have their defaults, because a figure cannot
+    /// be understood without them.
+    pub stated_settings: &'static [&'static str],
     /// The delay of every message.
     pub delay_us: u64,
     /// Whether the protocol assumes that the network keeps the order of messages.
@@ -94,6 +97,7 @@ impl ScriptProfile {
         textbook_settings: &[],
         size_settings: &["processes"],
         state_settings: &[],
+        stated_settings: &[],
         delay_us: 10_000,
         needs_fifo: false,
         message_names: &[],

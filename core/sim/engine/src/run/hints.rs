@@ -1,6 +1,7 @@
 //! Passes a run's records to its lab, which says how to draw them.
 
 use super::Run;
+use lightcone_protocol::SummaryHint;
 use lightcone_protocol::TrackHint;
 use lightcone_protocol::erased::{DynHints, HintedRecord};
 use lightcone_trace::hints::{CutHint, Hint, LaneGroup, RunHints};
@@ -20,6 +21,11 @@ impl HintSource {
     /// See [`DiagramHints::cuts`](lightcone_protocol::DiagramHints::cuts).
     pub fn cuts(&self) -> &[CutHint] {
         self.0.cuts()
+    }
+
+    /// See [`DiagramHints::summary_hints`](lightcone_protocol::DiagramHints::summary_hints).
+    pub fn summary_hints(&self) -> &[SummaryHint] {
+        self.0.summary_hints()
     }
 }
 

@@ -1,9 +1,14 @@
 //! What was run: the variant of the protocol, its switches and the network.
 
+use super::StoryStep;
 use crate::Run;
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::millis_text;
+use lightcone_protocol::ScriptProfile;
 use lightcone_spec::{Delay, Fields, LinkSettings, ParamType, Value};
+use lightcone_spec::{LinkChange, Param};
+use lightcone_trace::Action;
+use lightcone_trace::{RecordId, RecordKind};
 
 /// The variant's name, and a sentence for each unusual condition.
 pub(super) fn describe(run: &Run) -> (String, Vec<String>) {
@@ -30,9 +35,11 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
     let fields = &run.scenario().setup.fields;
     let mut title = spec.title.to_string();
     let mut settings = Vec::new();
-    let textbook_settings = run.scenario().lab.script_profile().textbook_settings;
+    let profile = run.scenario().lab.script_profile();
+    let textbook_settings = profile.textbook_settings;
     for param in spec.setup {
-        if !matches!(param.takes, ParamType::Choice(_) | ParamType::Bool) {
+        let is_stated = profile.stated_settings.contains(&param.name);
+        if !matches!(param.takes, ParamType::Choice(_) | ParamType::Bool) && !is_stated {
             continue;
         }
         let default = param
@@ -50,10 +57,68 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
             }
             (Value::Text(choice), _) => settings.push(format!("{}: {choice}.", param.label())),
             (Value::Bool(true), _) => settings.push(format!("{}: on.", param.label())),
-            _ => settings.push(format!("{}: off.", param.label())),
+            (Value::Bool(false), _) => settings.push(format!("{}: off.", param.label())),
+            (value, _) => settings.extend(describe_number(&profile, param, &value)),
         }
     }
     (title, settings)
+}
+
+/// A setting with its unit, such as "Lease: 600 ms."
+fn describe_number(profile: &ScriptProfile, param: &Param, value: &Value) -> Option<String> {
+    let number = match (value, param.takes) {
+        (Value::Int(us), ParamType::Millis { .. }) => format!("{} ms", millis_text(*us)),
+        (Value::Int(number), _) => number.to_string(),
+        _ => return None,
+    };
+    let mut units = profile.setting_units.iter();
+    Some(match units.find(|(name, _)| *name == param.name) {
+        Some((_, unit)) => format!("{}: {number} {unit}.", param.label()),
+        None => format!("{}: {number}.", param.label()),
+    })
+}
+
+/// Marks the first steps if they only set delays, unless nothing else would be left to tell.
+pub(super) fn mark_steps(run: &Run, steps: &mut [StoryStep]) {
+    let delays = initial_delays(run);
+    let is_delay = |record: RecordId| delays.iter().any(|(id, _)| *id == record);
+    let earlier_count = steps.len().saturating_sub(1);
+    for step in steps[..earlier_count].iter_mut().take(delays.len()) {
+        step.is_condition = step.clauses.iter().all(|clause| is_delay(clause.record));
+    }
+}
+
+/// The delays that are set before anything else happens, each with its record. They are conditions
+/// of the run rather than a part of its story.
+fn initial_delays(run: &Run) -> Vec<(RecordId, String)> {
+    let trace = run.trace();
+    let is_event = |id: &RecordId| {
+        matches!(
+            trace.record(*id).kind,
+            RecordKind::Request | RecordKind::Send | RecordKind::Timeout
+        )
+    };
+    let describe = |id: RecordId| {
+        let (link, change) = match run.action_of(id)? {
+            Action::Link { from, to, change } => {
+                let [from, to] = [from, to].map(|&node| &run.display_names()[usize::from(node)]);
+                (format!(" from {from} to {to}"), change)
+            }
+            Action::Network(change) => (" on every link".into(), change),
+            _ => return None,
+        };
+        let only_delay = LinkChange {
+            delay: change.delay,
+            ..LinkChange::default()
+        };
+        let is_accepted = trace.record(id).kind != RecordKind::Refused;
+        let delay = change
+            .delay
+            .filter(|_| is_accepted && *change == only_delay)?;
+        Some((id, delay_text(delay) + &link))
+    };
+    let before = trace.ids().take_while(|id| !is_event(id));
+    before.filter_map(describe).collect()
 }
 
 /// What is unusual about the network at the start. Later changes have steps.
@@ -78,6 +143,7 @@ fn describe_network(run: &Run) -> Vec<String> {
     if !usual.contains(&delay) {
         items.push(format!("delays of {}", delay_text(delay)));
     }
+    items.extend(initial_delays(run).into_iter().map(|(_, text)| text));
     items
 }
 

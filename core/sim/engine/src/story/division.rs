@@ -372,6 +372,7 @@ impl Divider<'_> {
             sentences,
             episodes,
             is_folded,
+            is_condition: false,
         }
     }
 

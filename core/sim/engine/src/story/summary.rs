@@ -56,6 +56,16 @@ impl StepWriter<'_> {
         let faults = actions.filter_map(|id| self.fault_nouns(id));
         let mut topics =
             count_topics(faults.chain(kinds.clone().filter(|kind| kind.is_headline).map(nouns)));
+        // The election with which a run starts is a topic only if nothing else happens.
+        if topics.is_empty() {
+            let first = self.log.episodes().iter().find(|episode| is_told(episode));
+            let has_start_up = first.is_some_and(|episode| {
+                episode.round.is_some()
+                    && episode.request.is_none()
+                    && episode.end >= self.part.start
+            });
+            topics = count_topics(kinds.clone().skip(usize::from(has_start_up)).map(nouns));
+        }
         if topics.is_empty() {
             topics = count_topics(kinds.map(nouns));
         }

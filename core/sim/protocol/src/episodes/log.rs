@@ -28,6 +28,8 @@ pub struct EpisodeKind {
     /// Whether it is an attempt that has failed. A later episode of its step then gives the
     /// heading.
     pub is_failure: bool,
+    /// What happens to several of them, such as "produced", if the noun alone does not say so.
+    pub participle: Option<&'static str>,
 }
 
 impl EpisodeKind {
@@ -45,6 +47,7 @@ impl EpisodeKind {
             expands_group: false,
             folds_bursts: false,
             is_failure: false,
+            participle: None,
         }
     }
 
@@ -65,6 +68,13 @@ impl EpisodeKind {
     pub const fn failing(self) -> EpisodeKind {
         EpisodeKind {
             is_failure: true,
+            ..self
+        }
+    }
+
+    pub const fn with_participle(self, participle: &'static str) -> EpisodeKind {
+        EpisodeKind {
+            participle: Some(participle),
             ..self
         }
     }
