@@ -2,6 +2,7 @@
 //! that wait.
 
 use crate::user_text::{ShortTexts, abbreviate};
+use lightcone_protocol::SummaryHint;
 use lightcone_trace::NodeId;
 use lightcone_trace::hints::{BandHint, Hint, Hue};
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const CHIP_CHARS_MAX: usize = 12;
 /// A band counts more items than this instead of naming them.
 const NAMED_MAX: usize = 3;
-/// The wording that all of these bands share, so that a crowded figure can join them.
+/// The wording that all of these bands get in a figure without room for their names.
 const ANY_WAIT: &str = "Waiting";
 /// This many items take their colours in turn. Later ones take them from their ids, so that a panel
 /// need not read a whole long run to find a colour.
@@ -35,12 +36,12 @@ pub struct HeldBack {
     last_delivered: BTreeMap<NodeId, ItemId>,
 }
 
-/// A name that is short enough for a chip. A long one loses its middle.
+/// A name that is short enough for a chip in a table. A long one loses its middle words.
 pub fn chip_text(name: &str) -> String {
     abbreviate(name, CHIP_CHARS_MAX)
 }
 
-/// Like [`chip_text`], but different names stay different. "x=2" keeps its form.
+/// A name for a chip in the diagram, where a long one gets a letter. "x=2" keeps its form.
 fn distinct_chip_text(texts: &mut ShortTexts, name: &str) -> String {
     let mut shorten = |text| texts.shorten(text, CHIP_CHARS_MAX);
     match name.split_once('=') {
@@ -80,6 +81,11 @@ impl ItemHues {
     pub fn of(&self, id: ItemId) -> Hue {
         item_hue(id, self.0.get(&id).copied().unwrap_or(self.0.len()))
     }
+}
+
+/// The explanations of the letters that items have got since the last call.
+pub fn take_letters(held: &mut HeldBack) -> Vec<SummaryHint> {
+    held.short_texts.take_hints()
 }
 
 impl HeldBack {
@@ -139,53 +145,41 @@ impl HeldBack {
             .get(&node)
             .filter(|waiting| !waiting.is_empty())?;
         let count = waiting.len();
-        let counted = format!("{count} waiting");
         if count > NAMED_MAX {
-            return Some(BandHint::new(
-                Hue::Amber,
-                &[&format!("{count} messages wait"), &counted, ANY_WAIT],
-            ));
+            let counted = format!("{count} messages wait");
+            return Some(BandHint::new(Hue::Amber, &[&counted, ANY_WAIT]));
         }
-        let mut names: Vec<&str> = waiting
-            .iter()
-            .filter_map(|id| Some(self.item(*id)?.name.as_str()))
-            .collect();
+
+        let items = waiting.iter().filter_map(|id| self.item(*id));
+        let names = Vec::from_iter(items.map(|item| item.name.as_str()).chain(cause));
+        let mut names = without_values(names);
+        let cause = cause.and_then(|_| names.pop());
         // Any other order would suggest that of the queue.
         names.sort_unstable();
         let sentence = match names.split_last()? {
             (only, []) => format!("{only} waits"),
             (last, others) => format!("{} and {last} wait", others.join(", ")),
         };
-        let shortest = match names[..] {
-            // The key alone still says which write waits.
-            [only] => only.split_once('=').map(|(key, _)| format!("{key} waits")),
-            _ => Some(counted),
-        };
-        let longest = cause.map(|cause| {
-            let mut wordings = vec![
-                format!("{sentence} in the buffer for {cause}"),
-                format!("{sentence} for {cause}"),
-            ];
-            // What a write waits for says more than its value, if the keys tell the two apart.
-            if let [only] = names[..]
-                && let Some((key, _)) = only.split_once('=')
-                && let [awaited, _] = Vec::from_iter(cause.split('='))[..]
-                && key != awaited
-            {
-                wordings.push(format!("{key} waits for {awaited}"));
-            }
-            wordings
-        });
+
+        let with_cause = cause.map(|cause| format!("{sentence} for {cause}"));
         Some(BandHint {
-            wordings: longest
-                .into_iter()
-                .flatten()
-                .chain([sentence])
-                .chain(shortest)
-                .chain([ANY_WAIT.into()])
-                .collect(),
+            wordings: Vec::from_iter(with_cause.into_iter().chain([sentence, ANY_WAIT.into()])),
             hue: Hue::Amber,
             ..BandHint::default()
         })
+    }
+}
+
+/// Shortens writes such as "x=2" to their keys, if these tell them apart.
+fn without_values(names: Vec<&str>) -> Vec<&str> {
+    let keys = Vec::from_iter(
+        names
+            .iter()
+            .filter_map(|name| Some(name.split_once('=')?.0)),
+    );
+    if BTreeSet::from_iter(&keys).len() == names.len() {
+        keys
+    } else {
+        names
     }
 }

@@ -4,7 +4,8 @@
 //! They must keep their form, because steps find events by them, or because they are hashed.
 
 use crate::labels::quote_name;
-use lightcone_base::format::{replace_words, shorten};
+use lightcone_base::format::{quoted, replace_words};
+use lightcone_protocol::SummaryHint;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A sentence quotes this many characters. The limit only guards against a pasted document.
@@ -50,8 +51,9 @@ fn is_separator(c: &char) -> bool {
     matches!(c, ' ' | '_' | '-' | '/')
 }
 
-/// Replaces the middle of a long text with an ellipsis, between words if possible. The end stays,
-/// because that is where similar texts usually differ: "Soup for…table 4".
+/// Replaces the middle words of a long text with an ellipsis. The end stays, because that is where
+/// similar texts usually differ: "Soup for…table 4". The first and the last word stay whole even if
+/// that takes more characters, unless one alone is too long.
 pub fn abbreviate(text: &str, chars_max: usize) -> String {
     let printable = |c: char| if c.is_control() { ' ' } else { c };
     let chars: Vec<char> = text.chars().map(printable).collect();
@@ -60,59 +62,79 @@ pub fn abbreviate(text: &str, chars_max: usize) -> String {
         return String::from_iter(chars);
     }
 
-    // The end gets up to half of the room. Look at one more character, which may be a separator.
-    let end = &chars[chars.len() - chars_max / 2 - 1..];
-    let separator = end[..end.len() - 1].iter().position(is_separator);
-    let tail = &end[separator.unwrap_or(0) + 1..];
+    // The end gets up to half of the room, or else its last word.
+    let breaks = Vec::from_iter((0..chars.len() - 1).filter(|&at| is_separator(&chars[at])));
+    let tail_counts = || breaks.iter().map(|at| chars.len() - at - 1);
+    let tail_count = tail_counts()
+        .find(|&count| count <= chars_max / 2)
+        .or(tail_counts()
+            .next_back()
+            .filter(|&count| count <= chars_max))
+        .unwrap_or(chars_max / 2);
 
-    let room = chars_max - tail.len();
-    let word_end = chars[..=room].iter().rposition(is_separator);
-    let head_count = word_end.filter(|&count| count >= HEAD_CHARS_MIN);
-    let head = &chars[..head_count.unwrap_or(room)];
+    let room = (chars_max - tail_count).max(HEAD_CHARS_MIN);
+    let head_counts = || breaks.iter().copied().filter(|&at| at >= HEAD_CHARS_MIN);
+    let head_count = head_counts()
+        .rfind(|&count| count <= room)
+        .or(head_counts().next().filter(|&count| count <= chars_max))
+        .unwrap_or(room);
+
+    if head_count + 1 + tail_count >= chars.len() {
+        return String::from_iter(chars);
+    }
+    let [head, tail] = [&chars[..head_count], &chars[chars.len() - tail_count..]];
     format!("{}…{}", String::from_iter(head), String::from_iter(tail))
 }
 
-/// The short forms of a run's texts. Different texts get different forms.
+/// The short forms of a run's texts. One that is too long gets a letter, which the diagram explains.
 #[derive(Clone, Debug, Default)]
 pub struct ShortTexts {
-    /// The form of each text that is too long.
-    forms: BTreeMap<String, String>,
-    /// The text that each of those forms stands for.
-    texts: BTreeMap<String, String>,
+    /// The letter of each text that is too long.
+    letters: BTreeMap<String, String>,
+    /// The letters in use, each with whether it stands for a longer text or for itself.
+    taken: BTreeMap<String, bool>,
+    /// The explanations of new letters, until they are taken.
+    hints: Vec<SummaryHint>,
 }
 
 impl ShortTexts {
     /// A text keeps the form that it gets first, so later texts do not change what is drawn.
     pub fn shorten(&mut self, text: &str, chars_max: usize) -> String {
-        if let Some(form) = self.forms.get(text) {
-            return form.clone();
+        if let Some(letter) = self.letters.get(text) {
+            return letter.clone();
         }
-        let mut form = abbreviate(text, chars_max);
-        if form == text {
-            return form;
+        if text.chars().count() <= chars_max + 1 {
+            let form = abbreviate(text, chars_max);
+            let may_be_letter = form.len() == 1 || self.taken.contains_key(&form);
+            let is_taken = may_be_letter && *self.taken.entry(form.clone()).or_default();
+            return if is_taken { quoted(&form) } else { form };
         }
 
-        if let Some(rival) = self.texts.get(&form) {
-            let difference = from_first_difference(text, rival);
-            form = format!("…{}", shorten(&difference, chars_max - 1));
-        }
-        if self.texts.contains_key(&form) {
-            form = format!("{} #{}", abbreviate(text, chars_max), self.texts.len() + 1);
-        }
-        self.forms.insert(text.into(), form.clone());
-        self.texts.insert(form.clone(), text.into());
-        form
+        let mut letters = (self.letters.len()..).map(nth_letter);
+        let letter = letters.find(|letter| !self.taken.contains_key(letter));
+        let letter = letter.expect("the letters never end");
+        self.letters.insert(text.into(), letter.clone());
+        self.taken.insert(letter.clone(), true);
+        self.hints.push(SummaryHint::Letter {
+            letter: letter.clone(),
+            text: whole(text),
+        });
+        letter
+    }
+
+    /// The explanations of the letters that are new since the last call.
+    pub fn take_hints(&mut self) -> Vec<SummaryHint> {
+        std::mem::take(&mut self.hints)
     }
 }
 
-/// The rest of a text, from the word in which it first differs from another.
-fn from_first_difference(text: &str, other: &str) -> String {
-    let pairs = text.chars().zip(other.chars());
-    let common: Vec<char> = pairs.take_while(|(a, b)| a == b).map(|(a, _)| a).collect();
-    let word_part = common.iter().rev().take_while(|c| !is_separator(c));
-    // In a long word, the difference itself must still be visible.
-    let start = common.len() - word_part.take(HEAD_CHARS_MIN).count();
-    text.chars().skip(start).collect()
+/// A to Z, then A2 to Z2, and so on.
+fn nth_letter(index: usize) -> String {
+    let letter = char::from(b'A' + (index % 26) as u8);
+    match index / 26 {
+        0 => letter.into(),
+        round => format!("{letter}{}", round + 1),
+    }
 }
 
 /// Restores the texts that a violation's explanation has cut. Takes the cut and the whole form of

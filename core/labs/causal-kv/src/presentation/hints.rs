@@ -4,15 +4,25 @@
 use super::labels;
 use crate::protocol::{CausalKv, ClientRequest, Ctx, Message, Note, Outcome, Version};
 use lightcone_lab_common::held_back::{HeldBack, Item};
+use lightcone_lab_common::held_back::{ItemId, take_letters};
 use lightcone_lab_common::labels::{Quoting, quote_name};
 use lightcone_lab_common::user_text::{diagram_name, diagram_text};
+use lightcone_protocol::SummaryHint;
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
 use lightcone_trace::{NodeId, RecordKind};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 #[derive(Clone, Default)]
 pub(crate) struct Hints {
     held: HeldBack,
+    /// The first write of each key, and whether it is still the only one.
+    keys: BTreeMap<Arc<str>, (ItemId, bool)>,
+    /// The key and the dependencies of each write.
+    writes: BTreeMap<ItemId, (Arc<str>, Vec<u32>)>,
+    /// Those of the current record.
+    summary_hints: Vec<SummaryHint>,
 }
 
 type Cx<'a> = HintContext<'a, CausalKv>;
@@ -27,12 +37,32 @@ fn request_hint(request: &ClientRequest, hue: Hue) -> MessageHint {
     MessageHint::new(hue).saying(&[&text])
 }
 
+/// The write that some entries of a clock stand for, if there is exactly one entry.
+fn only_write<'a>(mut entries: impl Iterator<Item = (NodeId, &'a u32)>) -> Option<ItemId> {
+    let (node, &number) = entries.next()?;
+    entries.next().is_none().then_some((node, number))
+}
+
+/// The "x" of "x=2".
+fn key_in(name: &str) -> &str {
+    name.split_once('=').map_or(name, |(key, _)| key)
+}
+
 fn write_label(version: &Version) -> String {
     labels::format_write_with(version, Quoting::Off, diagram_text)
 }
 
 impl Hints {
     fn introduce(&mut self, version: &Version) -> Item {
+        let id = version.id();
+        let (first, is_only) = self
+            .keys
+            .entry(Arc::clone(&version.key))
+            .or_insert((id, true));
+        *is_only &= *first == id;
+        let write = || (Arc::clone(&version.key), version.deps.to_vec());
+        self.writes.entry(id).or_insert_with(write);
+
         self.held.introduce(version.id(), || {
             let key = quote_name(&version.key);
             match &version.value {
@@ -43,29 +73,31 @@ impl Hints {
     }
 
     /// The name of the last write that `version` needs from another node, if there is exactly one.
+    /// What its node's previous write has needed already does not count, since that write may have
+    /// replaced it.
     fn dependency(&self, version: &Version) -> Option<&str> {
-        let needed = (0..)
-            .zip(version.deps.iter())
-            .filter(|&(node, &count)| node != version.origin && count > 0);
-        self.only_name(needed)
-    }
+        let (origin, number) = version.id();
+        let previous = self.writes.get(&(origin, number.saturating_sub(1)));
+        let known = |node: NodeId| previous.and_then(|(_, deps)| deps.get(usize::from(node)));
+        let needed = (0..).zip(version.deps.iter());
+        let needed =
+            needed.filter(|&(node, count)| node != origin && count > known(node).unwrap_or(&0));
+        let id = only_write(needed)?;
 
-    fn only_name<'a>(&self, mut needed: impl Iterator<Item = (NodeId, &'a u32)>) -> Option<&str> {
-        let (node, &seq) = needed.next()?;
-        if needed.next().is_some() {
-            return None;
-        }
-        Some(&self.held.item((node, seq))?.name)
+        // The key says enough while it has only one value.
+        let name = self.held.item(id)?.name.as_str();
+        let (key, _) = self.writes.get(&id)?;
+        Some(if self.keys[key].1 { key_in(name) } else { name })
     }
 
     fn write_hint(&mut self, version: &Version, prefix: &str) -> MessageHint {
-        let Item { name, hue } = self.introduce(version);
+        let Item { hue, .. } = self.introduce(version);
         let write = format!("{prefix}{}", write_label(version));
         match self.dependency(version) {
             Some(earlier) => {
-                MessageHint::new(hue).saying(&[&format!("{write}, after {earlier}"), &write, &name])
+                MessageHint::new(hue).saying(&[&format!("{write}, after {earlier}"), &write])
             }
-            None => MessageHint::new(hue).saying(&[&write, &name]),
+            None => MessageHint::new(hue).saying(&[&write]),
         }
     }
 
@@ -83,14 +115,13 @@ impl Hints {
                 outcome: Outcome::Found(Some(versions)),
                 ..
             } => {
-                let text = write_label(&versions[0]);
                 let value = versions[0]
                     .value
                     .as_ref()
                     .map_or("deleted".into(), |value| {
                         diagram_name(&value.display_text())
                     });
-                MessageHint::new(self.introduce(&versions[0]).hue).saying(&[&text, &value])
+                MessageHint::new(self.introduce(&versions[0]).hue).saying(&[&value])
             }
             Message::Answer {
                 outcome: Outcome::Missing(_),
@@ -121,15 +152,19 @@ impl Hints {
                     .iter()
                     .for_each(|(id, _)| self.held.hold(node, *id));
                 let (_, missing) = arrival.held.first()?;
-                return self
-                    .only_name((0..).zip(missing).filter(|(_, count)| **count > 0))
-                    .map(String::from);
+                let id = only_write((0..).zip(missing).filter(|(_, count)| **count > 0))?;
+                return Some(self.held.item(id)?.name.clone());
             }
             Some(Note::Applied {
                 version, stored, ..
             }) if cx.record.kind == RecordKind::Deliver => {
                 let Item { name, hue } = self.introduce(version);
                 hints.extend(self.held.release_callout(node, version.id()));
+                let short = match version.value {
+                    Some(_) => key_in(&name).into(),
+                    None => quote_name(&version.key),
+                };
+                self.summary_hints.push(SummaryHint::ShortChip(short));
                 let chip = self.held.deliver(node, version.id());
                 // The usual chip would say that the node now stores this value.
                 hints.push(match *stored == version.id() {
@@ -162,11 +197,25 @@ impl DiagramHints<CausalKv> for Hints {
         }
     }
 
+    fn summary_hints(&self) -> &[SummaryHint] {
+        &self.summary_hints
+    }
+
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        self.summary_hints.clear();
         for (id, message) in cx.sent() {
             hints.push(Hint::Message(id, self.message(message)));
+            if let Message::Ask { n, .. } = *message {
+                self.summary_hints.push(SummaryHint::Attempt {
+                    message: id,
+                    stream: 0,
+                    request: [n, 0, 0],
+                });
+            }
         }
+
         let cause = self.track_buffer(cx, hints);
+        self.summary_hints.extend(take_letters(&mut self.held));
         if cx.changes_band || cx.record.kind == RecordKind::Deliver {
             let blocked = cx
                 .band

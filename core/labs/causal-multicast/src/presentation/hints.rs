@@ -3,15 +3,21 @@
 use crate::protocol::{ArrivalResult, CausalMulticast, EventKind, Message};
 use lightcone_base::clock::format_vector;
 use lightcone_lab_common::delivery_log::LoggedItem;
-use lightcone_lab_common::held_back::{HeldBack, Item, ItemId, chip_text};
-use lightcone_lab_common::user_text::diagram_text;
+use lightcone_lab_common::held_back::{HeldBack, Item, ItemId, chip_text, take_letters};
+use lightcone_protocol::SummaryHint;
 use lightcone_protocol::{DiagramHints, HintContext};
+use lightcone_trace::NodeId;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::{Hint, MessageHint};
+use std::collections::BTreeMap;
 
 #[derive(Clone, Default)]
 pub(crate) struct Hints {
     held: HeldBack,
+    /// The only message that each process waits for, if there is one.
+    awaited: BTreeMap<NodeId, ItemId>,
+    /// Those of the current record.
+    summary_hints: Vec<SummaryHint>,
 }
 
 impl LoggedItem for Message {
@@ -41,27 +47,29 @@ impl Hints {
 }
 
 impl DiagramHints<CausalMulticast> for Hints {
+    fn summary_hints(&self) -> &[SummaryHint] {
+        &self.summary_hints
+    }
+
     fn observe(&mut self, cx: &HintContext<'_, CausalMulticast>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         for (id, message) in cx.sent() {
             let Item { name, hue } = self.introduce(message);
-            let text = diagram_text(&message.payload.display_text());
-            let stamped = format!("{text} {}", format_vector(&message.timestamp));
+            let stamped = format!("{name} {}", format_vector(&message.timestamp));
             hints.push(Hint::Message(
                 id,
-                MessageHint::new(hue).saying(&[&stamped, &text, &name]),
+                MessageHint::new(hue).saying(&[&stamped, &name]),
             ));
         }
-        let mut cause = None;
+        self.summary_hints = take_letters(&mut self.held);
+
         match cx.note().map(|note| &note.event) {
             Some(EventKind::Received(message, ArrivalResult::Held(missing))) => {
                 self.held.hold(node, message.id());
-                if let [only] = &missing[..] {
-                    cause = self
-                        .held
-                        .item((only.component, only.required))
-                        .map(|item| item.name.clone());
-                }
+                match &missing[..] {
+                    [only] => self.awaited.insert(node, (only.component, only.required)),
+                    _ => self.awaited.remove(&node),
+                };
             }
             Some(EventKind::Received(_, ArrivalResult::Duplicate)) => {
                 return hints.push(Hint::Note("duplicate, ignored".into()));
@@ -73,10 +81,15 @@ impl DiagramHints<CausalMulticast> for Hints {
                 self.introduce(message);
                 hints.extend(self.held.release_callout(node, message.id()));
                 hints.push(self.held.deliver(node, message.id()));
+                if self.awaited.get(&node) == Some(&message.id()) {
+                    self.awaited.remove(&node);
+                }
             }
             _ if !cx.changes_band => return,
             _ => {}
         }
-        hints.push(Hint::Band(node, self.held.band(node, cause.as_deref())));
+        let awaited = self.awaited.get(&node).and_then(|&id| self.held.item(id));
+        let cause = awaited.map(|item| item.name.as_str());
+        hints.push(Hint::Band(node, self.held.band(node, cause)));
     }
 }

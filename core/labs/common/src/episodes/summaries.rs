@@ -140,7 +140,13 @@ impl ItemWriter<'_> {
                 if_dropped.into()
             }
             RecordKind::Act if self.tracker.duplications.contains(&id) => if_duplicated.into(),
-            RecordKind::Heal if lagging.is_empty() => format!("No {noun} is missing anywhere."),
+            // A client's request may still be open, so speak only of those who have received.
+            RecordKind::Heal if lagging.is_empty() => {
+                format!(
+                    "{} the same {noun}s.",
+                    self.subject(self.tracker.group, "has", "have")
+                )
+            }
             RecordKind::Heal => {
                 // A process that only waits for a slow link has nothing to do with the partition.
                 let cut_off = self.tracker.cut_off.get(&action);

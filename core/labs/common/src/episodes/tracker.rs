@@ -286,8 +286,10 @@ impl ItemTracker {
                 let Some(action) = log.owner(id) else { return };
                 let lagging = self.group.iter().filter(|&node| {
                     let process = &self.processes[usize::from(node)];
-                    let holds_items = node == record.node && !process.held.is_empty();
-                    process.lacking > 0 || holds_items
+                    let awaits_acknowledgements = node == record.node
+                        && !process.held.is_empty()
+                        && self.awaits_control_message(trace, node);
+                    process.lacking > 0 || awaits_acknowledgements
                 });
                 self.lagging.insert(action, lagging.collect());
                 let is_cut_off =
@@ -306,6 +308,13 @@ impl ItemTracker {
             }
             _ => {}
         }
+    }
+
+    /// Whether a message about an item has been sent to a process, and has not reached it.
+    fn awaits_control_message(&self, trace: &Trace, node: NodeId) -> bool {
+        (0..).zip(&self.messages).any(|(id, state)| {
+            state.is_control && !state.is_received && trace.message(id).to == node
+        })
     }
 
     /// A `link` record whose cause is a send is a retransmission, or else a frame that is not next

@@ -154,8 +154,8 @@ impl Hints {
         }
     }
 
-    fn transaction_box(&self, transaction: Transaction, line: &Line) -> BandHint {
-        let long = format!("{}{}", transaction.name(), self.suffix(&line.name));
+    fn transaction_box(transaction: Transaction, line: &Line) -> BandHint {
+        let long = format!("{} {}", transaction.name(), diagram_name(&line.name));
         let short = match transaction {
             Transaction::WriteBack => "WB",
             _ => transaction.name().trim_start_matches("Bus"),
@@ -275,7 +275,7 @@ impl DiagramHints<Mesi> for Hints {
             })) => {
                 hints.push(Hint::Band(
                     bus,
-                    Some(self.transaction_box(start.transaction, &start.line)),
+                    Some(Hints::transaction_box(start.transaction, &start.line)),
                 ));
             }
             Some(Note::Bus(BusNote { ended: Some(_), .. })) => hints.push(Hint::Band(bus, None)),

@@ -39,6 +39,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.phrases = PHRASES;
     profile.process_nouns = &[("p|cpu|core|processor|process", "C")];
     profile.size_settings = &["caches"];
+    profile.stated_settings = &["lines", "size", "ways", "line"];
     profile.delay_us = 2_000;
     profile.message_names = &[
         "BusRd",

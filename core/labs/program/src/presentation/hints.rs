@@ -4,7 +4,7 @@
 use super::views::{extend_cuts, usual_hue};
 use crate::description::cut_views;
 use crate::protocol::note::NoteContent;
-use crate::protocol::values::{format_call, format_call_with_names, state_band, visible_name};
+use crate::protocol::values::{format_call, state_band, visible_name};
 use crate::protocol::{Message, Python};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::{Context, DiagramHints, HintContext, TracePrefix};
@@ -18,6 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 type Cx<'a> = HintContext<'a, Python>;
 
 const REPEATED: &str = "repeated messages";
+/// States that say no more than a lane without a band.
+const EMPTY_STATES: [&str; 2] = ["idle", "up"];
 
 /// The messages of one kind on one link.
 type Channel = (NodeId, NodeId, &'static str);
@@ -36,6 +38,9 @@ pub(crate) struct Hints {
     /// The prints of the current step that are still drawn, and whether the step has sent anything.
     prints: Vec<RecordId>,
     has_sent: bool,
+    /// The state that the current step has set, and the labels of the messages that it has sent.
+    new_state: Option<&'static str>,
+    sent_labels: Vec<String>,
     /// The first words of the states that the program computes, such as `promised 3`, in order of
     /// first appearance.
     computed_states: Vec<&'static str>,
@@ -126,6 +131,25 @@ fn hue_by_first_word(state: &'static str, computed_states: &mut Vec<&'static str
         .unwrap_or(0)]
 }
 
+/// Whether a state has a message's name, in any tense, and the message has all of its numbers.
+fn repeats(state: &str, label: &str) -> bool {
+    let words = |text| {
+        let parts = str::split(text, |c: char| !c.is_alphanumeric());
+        Vec::from_iter(parts.filter(|word| !word.is_empty()))
+    };
+    let [state, label] = [state, label].map(words);
+    let ([state_name, state_values @ ..], [name, values @ ..]) = (&state[..], &label[..]) else {
+        return false;
+    };
+    let mut numbers = state_values
+        .iter()
+        .filter(|word| word.parse::<u64>().is_ok())
+        .peekable();
+    state_name.starts_with(name)
+        && numbers.peek().is_some()
+        && numbers.all(|number| values.contains(number))
+}
+
 /// If all of a program's messages are routine, they are its subject.
 fn is_background(ctx: &Context<Python>, kind: &str) -> bool {
     let description = ctx.setup.lab.description;
@@ -196,8 +220,18 @@ impl Hints {
             | RecordKind::Timeout => {
                 self.prints = Vec::new();
                 self.has_sent = false;
+                self.sent_labels.clear();
             }
             _ => {}
+        }
+        // So does a request, if the message has its name.
+        if let Some(input) = step_input(cx.history.trace, cx.id)
+            && let Some(request) = cx.history.request(cx.history.trace.record(input))
+            && cx
+                .sent()
+                .any(|(_, message)| message.kind == request.operation.name)
+        {
+            hints.push(Hint::Bookkeeping(input, ""));
         }
         if self.has_sent {
             hints.extend(
@@ -205,6 +239,19 @@ impl Hints {
                     .drain(..)
                     .map(|print| Hint::Bookkeeping(print, "prints")),
             );
+        }
+    }
+
+    /// A computed state such as "promised 3" gets no band if the step also sends `promise(3)`.
+    fn hide_repeated_state(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        let sent = cx.sent().take(1);
+        self.sent_labels
+            .extend(sent.map(|(_, message)| format_call(message.kind, &message.fields)));
+        if let Some(state) = self.new_state
+            && self.sent_labels.iter().any(|label| repeats(state, label))
+        {
+            self.new_state = None;
+            hints.push(Hint::Band(cx.record.node, None));
         }
     }
 
@@ -219,8 +266,8 @@ impl Hints {
                 .unwrap_or_default(),
         );
         let label = format_call(message.kind, &message.fields);
-        let with_names = format_call_with_names(message.kind, &message.fields);
-        let hint = MessageHint::new(hue).saying(&[&with_names, &label, visible_name(message.kind)]);
+
+        let hint = MessageHint::new(hue).saying(&[&label, visible_name(message.kind)]);
         let channel = (
             cx.record.node,
             cx.history.trace.message(id).to,
@@ -259,6 +306,12 @@ impl DiagramHints<Python> for Hints {
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let record = cx.record;
+        if matches!(
+            record.kind,
+            RecordKind::Timeout | RecordKind::Receive | RecordKind::Request
+        ) {
+            self.new_state = None;
+        }
         match record.kind {
             RecordKind::Timeout => self.is_repeating = true,
             RecordKind::Receive => self.is_repeating = self.repeated.remove(&record.message),
@@ -278,17 +331,17 @@ impl DiagramHints<Python> for Hints {
         if cx.changes_band {
             self.arrived
                 .retain(|(from, to, _), _| *from != record.node && *to != record.node);
-            hints.push(Hint::Band(
-                record.node,
-                cx.band
-                    .map(|band| band_hint(cx.ctx, band, &mut self.computed_states)),
-            ));
+            let band = cx.band.filter(|band| !EMPTY_STATES.contains(&band.word));
+            let hint = band.map(|band| band_hint(cx.ctx, band, &mut self.computed_states));
+            hints.push(Hint::Band(record.node, hint));
+            self.new_state = band.map(|band| band.word);
         }
         hints.extend(
             cx.sent()
                 .map(|(id, message)| Hint::Message(id, self.message(cx, id, message))),
         );
         self.hide_prints(cx, hints);
+        self.hide_repeated_state(cx, hints);
         hints.extend(self.clock_reading(cx));
         extend_cuts(cx, &mut self.cuts);
     }

@@ -25,7 +25,9 @@ use std::rc::Rc;
 
 type Cx<'a> = CheckContext<'a, Queue>;
 
-static PRODUCE: EpisodeKind = EpisodeKind::new("message", "messages").folding_bursts();
+static PRODUCE: EpisodeKind = EpisodeKind::new("message", "messages")
+    .folding_bursts()
+    .with_participle("produced");
 static CONSUME: EpisodeKind = EpisodeKind::new("poll", "polls").folded_after(2);
 static DELIVERY: EpisodeKind = EpisodeKind::new("delivery", "deliveries");
 static REDELIVERY: EpisodeKind = EpisodeKind::new("redelivery", "redeliveries").headline();

@@ -1,14 +1,18 @@
 //! Hints for the diagram: a broker has a track for each queue, whose band follows the message that
 //! it has handled last.
 
+mod plumbing;
+
 use super::labels;
+use crate::protocol::ControlKind;
 use crate::protocol::note::{DeliveryState, MoveReason, RequestResult, TransitionNote};
 use crate::protocol::{
     BrokerReply, ClientRequest, Ctx, Id, Message, MessagePhase, Note, Queue, StoredMessage,
 };
 use lightcone_base::format::{capitalised, pluralize};
-use lightcone_base::json::{Payload, millis_text};
+use lightcone_base::json::Payload;
 use lightcone_lab_common::user_text::{CELL_CHARS_MAX, ShortTexts, diagram_name};
+use lightcone_protocol::SummaryHint;
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::frame::Band;
@@ -37,6 +41,9 @@ pub(crate) struct Hints {
     received: BTreeMap<NodeId, Id>,
     has_owner_changed: bool,
     roles: Roles,
+    plumbing: plumbing::Plumbing,
+    /// Those of the current record.
+    summary_hints: Vec<SummaryHint>,
 }
 
 #[derive(Clone, Default)]
@@ -96,7 +103,15 @@ fn request_hint(request: &ClientRequest, name: &str) -> MessageHint {
         }
         ClientRequest::Consume { .. } => MessageHint::new(Hue::Black).saying(&["consume"]),
         ClientRequest::Ack { .. } => MessageHint::new(Hue::Green).saying(&["ack"]),
-        ClientRequest::Call { .. } => MessageHint::new(Hue::Purple),
+        ClientRequest::Call { call, .. } => {
+            let verb = match call.verb {
+                ControlKind::Nack => "nack",
+                ControlKind::Extend => "extend",
+                ControlKind::DeadLetters => "dead letters",
+                ControlKind::Redrive => "redrive",
+            };
+            MessageHint::new(Hue::Purple).saying(&[verb])
+        }
     }
 }
 
@@ -144,7 +159,7 @@ impl Hints {
                 BrokerReply::Delivered { item, delivery, .. } => {
                     let name = self.name(cx.ctx, item.id);
                     let again = if delivery.count > 1 { " again" } else { "" };
-                    MessageHint::new(Hue::Blue).saying(&[&format!("{name}{again}"), &name])
+                    MessageHint::new(Hue::Blue).saying(&[&format!("{name}{again}")])
                 }
                 BrokerReply::Acked(Ok(())) => minor.hidden_as("replies to acks"),
                 BrokerReply::Acked(Err(_)) => MessageHint::new(Hue::Red),
@@ -173,7 +188,7 @@ impl Hints {
             Message::Fetch { .. } => MessageHint::new(Hue::Teal).faint(),
             Message::Copy { .. } => update(&["update"]),
             Message::Stored { lacks, .. } => update(&[answer_to_offer(lacks)]),
-            Message::Offer { .. } => update(&["which do you lack?", "offer"]),
+            Message::Offer { .. } => update(&["offer"]),
             Message::Mark { id, .. } => {
                 let name = self.name(cx.ctx, *id);
                 update(&[&format!("{name} delivered"), "delivered"])
@@ -185,36 +200,17 @@ impl Hints {
 
     fn state_band(&self, ctx: &Ctx, transition: &TransitionNote) -> BandHint {
         let name = self.name(ctx, transition.id);
-        let (hue, state, word) = match transition.to {
-            DeliveryState::Ready => (Hue::Blue, "ready".to_string(), "Ready"),
-            DeliveryState::InFlight if transition.reason == MoveReason::Delivered => (
-                Hue::Amber,
-                format!(
-                    "invisible for up to {} ms",
-                    millis_text(ctx.setup.visibility_us)
-                ),
-                "Invisible",
-            ),
-            DeliveryState::InFlight => (Hue::Amber, "invisible".into(), "Invisible"),
+        let (hue, word) = match transition.to {
+            DeliveryState::Ready => (Hue::Blue, "ready"),
+            DeliveryState::InFlight => (Hue::Amber, "invisible"),
             DeliveryState::Acked if transition.reason == MoveReason::RemovedOnDelivery => {
-                (Hue::Grey, "deleted".into(), "Deleted")
+                (Hue::Grey, "deleted")
             }
-            DeliveryState::Acked => (Hue::Green, "acknowledged".into(), "Acked"),
-            DeliveryState::Dead => (Hue::Purple, "a dead letter".into(), "Dead"),
-            DeliveryState::Delayed => (Hue::Grey, "delayed".into(), "Delayed"),
+            DeliveryState::Acked => (Hue::Green, "acked"),
+            DeliveryState::Dead => (Hue::Purple, "dead"),
+            DeliveryState::Delayed => (Hue::Grey, "delayed"),
         };
-        let sentence = format!("{name} is {state}");
-        let with_queue = format!("{}: {sentence}", diagram_name(&transition.queue));
-        BandHint::new(
-            hue,
-            &[
-                &format!("Owns {with_queue}"),
-                &with_queue,
-                &sentence,
-                &format!("{name}: {}", word.to_lowercase()),
-                word,
-            ],
-        )
+        BandHint::new(hue, &[&format!("{name}: {word}")])
     }
 
     fn change_track(&mut self, node: NodeId, queue: &Rc<str>) -> &mut Track {
@@ -367,35 +363,15 @@ impl Hints {
         if lane.status.is_some() {
             return lane.status.clone();
         }
+
+        // While the headings of the lanes give the roles, a band would only repeat them.
+        let has_roles = !matches!(self.roles, Roles::Withdrawn);
         if track.is_owner {
-            let idle = || {
-                BandHint::new(
-                    Hue::Teal,
-                    &[&format!("Owns {}", diagram_name(queue)), "Owner"],
-                )
-            };
-            return Some(track.message_band.clone().unwrap_or_else(idle));
+            let owns = format!("Owns {}", diagram_name(queue));
+            let idle = (!has_roles).then(|| BandHint::new(Hue::Teal, &[&owns, "Owner"]));
+            return track.message_band.clone().or(idle);
         }
-        let name = self.name(cx.ctx, *track.copies.first()?);
-        // A single track has no label, so the band names its queue where there is room.
-        let with_queue = |text: &str| format!("{text} in {}", diagram_name(queue));
-        Some(match track.copies.len() {
-            1 => {
-                let text = format!("Has a copy of {name}");
-                BandHint::new(
-                    Hue::Grey,
-                    &[&with_queue(&text), &text, "Has a copy", "Copy"],
-                )
-            }
-            count => {
-                let long = format!("Has copies of {count} messages");
-                let short = format!("{count} copies");
-                BandHint::new(
-                    Hue::Grey,
-                    &[&with_queue(&long), &with_queue(&short), &short],
-                )
-            }
-        })
+        (!has_roles && !track.copies.is_empty()).then(|| BandHint::new(Hue::Grey, &["Replica"]))
     }
 
     fn band(&self, cx: &Cx<'_>, band: Option<Band>) -> Option<BandHint> {
@@ -484,7 +460,12 @@ impl DiagramHints<Queue> for Hints {
         }
     }
 
+    fn summary_hints(&self) -> &[SummaryHint] {
+        &self.summary_hints
+    }
+
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
+        self.summary_hints.clear();
         let node = cx.record.node;
         if let Some(Message::Answer {
             answer: BrokerReply::Delivered { item, .. },
@@ -517,10 +498,12 @@ impl DiagramHints<Queue> for Hints {
                 );
             }
             hints.push(Hint::Message(id, self.message(cx, message)));
+            self.plumbing.mark(cx, id, message, &mut self.summary_hints);
         }
         self.changed_queues.clear();
         self.update_tracks(cx, hints);
         self.assign_roles(cx, hints);
+        self.summary_hints.extend(self.short_texts.take_hints());
         if let Some(Note::Failed { .. }) = cx.note() {
             hints.push(Hint::Callout("Fails".into()));
         }

@@ -58,6 +58,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.phrases = PHRASES;
     profile.process_nouns = &[("c|worker", "w")];
     profile.size_settings = &["brokers", "producers", "consumers"];
+    profile.stated_settings = &["replicas", "min_replicas", "visibility_ms", "max_receives"];
     profile.message_names = &[
         "Produce",
         "Consume",

@@ -2,6 +2,7 @@
 //! term.
 
 mod lock_tracks;
+mod plumbing;
 
 use super::labels;
 use crate::protocol::locks::committed::CommittedLocks;
@@ -13,6 +14,7 @@ use crate::protocol::{
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::lock_band::lock_band;
 use lightcone_lab_common::user_text::diagram_name;
+use lightcone_protocol::SummaryHint;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint};
 use lightcone_spec::Values;
 use lightcone_trace::causality::step_input;
@@ -111,6 +113,8 @@ pub(crate) struct Hints {
     held: BTreeMap<NodeId, Vec<Claim>>,
     /// The lock that each client waits for.
     awaited: BTreeMap<NodeId, Claim>,
+    /// Those of the current record.
+    summary_hints: Vec<SummaryHint>,
 }
 
 fn append_hint(message: &Message) -> MessageHint {
@@ -134,20 +138,23 @@ fn append_hint(message: &Message) -> MessageHint {
         1 if matches!(*entries[0].command, Command::Noop) => {
             return append.saying(&["AppendEntries", "Append"]);
         }
-        1 => format!("entry {first}"),
-        count => format!("entries {first}–{}", prev_index + count),
+        1 => format!("[{first}]"),
+        count => format!("[{first}–{}]", prev_index + count),
     };
-    append.saying(&[&format!("AppendEntries: {indices}"), &indices, "Append"])
+    append.saying(&[
+        &format!("AppendEntries {indices}"),
+        &format!("Append {indices}"),
+    ])
 }
 
 fn request_hint(request: &ClientRequest) -> MessageHint {
     let plain = MessageHint::new(Hue::Black);
     match request {
-        ClientRequest::Register => plain.saying(&["open session", "open"]),
+        ClientRequest::Register => plain.saying(&["open session"]),
         ClientRequest::Acquire(lock, mode) => {
             let short = format!("acquire {}", diagram_name(lock));
             if *mode == Mode::Shared {
-                plain.saying(&[&format!("{short} (shared)"), &short])
+                plain.saying(&[&format!("{short} (shared)")])
             } else {
                 plain.saying(&[&short])
             }
@@ -194,11 +201,9 @@ fn message_hint(cx: &Cx<'_>, message: &Message) -> MessageHint {
             granted: true,
             pre: true,
             ..
-        } => MessageHint::new(Hue::Teal).saying(&["Would vote", "Yes"]),
+        } => MessageHint::new(Hue::Teal).saying(&["Would vote"]),
         Message::Vote { granted: true, .. } => MessageHint::new(Hue::Blue).saying(&["Vote"]),
-        Message::Vote { granted: false, .. } => {
-            MessageHint::new(Hue::Red).saying(&["Refused", "No"])
-        }
+        Message::Vote { granted: false, .. } => MessageHint::new(Hue::Red).saying(&["Refused"]),
         Message::AppendEntries {
             prev_index,
             entries,
@@ -213,10 +218,10 @@ fn message_hint(cx: &Cx<'_>, message: &Message) -> MessageHint {
             result: Err(conflict),
             ..
         } if conflict.index == 0 => {
-            MessageHint::new(Hue::Red).saying(&[&format!("No: term is {term}"), "No"])
+            MessageHint::new(Hue::Red).saying(&[&format!("No: term is {term}")])
         }
         Message::AppendReply { result: Err(_), .. } => {
-            MessageHint::new(Hue::Red).saying(&["Rejected", "No"])
+            MessageHint::new(Hue::Red).saying(&["Rejected"])
         }
         Message::AppendReply { .. } => {
             let ok = MessageHint::new(Hue::Grey).saying(&["OK"]).faint();
@@ -584,16 +589,23 @@ impl DiagramHints<RaftLock> for Hints {
         })
     }
 
+    fn summary_hints(&self) -> &[SummaryHint] {
+        &self.summary_hints
+    }
+
     fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
         self.add_lock_tracks(cx, hints);
     }
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         self.changed_locks.clear();
+        self.summary_hints.clear();
         for (id, message) in cx.sent() {
             let mut hint = message_hint(cx, message);
             if self.is_poll(cx, id, message) || repeats_answer(cx, id, message) {
                 hint = hint.faint().hidden_as("repeated requests");
+            } else {
+                plumbing::mark(cx, id, message, &mut self.summary_hints);
             }
             hints.push(Hint::Message(id, hint));
         }

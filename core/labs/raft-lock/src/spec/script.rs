@@ -61,6 +61,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.state_settings = &["logs", "terms", "votes", "commits"];
     profile.size_settings = &["servers", "clients"];
+    profile.stated_settings = &["lease_ms"];
     profile.message_names = &[
         "RequestVote",
         "Vote",

@@ -32,12 +32,7 @@ fn tracks_follow_the_committed_state() {
     });
     assert_eq!(
         bands.collect::<Vec<_>>(),
-        [
-            "client_B",
-            "client_B holds, client_A waits",
-            "client_A",
-            "free"
-        ]
+        ["B holds", "B holds, A waits", "A holds", "free"]
     );
     let beliefs = hints.iter().filter_map(|hint| match hint {
         Hint::Band(client, Some(band)) if band.hue == Hue::Red => {

@@ -2,8 +2,9 @@
 
 use crate::protocol::{Ctx, Message, Multicast, Note, TotalOrder, account};
 use lightcone_lab_common::delivery_log::LoggedItem;
-use lightcone_lab_common::held_back::{HeldBack, Item, ItemId, chip_text};
+use lightcone_lab_common::held_back::{HeldBack, Item, ItemId, chip_text, take_letters};
 use lightcone_lab_common::user_text::diagram_text;
+use lightcone_protocol::SummaryHint;
 use lightcone_protocol::{DiagramHints, HintContext};
 use lightcone_trace::hints::{BandHint, Hint, Hue, MessageHint, RunHints};
 use lightcone_trace::{NodeId, RecordKind};
@@ -12,6 +13,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Default)]
 pub(crate) struct Hints {
     held: HeldBack,
+    /// Those of the current record.
+    summary_hints: Vec<SummaryHint>,
     /// Each process's balance, once it has delivered a change to the account.
     balances: BTreeMap<NodeId, i64>,
     /// The multicasts in the order of their first delivery, how many each process has delivered,
@@ -120,12 +123,18 @@ impl DiagramHints<TotalOrder> for Hints {
         }
     }
 
+    fn summary_hints(&self) -> &[SummaryHint] {
+        &self.summary_hints
+    }
+
     fn observe(&mut self, cx: &HintContext<'_, TotalOrder>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         hints.extend(
             cx.sent()
                 .map(|(id, message)| Hint::Message(id, self.message(cx.ctx, message))),
         );
+        self.summary_hints = take_letters(&mut self.held);
+
         match (cx.note(), cx.received()) {
             (Some(Note::Multicast { message, .. }), _) | (_, Some(Message::Multicast(message))) => {
                 self.introduce(cx.ctx, message);

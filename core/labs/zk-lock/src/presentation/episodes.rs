@@ -9,6 +9,8 @@ mod summary;
 mod switches;
 mod wording;
 
+pub(super) use messages::push_of;
+
 use super::queues::{QueueNode, Queues};
 use crate::protocol::note::{LockNote, LockStatus, StatusNote};
 use crate::protocol::tree::Path;
@@ -80,8 +82,6 @@ enum Fact {
     /// That server applies the change.
     CaughtUp,
     Replied,
-    /// This client creates the lock's own node, under which the queue will be.
-    ParentCreated(NodeId),
     /// With its client's obstacle, and the client that it has to wait for.
     Queued(Box<QueueNode>, Obstacle, Option<(NodeId, Obstacle)>),
     /// A watch that the user has set fires.

@@ -2,6 +2,7 @@
 //! words for messages.
 
 mod file;
+mod plumbing;
 
 use super::labels;
 use super::queues::{QueueNode, Queues};
@@ -18,6 +19,7 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_lab_common::lock_band::lock_band;
 use lightcone_lab_common::user_text::{diagram_name, diagram_text};
+use lightcone_protocol::SummaryHint;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hint, Hue, LaneGroup, MessageHint, RunHints};
@@ -45,10 +47,7 @@ pub(crate) struct Hints {
     expired: BTreeSet<NodeId>,
     /// The servers that serve clients. The others have no established epoch.
     serving: BTreeSet<NodeId>,
-    /// The clients that create their node in a lock's queue.
-    joining: BTreeSet<NodeId>,
-    /// Those of them that must first create the node of the lock itself.
-    lacking_parent: BTreeSet<NodeId>,
+    plumbing: plumbing::Plumbing,
     /// The latest note on each lock node that a client holds or waits with.
     claims: BTreeMap<NodeId, Vec<LockNote>>,
 }
@@ -102,11 +101,11 @@ fn request_hint(op: &Op) -> MessageHint {
         Op::Exists { path, watch: true } | Op::GetAndWatch { path } if is_lock_node(path) => {
             watch.saying(&["watch"])
         }
-        Op::List { watch: true, .. } => watch.saying(&["watch all", "watch"]),
+        Op::List { watch: true, .. } => watch.saying(&["watch all"]),
         Op::List { .. } => MessageHint::new(Hue::Grey)
             .saying(&["getChildren"])
             .faint()
-            .hidden_as("queue listings"),
+            .hidden_as("getChildren"),
         Op::Exists { path, .. } if is_lock_node(path) => {
             MessageHint::new(Hue::Black).saying(&["exists?"])
         }
@@ -125,7 +124,7 @@ fn answer_hint(result: &OpResult) -> MessageHint {
                 .faint(),
             None => minor.hidden_as("other replies"),
         },
-        OpResult::Children(_) => minor.hidden_as("queue listings"),
+        OpResult::Children(_) => minor.hidden_as("getChildren"),
         OpResult::Done => minor.hidden_as("other replies"),
         OpResult::Stat(Some(_)) => minor.saying(&["exists"]).hidden_as("other replies"),
         OpResult::Stat(None) | OpResult::Data(..) => minor,
@@ -136,7 +135,7 @@ fn answer_hint(result: &OpResult) -> MessageHint {
 /// The words for creating the parent of a lock's queue. By its name, "create lock" would read as
 /// taking the lock. `None` for the repeated request to join the queue.
 fn parent_hint(message: &Message) -> Option<MessageHint> {
-    let wordings = match message {
+    let wording = match message {
         Message::ToClient {
             says:
                 ToClient::Push {
@@ -145,14 +144,14 @@ fn parent_hint(message: &Message) -> Option<MessageHint> {
                 },
             ..
         } => match result {
-            OpResult::Failed(OpError::NoNode) => ["no parent node", "no parent"],
-            OpResult::Failed(_) => ["parent exists", "exists"],
-            _ => ["parent created", "created"],
+            OpResult::Failed(OpError::NoNode) => "no parent",
+            OpResult::Failed(_) => "parent exists",
+            _ => "parent created",
         },
         _ if lock_of(message).is_some() => return None,
-        _ => ["create parent", "parent"],
+        _ => "create parent",
     };
-    Some(MessageHint::new(Hue::Grey).faint().saying(&wordings))
+    Some(MessageHint::new(Hue::Grey).faint().saying(&[wording]))
 }
 
 fn server_hint(zab: &Zab) -> MessageHint {
@@ -209,13 +208,14 @@ impl Hints {
                     what: Push::Answer { result, .. },
                     ..
                 } => answer_hint(result),
-                ToClient::Push { .. } => {
-                    MessageHint::new(Hue::Magenta).saying(&["watch fires", "fires"])
-                }
+                ToClient::Push { .. } => MessageHint::new(Hue::Magenta).saying(&["watch fires"]),
                 ToClient::Expired => MessageHint::new(Hue::Red)
                     .saying(&["expired"])
                     .faint()
                     .hidden_as(UPKEEP),
+                ToClient::Connected { .. } => {
+                    hide_first_connection(to, minor.saying(&["connected"]))
+                }
                 _ => hide_first_connection(to, minor),
             },
             Message::Access(request) => {
@@ -225,13 +225,16 @@ impl Hints {
                     }
                     op => labels::describe_file_op(op, &mut JsonObject::new(), Quoting::Off),
                 };
-                let with_token = format!("{text}, token {}", request.token);
-                MessageHint::new(Hue::Green).saying(&[&with_token, &text])
+                // The token only matters once it is refused.
+                MessageHint::new(Hue::Green).saying(&[&text])
             }
             Message::Accessed {
                 verdict: AccessResult::Rejected { .. },
+                token,
                 ..
-            } => MessageHint::new(Hue::Red).saying(&["rejected: old token", "rejected"]),
+            } => {
+                MessageHint::new(Hue::Red).saying(&[&format!("token {token} rejected"), "rejected"])
+            }
             Message::Accessed {
                 verdict: AccessResult::Accepted { counter, lines },
                 ..
@@ -239,9 +242,8 @@ impl Hints {
                 Some((_, Message::Access(request))) if matches!(request.op, FileOp::Read) => {
                     self.file.read_reply(*counter, lines)
                 }
-                // The label in the trace names the counter, even after a change to the text.
-                _ if !self.file.is_counter => minor.saying(&["ok"]).hidden_as("other replies"),
-                _ => minor.hidden_as("other replies"),
+                // The file's band has the result.
+                _ => minor.saying(&["ok"]).hidden_as("other replies"),
             },
         }
     }
@@ -343,44 +345,6 @@ impl Hints {
         hints.extend(mistaken.map(|node| Hint::Band(node.client, Some(mistaken_band()))));
     }
 
-    /// Returns whether a message is only sent because a lock has no node yet.
-    fn track_parent(&mut self, from: NodeId, to: NodeId, message: &Message) -> bool {
-        match message {
-            Message::ToServer {
-                says:
-                    ToServer::Request {
-                        op: Op::Create { .. },
-                        ..
-                    },
-                ..
-            } => {
-                self.joining.extend(lock_of(message).map(|_| from));
-                self.lacking_parent.contains(&from)
-            }
-            Message::ToClient {
-                says:
-                    ToClient::Push {
-                        what: Push::Answer { result, .. },
-                        ..
-                    },
-                ..
-            } if self.joining.contains(&to) => match result {
-                OpResult::Failed(OpError::NoNode | OpError::NodeExists) => {
-                    self.lacking_parent.insert(to);
-                    true
-                }
-                OpResult::Created(path, _) if is_lock_node(path) => {
-                    self.joining.remove(&to);
-                    self.lacking_parent.remove(&to);
-                    false
-                }
-                OpResult::Created(..) => self.lacking_parent.contains(&to),
-                _ => false,
-            },
-            _ => false,
-        }
-    }
-
     /// Names the client that a waiting client watches.
     fn track_watch(&mut self, cx: &Cx<'_>, message: &Message, hints: &mut Vec<Hint>) {
         if let Message::ToServer {
@@ -417,12 +381,14 @@ impl DiagramHints<ZkLock> for Hints {
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         self.file.observe(cx, hints);
+        self.plumbing.observe(cx);
         for (id, message) in cx.sent() {
             let to = cx.history.trace.message(id).to;
             let mut hint = self.message(cx, to, message);
-            if self.track_parent(node, to, message) {
-                hint = parent_hint(message).unwrap_or(hint);
-                hint = hint.hidden_as("creation of the lock");
+            if self.plumbing.is_about_parent(id) && !matches!(message, Message::Zab(_)) {
+                hint = parent_hint(message)
+                    .unwrap_or(hint)
+                    .hidden_as("creating the parent node");
             }
             hints.push(Hint::Message(id, hint));
             self.track_watch(cx, message, hints);
@@ -476,8 +442,6 @@ impl DiagramHints<ZkLock> for Hints {
                 self.serving.remove(&node);
                 self.claims.remove(&node);
                 self.watched.remove(&node);
-                self.joining.remove(&node);
-                self.lacking_parent.remove(&node);
             }
             _ => {}
         }
@@ -489,6 +453,10 @@ impl DiagramHints<ZkLock> for Hints {
         }
     }
 
+    fn summary_hints(&self) -> &[SummaryHint] {
+        &self.plumbing.hints
+    }
+
     fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
         for QueueNode { lock, .. } in self.changed.drain(..) {
             let names: Vec<&str> = self
@@ -497,8 +465,8 @@ impl DiagramHints<ZkLock> for Hints {
                 .map(|node| cx.ctx.name(node.client))
                 .collect();
             let list = names.join(", ");
-            let band = (!names.is_empty())
-                .then(|| BandHint::new(Hue::Grey, &[&format!("Queue: {list}"), &list]));
+            let band =
+                (!names.is_empty()).then(|| BandHint::new(Hue::Grey, &[&format!("Queue: {list}")]));
             hints.push(TrackHint::Declare(
                 TrackOwner::Group,
                 Rc::clone(&lock),

@@ -61,6 +61,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.phrases = PHRASES;
     profile.process_nouns = &[("s", "zk")];
     profile.size_settings = &["servers", "clients"];
+    profile.stated_settings = &["session_ms"];
     profile.delay_us = 5_000;
     profile.message_names = &[
         "Vote",

@@ -9,53 +9,29 @@ use lightcone_trace::NodeId;
 use lightcone_trace::hints::{BandHint, Hue};
 use std::rc::Rc;
 
-/// The clients' full names and their letters, or only their number if there are many.
-fn client_names(ctx: &Ctx, clients: impl Iterator<Item = NodeId>) -> [String; 2] {
-    let names: Vec<&str> = clients.map(|client| ctx.name(client)).collect();
-    if names.len() > 2 {
-        let count = format!("{} clients", names.len());
-        return [count.clone(), count];
+/// Some clients with what they do, such as "A and B hold". Many are only counted.
+fn describe(ctx: &Ctx, clients: impl Iterator<Item = NodeId>, verb: &str) -> String {
+    let letter = |name: &str| {
+        let rest = name.strip_prefix("client_").filter(|rest| rest.len() == 1);
+        rest.unwrap_or(name).to_string()
+    };
+    match &Vec::from_iter(clients.map(|client| letter(ctx.name(client))))[..] {
+        [only] => format!("{only} {verb}s"),
+        [first, second] => format!("{first} and {second} {verb}"),
+        names => format!("{} {verb}", names.len()),
     }
-
-    let letters = names.iter().map(|name| {
-        name.strip_prefix("client_")
-            .filter(|rest| rest.len() == 1)
-            .unwrap_or(name)
-    });
-    [names.join(" and "), Vec::from_iter(letters).join(" and ")]
 }
 
 fn track_band(ctx: &Ctx, lock: Option<&Resource>) -> BandHint {
     let Some(lock) = lock else {
         return BandHint::new(Hue::Grey, &["free"]);
     };
-    let [holders, short_holders] =
-        client_names(ctx, lock.holders.iter().map(|holder| holder.client));
+    let holders = describe(ctx, lock.holders.iter().map(|holder| holder.client), "hold");
     if lock.queue.is_empty() {
-        return BandHint::new(Hue::Blue, &[&holders, &short_holders]);
+        return BandHint::new(Hue::Blue, &[&holders]);
     }
-
-    let waits = if lock.queue.len() == 1 {
-        "waits"
-    } else {
-        "wait"
-    };
-    let [waiters, short_waiters] = client_names(ctx, lock.queue.iter().map(|waiter| waiter.client));
-    let holds = if lock.holders.len() == 1 {
-        "holds"
-    } else {
-        "hold"
-    };
-    let both = |holders: &str, waiters: &str| format!("{holders} {holds}, {waiters} {waits}");
-    BandHint::new(
-        Hue::Amber,
-        &[
-            &both(&holders, &waiters),
-            &both(&holders, &short_waiters),
-            &both(&short_holders, &short_waiters),
-            &short_holders,
-        ],
-    )
+    let waiters = describe(ctx, lock.queue.iter().map(|waiter| waiter.client), "wait");
+    BandHint::new(Hue::Amber, &[&format!("{holders}, {waiters}"), &waiters])
 }
 
 fn subject(lock: &str) -> Rc<str> {

@@ -11,7 +11,7 @@ use lightcone_trace::frame::Status;
 use lightcone_trace::{DropReason, NodeId, RecordKind, drop_reason};
 
 /// The reply or watch event in a message.
-pub(super) fn push_of(message: &Message) -> Option<&Push> {
+pub(crate) fn push_of(message: &Message) -> Option<&Push> {
     match message {
         Message::ToClient {
             says: ToClient::Push { what, .. },

@@ -88,15 +88,6 @@ impl Episodes {
         }
     }
 
-    /// A nested path takes several nodes, which are told as one.
-    fn on_parent_created(&mut self, event: &mut Event<'_, '_>, client: NodeId) {
-        let episode = self.extend(event, self.requesting_activity(client));
-        let fact = Fact::ParentCreated(client);
-        if self.facts(episode).iter().all(|(_, told)| *told != fact) {
-            self.add_fact(event, episode, fact);
-        }
-    }
-
     fn on_queued(&mut self, event: &mut Event<'_, '_>, node: &QueueNode) {
         let episode = self.extend(event, self.requesting_activity(node.client));
         let obstacle = |client| event.log.faults().obstacle(client, event.record.node);
@@ -179,12 +170,13 @@ impl Episodes {
                 }
                 episode
             }
-            // The recipe creates the lock's own node.
+            // The recipe creates the lock's own node. That is plumbing, which no step tells.
             (TreeChange::Create { .. }, _, Some(origin))
                 if !self.client(origin.client).is_tree_op
                     && self.client(origin.client).has_work() =>
             {
-                return self.on_parent_created(event, origin.client);
+                self.extend(event, self.requesting_activity(origin.client));
+                return;
             }
             (
                 TreeChange::Create { .. } | TreeChange::Delete { .. } | TreeChange::Set { .. },

@@ -34,10 +34,7 @@ pub(super) fn note_at<'a>(cx: &Cx<'a>, id: RecordId) -> Option<&'a Note> {
 pub(super) fn subject_of(cx: &Cx<'_>, id: RecordId, fact: &Fact) -> NodeId {
     match (fact, note_at(cx, id)) {
         (Fact::Queued(node, ..), _) => node.client,
-        (
-            Fact::Expired(client, _) | Fact::UnusedExpired(client) | Fact::ParentCreated(client),
-            _,
-        ) => *client,
+        (Fact::Expired(client, _) | Fact::UnusedExpired(client), _) => *client,
         (_, Some(Note::Accessed(access))) => access.client,
         _ => cx.history.trace.record(id).node,
     }
@@ -221,7 +218,7 @@ impl Writer<'_, '_> {
                 let count = nested.hold_count;
                 self.says(verb, format!("{lock}, with a hold count of {count}"))
             }
-            (Fact::ParentCreated(_), _) => self.says("create", "the missing parent node"),
+
             (Fact::Queued(node, obstacle, ahead), _) => {
                 let place = match *ahead {
                     Some((ahead, _)) if ahead == node.client => " behind its own node".into(),
@@ -511,7 +508,7 @@ fn part_heading(cx: &Cx<'_>, id: RecordId, fact: &Fact) -> Option<String> {
         Fact::Committed => "Commit",
         Fact::Behind(_) => "Stale read",
         Fact::Replied => "Result",
-        Fact::ParentCreated(_) | Fact::Queued(..) => "Queueing",
+        Fact::Queued(..) => "Queueing",
         Fact::Notified | Fact::Woken(_) => "Notification",
         Fact::NodesDeleted(..) => "Deletion",
         Fact::Stalled(_) | Fact::WatchedInVain => "Waiting",

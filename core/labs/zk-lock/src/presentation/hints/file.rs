@@ -112,7 +112,7 @@ impl FileHints {
     pub(super) fn read_reply(&self, counter: u64, lines: &[Rc<str>]) -> MessageHint {
         let wordings = match (self.is_counter, self.is_text) {
             (false, _) => text_wordings(lines),
-            (true, false) => vec![format!("counter {counter}"), counter.to_string()],
+            (true, false) => vec![counter.to_string()],
             (true, true) => mixed_wordings(counter, lines),
         };
         MessageHint {
