@@ -8,6 +8,7 @@
 
 mod arrows;
 mod clocks;
+mod folds;
 mod marking;
 mod notes;
 mod partitions;
@@ -17,6 +18,7 @@ pub(crate) use notes::DrawnSymbols;
 pub(crate) use partitions::Side;
 
 use crate::causes::trigger_of;
+use crate::folding::Unfolded;
 use crate::index::{Arrow, RecordHints, SubjectId, changes_status, has_mark};
 use crate::lanes::Lanes;
 use crate::layout::clock::Clock;
@@ -28,6 +30,7 @@ use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{MessageId, NONE, Record, RecordId, RecordKind, Trace};
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
@@ -131,6 +134,9 @@ pub(crate) struct Content<'a> {
     /// What is drawn besides the candidates: the pinned records, and both ends of the pinned
     /// messages and of the causes. Sorted.
     additions: Vec<RecordId>,
+    unfolded: Unfolded,
+    /// The chips that stand for folded retries, each by the send of the first.
+    retry_counts: BTreeMap<RecordId, String>,
 }
 
 impl<'a> Content<'a> {
@@ -144,9 +150,19 @@ impl<'a> Content<'a> {
         let trace = run.trace();
         let pinned = view.pinned_records(trace, index);
         let lanes = Lanes::of(run, index, view);
-        let pinned_messages = messages_to_pin(run, index, view, &lanes, &pinned);
-
         let plan = view.mode.plan().map(|plan| &**plan);
+
+        let mut unfolded = folds::unfolded_in(trace, index, view, &pinned);
+        let mut pinned_messages = messages_to_pin(run, index, view, &lanes, &pinned);
+        let joins_lanes = |&id: &MessageId| {
+            lanes.of_node(trace.message(id).from) != lanes.of_node(trace.message(id).to)
+        };
+        pinned_messages.extend(unfolded.plumbing(index).into_iter().filter(joins_lanes));
+        pinned_messages.sort_unstable();
+        if let Some(plan) = plan {
+            unfolded.extend(&plan.unfolded);
+        }
+
         let candidates = match plan {
             Some(plan) => Some(&plan.records[..]),
             None if view.skips_background() => Some(&index.foreground[..]),
@@ -159,8 +175,6 @@ impl<'a> Content<'a> {
                 additions.extend(index.ends_of(trace, id).chain([trace.message(id).send]));
             }
         }
-        additions.sort_unstable();
-        additions.dedup();
 
         let mut content = Content {
             run,
@@ -183,7 +197,13 @@ impl<'a> Content<'a> {
             pinned_messages,
             causes,
             additions,
+            unfolded,
+            retry_counts: BTreeMap::new(),
         };
+        content.retry_counts = content.count_retries();
+        content.additions.extend(content.retry_counts.keys());
+        content.additions.sort_unstable();
+        content.additions.dedup();
 
         content.select_marks(marks_max);
         if !content.is_dense {
@@ -321,6 +341,11 @@ impl<'a> Content<'a> {
         ) else {
             return bookkeeping.map_or(Visibility::Hidden, Visibility::HiddenAs);
         };
+        if let Some(name) = self.fold_of(id)
+            && from != to
+        {
+            return Visibility::HiddenAs(name);
+        }
         if self.pinned_messages.binary_search(&id).is_ok() {
             return Visibility::Drawn;
         }
@@ -359,7 +384,7 @@ impl<'a> Content<'a> {
     }
 }
 
-/// The messages that are drawn even if they are bookkeeping, sorted.
+/// The messages that are drawn even if they are bookkeeping.
 fn messages_to_pin(
     run: &Run,
     index: &DiagramIndex,
@@ -385,7 +410,6 @@ fn messages_to_pin(
         }
     }
 
-    messages.sort_unstable();
     messages
 }
 
@@ -664,7 +688,7 @@ impl Content<'_> {
     /// Whether a record that has no mark still needs to be seen.
     fn matters(&self, id: RecordId) -> bool {
         let record = self.trace.record(id);
-        if self.decides_hidden_election(id) {
+        if self.decides_hidden_election(id) || self.retry_counts.contains_key(&id) {
             return true;
         }
         if let Some(plan) = self.plan
@@ -731,7 +755,13 @@ impl Content<'_> {
             first_that_matters
         };
         if let Some(id) = extra_mark {
-            let mark = self.new_mark(id, lane, step);
+            let mut mark = self.new_mark(id, lane, step);
+            if let Some((_, count)) = self.retry_counts.range(step.clone()).next() {
+                mark.chip = Some(count.clone());
+                mark.hue = Hue::Grey;
+                // The chip explains itself, and this kind has no entry in the legend.
+                mark.kind = RecordKind::Link;
+            }
             self.marks.insert(first_mark, mark);
         } else if is_timeout && !has_marks && !self.lanes.all[lane].is_group {
             self.note_hidden("timers");
@@ -821,7 +851,11 @@ impl Content<'_> {
             style.label_marks || (style.label_requests && !self.index.hints.is_from_lab());
         let labels_effect = || style.label_marks && self.index.hints.bookkeeping(id).is_none();
         match record.kind {
-            RecordKind::Request if labels_requests => Some(self.short_label(id)),
+            RecordKind::Request
+                if labels_requests && self.index.hints.bookkeeping(id).is_none() =>
+            {
+                Some(self.short_label(id))
+            }
             RecordKind::Local if labels_effect() => Some(self.short_label(id)),
             RecordKind::Reply if labels_effect() => Some(format!("→ {}", self.short_label(id))),
             RecordKind::Crash if style.label_marks && record.cause_id().is_some() => {
@@ -852,13 +886,25 @@ impl Content<'_> {
         }
     }
 
+    /// Whether a short chip stands for only one thing in the whole run. A timeline cannot know, and
+    /// has no room for a chip that grows later.
+    fn is_unambiguous(&self, short_chip: &str) -> bool {
+        let ambiguous = match &self.view.scale {
+            Some(scale) => &scale.hindsight.ambiguous_chips,
+            None => &self.index.hints.summary.ambiguous_chips,
+        };
+        !self.view.is_timeline() && !ambiguous.contains(short_chip)
+    }
+
     fn new_mark(&self, id: RecordId, lane: usize, step: &Range<RecordId>) -> Mark {
         let record = self.trace.record(id);
         let hints = self.hints(id).cloned().unwrap_or_default();
         let is_summary = self.view.folded;
 
         let message = match record.kind {
-            RecordKind::Receive => Some(record.message),
+            RecordKind::Receive => {
+                Some(record.message).filter(|&id| !is_summary || self.shows_message(id))
+            }
             _ => record
                 .sent_messages()
                 .find(|&message| self.shows_message(message)),
@@ -866,7 +912,13 @@ impl Content<'_> {
         let message_hint = message.and_then(|message| self.index.hints.message(message));
         let is_chip =
             record.kind == RecordKind::Deliver && self.index.hints.bookkeeping(id).is_none();
-        let chip = if is_chip { hints.chip } else { None };
+        let mut chip = if is_chip { hints.chip } else { None };
+        if let Some((text, _)) = &mut chip
+            && let Some(short) = hints.short_chip
+            && self.is_unambiguous(&short)
+        {
+            *text = short;
+        }
 
         // In a summary, whatever is neither a message nor a fault is a local event.
         let is_minor = match record.kind {

@@ -53,9 +53,15 @@ impl Defects {
     }
 
     /// Those that make the reader see something false.
-    pub(crate) fn misleading(&self) -> usize {
+    pub fn misleading(&self) -> usize {
         self.arrows_through_marks + self.hidden_ends + self.covered_texts + self.misplaced_labels
     }
+}
+
+/// The marks that a foreign arrow touches.
+pub(crate) fn touched_marks(scene: &Scene) -> BTreeSet<RecordId> {
+    let touches = Inspector::new(scene).touches().into_iter();
+    touches.map(|(_, mark)| mark).collect()
 }
 
 fn count_missing(scene: &Scene, told: &[RecordId]) -> usize {
@@ -111,7 +117,8 @@ impl<'a> Inspector<'a> {
             || !self.boxes.contains(&mark) && self.positions.get(&mark).is_some_and(is_at_end)
     }
 
-    fn inspect_arrows(&self, defects: &mut Defects) {
+    /// The position of each arrow with each foreign mark that it touches.
+    fn touches(&self) -> BTreeSet<(usize, RecordId)> {
         let mut touched = BTreeSet::new();
         for item in &self.scene.items {
             let Some(ShapeOwner::Arrow(number)) = item.part else {
@@ -131,7 +138,11 @@ impl<'a> Inspector<'a> {
                 }
             });
         }
-        defects.arrows_through_marks = touched.len();
+        touched
+    }
+
+    fn inspect_arrows(&self, defects: &mut Defects) {
+        defects.arrows_through_marks = self.touches().len();
 
         for arrow in &self.scene.arrows {
             let hides = |_: &Footprint, ink: Ink| match ink {

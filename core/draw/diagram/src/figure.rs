@@ -387,20 +387,27 @@ fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Sto
 }
 
 /// The records that the view's automatic steps mention, and the losses that explain them.
-pub(crate) fn told_records(run: &Run, view: &DiagramView, story: &Story) -> Vec<RecordId> {
+pub(crate) fn told_records(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    story: &Story,
+) -> Vec<RecordId> {
     let automatic = view
         .excerpt
         .events
         .iter()
         .filter(|event| event.is_automatic());
-    let shown = BTreeSet::from_iter(automatic.filter_map(|event| story.step_at(event.id)));
-    let steps = shown.iter().map(|&step| &story.steps[step]);
-    let clauses = steps
-        .filter(|step| !step.is_folded)
-        .flat_map(|step| &step.clauses);
-    let losses = explaining_losses(run, story, shown.iter().copied());
+    let mut shown = BTreeSet::from_iter(automatic.filter_map(|event| story.step_at(event.id)));
+    shown.retain(|&step| !story.steps[step].is_folded);
+    let clauses = shown.iter().flat_map(|&step| &story.steps[step].clauses);
     let mut told = Vec::from_iter(clauses.map(|clause| clause.record));
-    told.extend(losses.into_iter().map(|(_, loss)| loss));
+
+    // The count of the retries stands for their losses.
+    let retries = &index.hints.summary.retries;
+    let losses = explaining_losses(run, story, shown.iter().copied()).into_iter();
+    let losses = losses.map(|(_, loss)| loss);
+    told.extend(losses.filter(|&loss| retries.futile(run.trace().record(loss).message).is_none()));
     told.sort_unstable();
     told
 }

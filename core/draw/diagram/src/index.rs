@@ -6,7 +6,9 @@ mod delays;
 mod foreground;
 mod hints;
 mod phases;
+mod plumbing;
 mod retransmissions;
+mod retries;
 mod routine;
 mod tracks;
 

@@ -25,8 +25,8 @@ mod text;
 pub use arrows::{ArrowEnd, ArrowLine};
 pub(crate) use bands::BandSpan;
 pub(crate) use cut::cut_position;
-pub(crate) use label_placer::Size;
 pub use label_placer::{FORBIDDEN, LabelPlacer};
+pub(crate) use label_placer::{NO_ROUND, Size};
 pub use lanes::stack_lanes;
 pub(crate) use lanes::{LANE_MARGIN, Strip, THIN_LANE_SPACING, fit_lanes};
 pub use marks::MarkSpot;
@@ -92,12 +92,14 @@ pub struct Painter {
     pub(crate) track_spacing: Option<f32>,
     /// Whether marks that would overlap may leave their lane.
     pub(crate) piles_marks: bool,
+    /// Whether messages are also named in other rows, or at bars. All agree on the shortest wording.
+    pub(crate) has_fixed_wordings: bool,
     /// The event or arrow that new shapes belong to.
     pub(crate) owner: Option<ShapeOwner>,
     /// The words in idle bands with their positions, so that the next lane can line up with them.
     idle_words: Vec<(String, f32)>,
-    /// The bands that had no room for their word.
-    narrow_bands: Vec<BandSpan>,
+    /// The bands that had no room for their word, with that word.
+    narrow_bands: Vec<(BandSpan, String)>,
 }
 
 impl Painter {
@@ -126,6 +128,7 @@ impl Painter {
             lane_spacing,
             track_spacing: None,
             piles_marks: true,
+            has_fixed_wordings: false,
             owner: None,
             idle_words: Vec::new(),
             narrow_bands: Vec::new(),
@@ -264,7 +267,7 @@ impl Painter {
     }
 
     /// Writes a text in the cheapest of some places, each with its penalty. Returns whether one
-    /// cost less than `cost_max`.
+    /// cost less than `cost_max`. Only a text without such a limit may lie on an arrow.
     pub(crate) fn write_cheapest(
         &mut self,
         places: impl IntoIterator<Item = (Rect, f32)>,
@@ -272,7 +275,13 @@ impl Painter {
         text: &str,
         style: Font,
     ) -> bool {
-        let Some(rect) = self.placer.place(&mut places.into_iter(), cost_max) else {
+        let places = Vec::from_iter(places);
+        let place = if cost_max < FORBIDDEN {
+            self.placer.place_off_arrows(places.into_iter(), cost_max)
+        } else {
+            self.placer.place_anyhow(&places, FORBIDDEN)
+        };
+        let Some(rect) = place else {
             return false;
         };
         if style.bold && !self.is_vertical() {

@@ -16,6 +16,7 @@ mod content;
 mod damage;
 mod defects;
 mod figure;
+mod folding;
 pub mod font;
 pub mod geometry;
 mod index;
@@ -38,6 +39,7 @@ pub mod svg;
 pub mod theme;
 pub mod tooltips;
 mod transcript;
+mod wording;
 mod words;
 
 pub use axis::{Axis, LOGICAL_STEP};
@@ -46,6 +48,7 @@ pub use compat::moments::KeyMoment;
 pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
 pub use defects::Defects;
 pub use figure::RunFigure;
+pub use folding::round_trip_of;
 pub use geometry::Orientation;
 pub use index::{Arrow, DiagramIndex, IdleGap, Phase, has_mark};
 pub use message_kinds::{

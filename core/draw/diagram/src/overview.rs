@@ -8,18 +8,21 @@ pub(crate) mod bands;
 pub(crate) mod losses;
 mod rounds;
 mod selection;
+pub(crate) mod untold;
 
 use crate::causes::send_of;
+use crate::folding::Unfolded;
 use crate::index::SubjectId;
 use crate::{DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{EpisodeId, Prominence};
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
+use lightcone_trace::{MessageId, NodeId, RecordId};
 use selection::Selection;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use untold::Stretch;
 
 /// A repetition of more episodes than this opens only as far as their featured records.
 const OPEN_EPISODES_MAX: usize = 6;
@@ -42,8 +45,6 @@ pub(crate) enum Compression {
     ShortHeadings,
     /// The same, but headings alternate between two rows, and have no times.
     StaggeredHeadings,
-    /// The same, but whole episodes are bars if one step tells them.
-    Bars,
 }
 
 /// How one step is drawn.
@@ -51,13 +52,14 @@ pub(crate) enum Compression {
 pub(crate) enum StepDetail {
     Arrows,
     Outline,
-    Bars,
     Folded,
 }
 
 /// The part of the axis that belongs to a step.
 #[derive(Clone, Debug)]
 pub(crate) struct Section {
+    /// The position of its step in the story. A folded column may also cover later ones.
+    pub(crate) step: usize,
     pub(crate) first: RecordId,
     /// The end of what it tells.
     pub(crate) last: RecordId,
@@ -68,8 +70,7 @@ pub(crate) struct Section {
     pub(crate) detail: StepDetail,
     /// Whether it was asked to be open, which gives it a frame.
     pub(crate) is_open: bool,
-    /// The processes that take part, if it is folded.
-    pub(crate) members: Vec<NodeId>,
+
     /// The send of the first lost message that explains it.
     pub(crate) first_cause: Option<RecordId>,
 }
@@ -80,8 +81,10 @@ pub(crate) struct Bar {
     /// Who took part, each with the subject that selects its track. The first leads the round.
     pub(crate) members: Vec<(NodeId, Option<SubjectId>)>,
     pub(crate) hue: Hue,
-    /// What the round is, such as "election" or "entry 2".
-    pub(crate) name: String,
+    /// What the round is, such as "election", longest wording first.
+    pub(crate) wordings: Vec<String>,
+    /// The kind of the message after which it is named, if it is.
+    pub(crate) kind: &'static str,
     episode: Option<EpisodeId>,
     receives: Vec<RecordId>,
 }
@@ -92,7 +95,9 @@ pub struct OverviewPlan {
     pub(crate) story: Arc<Story>,
     pub(crate) compression: Compression,
     has_clocks: bool,
-    /// One for each of the story's steps.
+    /// Whether an author has chosen the steps, so that the story's need no headings.
+    pub(crate) is_authored: bool,
+    /// In order. There is one for each of the story's steps, or for a stretch that no author tells.
     pub(crate) sections: Vec<Section>,
     /// What may be drawn, sorted. A frame then costs nothing for the rest.
     pub(crate) records: Vec<RecordId>,
@@ -103,6 +108,12 @@ pub struct OverviewPlan {
     pub(crate) bars: BTreeMap<RecordId, Bar>,
     /// The record of the bar for each send and receive in a closed round.
     closed: BTreeMap<RecordId, RecordId>,
+    /// The round trips and the retries that its steps tell.
+    pub(crate) unfolded: Unfolded,
+    /// What the legend calls the others.
+    pub(crate) folded: BTreeSet<&'static str>,
+    /// The processes whose redirects are folded if they share a lane.
+    pub(crate) redirecting: BTreeSet<NodeId>,
 }
 
 impl PartialEq for OverviewPlan {
@@ -123,6 +134,8 @@ pub(crate) struct PlanRequest<'a> {
     pub(crate) has_clocks: bool,
     /// Records that are drawn in any case.
     pub(crate) pinned: &'a [RecordId],
+    /// `None` unless an author has chosen the steps.
+    pub(crate) untold: Option<&'a [Stretch]>,
 }
 
 impl OverviewPlan {
@@ -134,6 +147,7 @@ impl OverviewPlan {
             closed_detail,
             has_clocks,
             pinned,
+            untold,
         } = *request;
         let section = |(i, step): (usize, &StoryStep)| {
             let is_open = open.contains(&i);
@@ -142,13 +156,37 @@ impl OverviewPlan {
                 false if step.is_folded => StepDetail::Folded,
                 false => closed_detail(i),
             };
-            new_section(run, story, step, detail, is_open)
+            new_section(run, story, i, detail, is_open)
         };
+        let mut sections = Vec::from_iter(story.steps.iter().enumerate().map(section));
+        for stretch in untold.unwrap_or_default().iter().rev() {
+            if !open.iter().any(|step| stretch.steps.contains(step)) {
+                let column = untold_section(run, story, stretch);
+                sections.splice(stretch.steps.clone(), [column]);
+            }
+        }
+
+        let mut unfolded = Unfolded::default();
+        let steps = story.steps.iter().filter(|_| untold.is_none());
+        let clauses = steps
+            .filter(|step| !step.is_folded)
+            .flat_map(|step| &step.clauses);
+        let told = clauses
+            .map(|clause| clause.record)
+            .chain(pinned.iter().copied());
+        for id in told.filter(|&id| id < run.trace().len()) {
+            unfolded.add_told(run.trace(), index, id);
+        }
+
         let mut plan = OverviewPlan {
             story: Arc::clone(story),
             compression,
             has_clocks,
-            sections: story.steps.iter().enumerate().map(section).collect(),
+            is_authored: untold.is_some(),
+            sections,
+            unfolded,
+            folded: BTreeSet::new(),
+            redirecting: BTreeSet::new(),
             records: Vec::new(),
             messages: Vec::new(),
             minor_arrows: Vec::new(),
@@ -156,16 +194,26 @@ impl OverviewPlan {
             closed: BTreeMap::new(),
         };
 
-        let losses = losses::explaining_losses(run, story, 0..story.steps.len());
+        let unfolded_steps = plan
+            .sections
+            .iter()
+            .filter(|section| section.detail != StepDetail::Folded);
+        let steps = unfolded_steps.map(|section| section.step);
+        let losses = losses::explaining_losses(run, story, steps);
         for &(step, loss) in &losses {
             let send = run.trace().record(loss).cause;
-            let first_cause = &mut plan.sections[step].first_cause;
+            let section = plan
+                .sections
+                .partition_point(|section| section.step <= step)
+                - 1;
+            let first_cause = &mut plan.sections[section].first_cause;
             *first_cause = Some(first_cause.map_or(send, |first| first.min(send)));
         }
         let mut kept = pinned.to_vec();
         kept.extend(losses.iter().map(|&(_, loss)| loss));
 
         let mut selection = Selection::new(run, index, &plan, &kept);
+        let (folded, redirecting) = selection.fold();
         let bars = selection.close_rounds();
         let minor_arrows = selection.minor_arrows();
         let (mut records, messages) = selection.into_lists();
@@ -182,6 +230,8 @@ impl OverviewPlan {
             minor_arrows,
             closed,
             bars,
+            folded,
+            redirecting,
             ..plan
         }
     }
@@ -200,8 +250,14 @@ impl OverviewPlan {
 
     /// How many rows the headings alternate between. If time runs down, there are only numbers.
     pub(crate) fn heading_rows(&self, view: &DiagramView) -> usize {
-        let is_crowded = self.compression >= Compression::StaggeredHeadings;
+        let is_crowded = self.compression >= Compression::StaggeredHeadings && !self.is_authored;
         1 + usize::from(is_crowded && view.orientation != Orientation::Down)
+    }
+
+    /// An author's steps replace those of the story, which then need a name only if it says what
+    /// is folded or open.
+    pub(crate) fn has_heading(&self, section: &Section) -> bool {
+        !self.is_authored || section.is_open || section.detail == StepDetail::Folded
     }
 
     pub(crate) fn starts_section(&self, id: RecordId) -> bool {
@@ -228,7 +284,18 @@ impl OverviewPlan {
 
     /// The section that tells a record.
     pub(crate) fn section_of(&self, id: RecordId) -> Option<&Section> {
-        self.story.step_of(id).map(|step| &self.sections[step])
+        self.story.step_of(id)?;
+        self.section_at(id)
+    }
+
+    /// The position of the last section that begins at or before a record.
+    pub(crate) fn position_at(&self, id: RecordId) -> Option<usize> {
+        let count = self.sections.partition_point(|section| section.first <= id);
+        count.checked_sub(1)
+    }
+
+    pub(crate) fn section_at(&self, id: RecordId) -> Option<&Section> {
+        Some(&self.sections[self.position_at(id)?])
     }
 
     /// If a record is closed, the record that stands for it: that of its bar, or the first of its
@@ -243,9 +310,14 @@ impl OverviewPlan {
         Some(self.bar_of(id).unwrap_or(section.first))
     }
 
+    /// Whether a record lies in a folded column, which has a name instead of arrows.
+    pub fn is_folded(&self, id: RecordId) -> bool {
+        self.fold_at(id).is_some()
+    }
+
     /// The folded column that a record lies in.
     pub(crate) fn fold_at(&self, id: RecordId) -> Option<&Section> {
-        Some(&self.sections[self.story.step_at(id)?])
+        self.section_at(id)
             .filter(|section| section.detail == StepDetail::Folded && id <= section.last)
     }
 }
@@ -274,14 +346,16 @@ fn open_detail(story: &Story, step: &StoryStep) -> StepDetail {
 fn new_section(
     run: &Run,
     story: &Story,
-    step: &StoryStep,
+    position: usize,
     detail: StepDetail,
     is_open: bool,
 ) -> Section {
+    let step = &story.steps[position];
     let last = step.told_until;
     let [from_us, to_us] = [step.first, last].map(|id| run.trace().record(id).at_us);
     let shows_range = is_open || step.is_folded;
     Section {
+        step: position,
         first: step.first,
         last,
         heading: step.heading.clone(),
@@ -289,29 +363,30 @@ fn new_section(
         time: format_times(from_us, if shows_range { to_us } else { from_us }),
         detail,
         is_open,
-        members: match detail {
-            StepDetail::Folded => members_of(run, story, step),
-            _ => Vec::new(),
-        },
+
         first_cause: None,
     }
 }
 
-/// The processes that handle an input in one of a step's episodes.
-fn members_of(run: &Run, story: &Story, step: &StoryStep) -> Vec<NodeId> {
-    use RecordKind::{Receive, Request, Timeout};
-    let episodes = BTreeSet::from_iter(step.episodes.iter().copied());
-    let mut members = BTreeSet::new();
-    for id in step.first..=step.told_until {
-        let record = run.trace().record(id);
-        let owner = story.log.owner(id);
-        if matches!(record.kind, Receive | Request | Timeout)
-            && owner.is_some_and(|owner| episodes.contains(&owner))
-        {
-            members.insert(record.node);
-        }
+/// The folded column for some steps that no author tells.
+fn untold_section(run: &Run, story: &Story, stretch: &Stretch) -> Section {
+    let steps = &story.steps[stretch.steps.clone()];
+    let first = steps[0].first;
+    let last = steps[steps.len() - 1].told_until;
+    let [from_us, to_us] = [first, last].map(|id| run.trace().record(id).at_us);
+
+    Section {
+        step: stretch.steps.start,
+        first,
+        last,
+        heading: stretch.heading.clone(),
+        short_heading: stretch.heading.clone(),
+        time: format_times(from_us, to_us),
+        detail: StepDetail::Folded,
+        is_open: false,
+
+        first_cause: None,
     }
-    Vec::from_iter(members)
 }
 
 /// A time or a range, to two or three digits.

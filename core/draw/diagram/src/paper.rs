@@ -12,6 +12,7 @@ mod labels;
 mod placement;
 mod repair;
 mod rows;
+mod wordings;
 
 use crate::content::{Content, Mark};
 use crate::layout::chip_width;

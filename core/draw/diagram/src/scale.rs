@@ -1,6 +1,7 @@
 //! The story axis, fitted to a picture: to scale where it can be, and stretched where marks and
 //! words need room.
 
+mod clearance;
 mod items;
 mod repair;
 mod spacing;
@@ -10,7 +11,9 @@ pub(crate) use spacing::{LabelRoom, STAGGER_PX, Spacing};
 pub use timeline::{StepHeading, Timeline};
 
 use crate::index::TrackRow;
+use lightcone_trace::MessageId;
 use lightcone_trace::{RecordId, Trace};
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -47,6 +50,17 @@ pub struct AxisScale {
     pub(crate) background_from_us: Option<u64>,
     /// The tracks that the scale has made room for.
     pub(crate) tracks: Arc<[TrackRow]>,
+    pub(crate) hindsight: Arc<Hindsight>,
+}
+
+/// What only the whole run shows. A picture of its beginning needs it, so that nothing changes
+/// while the run plays.
+#[derive(Debug, Default, PartialEq)]
+pub(crate) struct Hindsight {
+    /// The folded messages, each with what the legend calls it.
+    pub(crate) folds: BTreeMap<MessageId, &'static str>,
+    /// The short chips that would stand for several things.
+    pub(crate) ambiguous_chips: Arc<BTreeSet<String>>,
 }
 
 /// Follows the line through the knots, which `input` and `output` give coordinates. Beyond the ends

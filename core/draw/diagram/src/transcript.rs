@@ -212,7 +212,7 @@ impl Content<'_> {
             .iter()
             .map(|&lane| &self.lanes.all[lane]);
         let names = Vec::from_iter(members.clone().map(|lane| lane.name.as_str()));
-        let name = &self.view.mode.plan()?.bars[&mark.id].name;
+        let name = &self.view.mode.plan()?.bars[&mark.id].wordings[0];
         let text = format!("{}: {}", self.words.apply(name), names.join(", "));
         // The round comes before the change of state that its last message causes.
         let follows_message = self.trace.record(mark.step.start).kind == RecordKind::Receive;

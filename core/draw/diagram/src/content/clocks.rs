@@ -102,6 +102,8 @@ fn write_timestamp(
             return clock.runs.push(("?".into(), true));
         }
         (ClockLabels::Lamport, _) => return clock.runs.push((lamport.to_string(), marks_changes)),
+        // A clock is written where it changes, so a receive may share that of its delivery.
+        (ClockLabels::Own, Some((before, after))) if view.folded && before == after => return,
         (ClockLabels::Own, Some((_, after))) => format_compact(after),
         (ClockLabels::Vector, _) => format_vector(&vector),
         (ClockLabels::Both, _) => format!("{lamport} {}", format_vector(&vector)),

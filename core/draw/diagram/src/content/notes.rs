@@ -1,6 +1,8 @@
 //! What every layout says about its content: labels, rings, the legend and the note.
 
 use super::{Content, Mark, Transmission, WITHIN_GROUP};
+use crate::folding::REDIRECTS;
+use crate::kind_of_message;
 use crate::layout::{ArrowEnd, ArrowLine, DUPLICATE_DASH, Emphasis, LINK_DASH};
 use crate::legend::{LegendSymbol, explain_vectors};
 use crate::message_kinds::label_wordings;
@@ -9,6 +11,7 @@ use crate::theme::ColourRole;
 use crate::visible_records;
 use lightcone_base::format::pluralize;
 use lightcone_spec::ClockLabels;
+use lightcone_trace::NONE;
 use lightcone_trace::hints::{BandHint, MessageHint, Stroke};
 use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_reason};
 use std::collections::BTreeSet;
@@ -17,6 +20,11 @@ use std::collections::BTreeSet;
 /// than that.
 const IDLE_NAMED_MAX: usize = 2;
 const ENTRIES_NAMED_MAX: usize = 4;
+/// A figure names at most so many kinds of bookkeeping, and otherwise sums them up.
+const HIDDEN_NAMED_MAX: usize = 2;
+const MINOR_MESSAGES: &str = "minor messages";
+/// More texts would take the room of the diagram. The steps quote each of them too.
+const LETTERS_EXPLAINED_MAX: usize = 8;
 
 /// What a layout has drawn, as far as the legend explains it.
 pub(crate) struct DrawnSymbols<'a> {
@@ -100,6 +108,7 @@ impl Content<'_> {
             },
             is_heavy,
             wordings: Vec::new(),
+            kind: kind_of_message(self.run, Some(message), hitbox.link || message == NONE),
         }
     }
 
@@ -173,6 +182,7 @@ impl Content<'_> {
         if !self.is_dense && self.marks.iter().any(has_thin_ring) {
             remarks.push("Thin ring: involved in the violation.".into());
         }
+        remarks.extend(self.explain_letters());
         remarks.extend(self.explain_clocks());
         if clockless > 0 && !self.is_dense {
             let missing = match self.view.labels {
@@ -182,6 +192,24 @@ impl Content<'_> {
             remarks.push(format!("No room for {missing}."));
         }
         remarks
+    }
+
+    /// Gives the text of each letter that a chip or an arrow has.
+    fn explain_letters(&self) -> Vec<String> {
+        let letters = &self.index.hints.summary.letters;
+        if letters.is_empty() {
+            return Vec::new();
+        }
+        let chips = self.marks.iter().filter_map(|mark| self.hints(mark.id));
+        let chips = chips.filter_map(|hints| Some(&hints.chip.as_ref()?.0));
+        let labels = self.arrows.iter().flat_map(|drawn| &drawn.hint.wordings);
+        let texts = chips.chain(labels.flatten());
+        let words = Vec::from_iter(texts.flat_map(|text| text.split([' ', ',', '='])));
+        let used = letters
+            .iter()
+            .filter(|(letter, _)| words.contains(&letter.as_str()));
+        let explain = |(letter, text)| format!("{letter}: “{text}”.");
+        used.take(LETTERS_EXPLAINED_MAX).map(explain).collect()
     }
 
     /// Names the processes that share a lane, since the sentences speak of them singly.
@@ -199,20 +227,31 @@ impl Content<'_> {
         let mut hidden = Vec::from_iter(self.idle_lanes());
         hidden.extend(self.undrawn_losses());
         if self.view.is_overview() {
-            if self.has_undrawn_messages() {
-                hidden.push("minor messages".into());
-            }
+            hidden.extend(self.undrawn_messages().into_iter().map(String::from));
             return hidden;
         }
         if self.view.skips_background() {
             // A list that changes as the picture scrolls would wrap, and move the lanes.
             let has_background = self.index.foreground.len() < self.trace.len() as usize;
             if has_background || !self.hidden.is_empty() {
+                hidden.extend(self.index.hints.summary.names().map(String::from));
                 hidden.push("bookkeeping".into());
             }
             return hidden;
         }
-        for &plural in &self.hidden {
+        // A figure has no button that shows what is hidden, so a long list would not help.
+        let (folds, mut rest): (Vec<&str>, Vec<&str>) = self.hidden.iter().partition(|name| {
+            self.index
+                .hints
+                .summary
+                .names()
+                .chain([REDIRECTS])
+                .any(|fold| fold == **name)
+        });
+        if self.view.footer && rest.len() > HIDDEN_NAMED_MAX {
+            rest = vec![MINOR_MESSAGES];
+        }
+        for plural in folds.into_iter().chain(rest) {
             hidden.push(match self.index.hints.run.groups.first() {
                 Some(group) if plural == WITHIN_GROUP => {
                     format!("traffic between {}", group.plural)
@@ -223,18 +262,27 @@ impl Content<'_> {
         hidden
     }
 
-    /// Whether an overview leaves out a message for which no bar or fold stands.
-    fn has_undrawn_messages(&self) -> bool {
+    /// What an overview calls the messages that it leaves out, unless a bar or a column stands for
+    /// them.
+    fn undrawn_messages(&self) -> Vec<&'static str> {
         // Each row of a figure that wraps has to give the same answer.
         let (first, end) = visible_records(self.trace, self.index, self.view);
-        let is_closed = |id| {
-            let plan = self.view.mode.plan();
-            plan.is_some_and(|plan| plan.bar_of(id).is_some() || plan.fold_at(id).is_some())
+        let Some(plan) = self.plan else {
+            return Vec::new();
         };
-        (first..end).any(|id| {
+
+        let mut names = Vec::from_iter(plan.folded.iter().copied());
+        let is_grouped = |&node: &NodeId| self.lanes.is_grouped(node);
+        if plan.redirecting.iter().any(is_grouped) {
+            names.push(REDIRECTS);
+        }
+        let is_minor = |message| !self.shows_message(message) && self.fold_of(message).is_none();
+        let has_minor = (first..end).any(|id| {
             let mut sent = self.trace.record(id).sent_messages();
-            sent.any(|message| !self.shows_message(message)) && !is_closed(id)
-        })
+            sent.any(is_minor) && plan.bar_of(id).is_none() && plan.fold_at(id).is_none()
+        });
+        names.extend(has_minor.then_some(MINOR_MESSAGES));
+        names
     }
 
     /// Counts the random losses that a figure has no cross for. The screen has its metrics.

@@ -43,8 +43,11 @@ impl Content<'_> {
     fn sides_of(&self, start: RecordId) -> Vec<Side> {
         let groups = self.marked_groups(start);
         let mut sides: Vec<Side> = Vec::new();
-        for (number, group) in groups.iter().enumerate() {
-            let name = (groups.len() > 1).then(|| format!("Side {}", number + 1));
+        let has_lane =
+            |group: &&Vec<NodeId>| group.iter().any(|&node| self.lanes.of_node(node).is_some());
+        let drawn = Vec::from_iter(groups.iter().filter(has_lane));
+        for (number, group) in drawn.iter().enumerate() {
+            let name = (drawn.len() > 1).then(|| format!("Side {}", number + 1));
             for lane in 0..self.lanes.all.len() {
                 let first_track = self.lanes.tracks_around(lane).start;
                 let (inside, outside): (Vec<NodeId>, Vec<NodeId>) = (0..self.run.names().len()

@@ -3,6 +3,7 @@
 //! something that is drawn.
 
 use super::DiagramIndex;
+use crate::causes::trigger_of;
 use crate::overview::bands::look_alike;
 use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
 
@@ -42,8 +43,16 @@ impl DiagramIndex {
             record.kind,
             RecordKind::Send | RecordKind::Receive | RecordKind::Deliver | RecordKind::Local
         );
-        if (is_drawn && has_mark) || has_new_band || self.hints.record(id).is_some() {
-            self.reveal_causes(trace, id);
+        let has_text = has_new_band || self.hints.record(id).is_some();
+        if (is_drawn && has_mark) || has_text {
+            let causes = self.reveal_causes(trace, id);
+            // The mere arrival of a message is no effect of it.
+            if has_text || record.kind != RecordKind::Receive {
+                self.hints.keep_causes(trace, id, &causes);
+            }
+        } else if record.kind == RecordKind::Reply {
+            let causes = Vec::from_iter(trigger_of(trace, id));
+            self.hints.keep_causes(trace, id, &causes);
         }
         // The lab may have revealed earlier messages at this record.
         for message in std::mem::take(&mut self.hints.revealed) {
@@ -62,9 +71,12 @@ impl DiagramIndex {
         }
     }
 
-    fn reveal_causes(&mut self, trace: &Trace, effect: RecordId) {
+    /// Returns the receives that have led to an effect, back to the first that is drawn anyway.
+    fn reveal_causes(&mut self, trace: &Trace, effect: RecordId) -> Vec<RecordId> {
+        let mut causes = Vec::new();
         let mut revealed = Vec::new();
         self.hints.trace_back(trace, effect, &mut |receive| {
+            causes.push(receive);
             let message = trace.record(receive).message;
             let is_new = self.hints.is_hidden(message) && self.hidden_causes.insert(message);
             if is_new {
@@ -75,6 +87,7 @@ impl DiagramIndex {
         for message in revealed {
             self.add_message_to_foreground(trace, message);
         }
+        causes
     }
 
     fn add_message_to_foreground(&mut self, trace: &Trace, message: MessageId) {

@@ -9,6 +9,8 @@
 //!   it matters. It remains routine if it was.
 //! - A *faint* arrow is thin and pale. That is independent of whether a summary hides it.
 
+mod summary;
+
 use super::tracks::TrackTable;
 use crate::lanes::Lane;
 use crate::tooltips::band_label;
@@ -24,6 +26,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
+use summary::SummaryTable;
 
 /// The kind of all messages in a lab that does not tell them apart.
 const UNNAMED_KIND: &str = "message";
@@ -43,6 +46,7 @@ const TONE_HUES: [Hue; 7] = [
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RecordHints {
     pub(crate) chip: Option<(String, Hue)>,
+    pub(crate) short_chip: Option<String>,
     pub(crate) note: Option<String>,
     pub(crate) callout: Option<String>,
     pub(crate) name: Option<String>,
@@ -87,6 +91,7 @@ pub(crate) struct HintTable {
     /// Whether the groups share their lanes only in an overview.
     pub(crate) groups_need_overview: bool,
     pub(crate) tracks: TrackTable,
+    pub(crate) summary: SummaryTable,
     /// The events that the user has named.
     pub(crate) named: Vec<RecordId>,
     /// The messages that the latest record has shown to be more than bookkeeping.
@@ -143,6 +148,12 @@ impl HintTable {
                 self.update_band(id, node);
             }
         }
+
+        let summary_hints = match &self.source {
+            Some(source) if record.node_id().is_some() => source.summary_hints().to_vec(),
+            _ => Vec::new(),
+        };
+        self.add_summary_hints(run, id, summary_hints);
 
         // If the user has delivered or dropped a held message, show it even if it is bookkeeping.
         if run.is_chosen_by_hand(record)
@@ -370,7 +381,10 @@ impl HintTable {
             Hint::Fade(message) => {
                 self.change_message(message, &|hint| hint.stroke = Stroke::Faint)
             }
-            Hint::Reveal(message) => self.reveal(message),
+            Hint::Reveal(message) => {
+                self.reveal(message);
+                self.summary.retries.keep(message);
+            }
             Hint::Band(node, band) => self.processes[usize::from(node)].running_band = band,
             Hint::GroupBand(group, band) => {
                 let lane = self.processes.len() + group;

@@ -6,6 +6,7 @@ use crate::geometry::{centre, distance};
 use crate::marks::{arrowhead, cross, point_before_end};
 use crate::scene::{ArrowHitbox, LabelHitbox, Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
+use crate::wording::{choose_wordings, wording_at};
 use lightcone_trace::hints::{Hue, Stroke};
 
 /// An arrow belongs to the round before it if it starts at most this far after that round's end.
@@ -20,8 +21,10 @@ const ROUND_LENGTH_PX: f32 = 380.0;
 const ROUNDS_MAX: usize = 160;
 /// The number of a round's arrows that its label tries.
 const ARROWS_TRIED: usize = 8;
-/// A label tries a shorter wording if its best place costs this much.
-const CLEAR_COST: f32 = 0.85;
+/// What it costs a label to lie on a band where no other place exists.
+const CRAMPED_COST: f32 = 0.85;
+/// The cost of a place beyond the lane that an arrow ends on.
+const BEYOND_LANE_COST: f32 = 1.4;
 /// A label is left out if its best place costs this much.
 const CROWDED_COST: f32 = 2.9;
 /// The number of gaps between lanes in which a label looks for a place.
@@ -57,6 +60,8 @@ pub struct ArrowLine {
     pub(crate) is_heavy: bool,
     /// The label, longest wording first.
     pub(crate) wordings: Vec<String>,
+    /// The kind of its message. Labels of one kind get the same wording.
+    pub(crate) kind: &'static str,
 }
 
 impl ArrowLine {
@@ -79,6 +84,7 @@ impl ArrowLine {
             dash: None,
             is_heavy: false,
             wordings: Vec::new(),
+            kind: "",
         }
     }
 
@@ -320,31 +326,58 @@ impl Painter {
             return;
         }
 
-        for is_faint in [false, true] {
-            for &i in &wanted {
-                let first = &lines[rounds[i].arrows[0]];
-                if (first.stroke == Stroke::Faint) != is_faint {
-                    continue;
-                }
-                let style = label_style(first);
-                if let Some(choice) = self.choose_label(lines, &rounds[i], i, style) {
-                    self.write_arrow_label(choice, style);
-                    self.scene.named.0 += 1;
+        let first_of = |position: usize| &lines[rounds[wanted[position]].arrows[0]];
+        let labels = (0..wanted.len()).map(first_of);
+        let labels = Vec::from_iter(labels.map(|line| (line.kind, &line.wordings[..])));
+        let choose = |painter: &Painter, position: usize, text| {
+            let number = wanted[position];
+            painter.choose_label(lines, &rounds[number], number, text)
+        };
+        let fits = |position: usize, text: &str| {
+            let number = wanted[position];
+            self.choose_label(lines, &rounds[number], number, text)
+                .is_some()
+        };
+        let texts = if self.has_fixed_wordings {
+            Vec::from_iter(labels.iter().map(|(_, wordings)| wording_at(wordings, 0)))
+        } else {
+            choose_wordings(&labels, &|_| 0, &fits)
+        };
+
+        // Each wording gets one place before any gets a second. An arrow that looks like a labelled
+        // one and would say the same is understood without its own label.
+        let mut is_labelled = vec![false; wanted.len()];
+        let mut written = Vec::new();
+        let look = |position: usize| (first_of(position).ink, texts[position]);
+        for (may_repeat, is_faint) in [(false, false), (false, true), (true, false), (true, true)] {
+            for (position, is_done) in is_labelled.iter_mut().enumerate() {
+                let first = first_of(position);
+                if !*is_done
+                    && (first.stroke == Stroke::Faint) == is_faint
+                    && written.contains(&look(position)) == may_repeat
+                    && let Some(choice) = choose(self, position, texts[position])
+                {
+                    self.write_arrow_label(choice, label_style(first));
+                    written.push(look(position));
+                    *is_done = true;
                 }
             }
         }
+        let understood = (0..wanted.len()).filter(|&position| written.contains(&look(position)));
+        self.scene.named.0 += understood.count() as u32;
     }
 
-    /// The cheapest wording and place for the label of the round at position `number`. `None` if
+    /// The cheapest place for the label of the round at position `number`. `None` if
     /// every place is too crowded.
     fn choose_label<'a>(
         &self,
         lines: &'a [ArrowLine],
         round: &Round,
         number: usize,
-        style: Font,
+        text: &'a str,
     ) -> Option<LabelChoice<'a>> {
         let first = &lines[round.arrows[0]];
+        let style = label_style(first);
         let is_faint = first.stroke == Stroke::Faint;
         // The slowest message of a round is usually the one that matters.
         let duration = |line: &ArrowLine| line.hitbox.to.0 - line.hitbox.from.0;
@@ -355,46 +388,41 @@ impl Painter {
             .fold(1.0, f32::max);
 
         let mut best: Option<LabelChoice> = None;
-        for (shortening, text) in first.wordings.iter().enumerate() {
-            // Where no label fits between two bands, that of a strong arrow may lie on them.
-            let size = self.text_size(text, style);
-            let is_cramped = self.lane_spacing - 2.0 * self.band_half() < size.h;
-            let discount = if is_cramped && !is_faint && !self.is_vertical() {
-                BAND_COST - CLEAR_COST
-            } else {
-                0.0
-            };
 
-            for line in round.arrows.iter().take(ARROWS_TRIED).map(|&i| &lines[i]) {
-                let short_arrow_penalty = 0.25 * (1.0 - duration(line) / longest);
-                let wording_penalty = shortening as f32 * 0.45;
-                let is_weaker = line.is_minor() && !first.is_minor();
-                let weak_arrow_penalty = if is_weaker { 0.3 } else { 0.0 };
-                let penalty = short_arrow_penalty - discount + wording_penalty + weak_arrow_penalty;
+        // Where no label fits between two bands, that of a strong arrow may lie on them.
+        let size = self.text_size(text, style);
+        let is_cramped = self.lane_spacing - 2.0 * self.band_half() < size.h;
+        let discount = if is_cramped && !is_faint && !self.is_vertical() {
+            BAND_COST - CRAMPED_COST
+        } else {
+            0.0
+        };
 
-                for (rect, place_penalty) in self.places_beside(line, size) {
-                    let limit = best.map_or(CROWDED_COST, |best| best.cost);
-                    let Some(cost) = self
-                        .placer
-                        .cost_below(&rect, place_penalty + penalty, limit)
-                    else {
-                        continue;
-                    };
-                    // The slowest test comes last.
-                    let cost = cost + self.ambiguity_penalty(rect, number);
-                    if cost < limit {
-                        best = Some(LabelChoice {
-                            cost,
-                            rect,
-                            text,
-                            line,
-                        });
-                    }
+        for line in round.arrows.iter().take(ARROWS_TRIED).map(|&i| &lines[i]) {
+            let short_arrow_penalty = 0.25 * (1.0 - duration(line) / longest);
+
+            let is_weaker = line.is_minor() && !first.is_minor();
+            let weak_arrow_penalty = if is_weaker { 0.3 } else { 0.0 };
+            let penalty = short_arrow_penalty - discount + weak_arrow_penalty;
+
+            for (rect, place_penalty) in self.places_beside(line, size) {
+                let limit = best.map_or(CROWDED_COST, |best| best.cost);
+                let cost = self
+                    .placer
+                    .cost_below(&rect, place_penalty + penalty, limit);
+                let Some(cost) = cost.filter(|_| self.placer.is_off_arrows(&rect)) else {
+                    continue;
+                };
+                // The slowest test comes last.
+                let cost = cost + self.ambiguity_penalty(rect, number);
+                if cost < limit {
+                    best = Some(LabelChoice {
+                        cost,
+                        rect,
+                        text,
+                        line,
+                    });
                 }
-            }
-
-            if best.is_some_and(|best| best.cost < CLEAR_COST) {
-                break;
             }
         }
         best
@@ -470,6 +498,16 @@ impl Painter {
                 let penalty = share.abs() * 0.12 + 0.25 * (along_arrow - 0.5).abs();
                 places.push((rect_at(x - clearance - w, y - h / 2.0), penalty));
                 places.push((rect_at(x + clearance, y - h / 2.0), penalty + 0.02));
+            }
+        }
+
+        // An outer lane has room beyond it, beside the arrow's head.
+        let outer_lanes = [(self.lane_ys.first(), -1.0), (self.lane_ys.last(), 1.0)];
+        for (_, side) in outer_lanes.into_iter().filter(|(y, _)| *y == Some(&to.1)) {
+            let y = to.1 + side * (self.band_half() + 2.5 + h / 2.0);
+            for shift in [0.0, -0.3, 0.3, -0.8, 0.8_f32] {
+                let place = Rect::around((to.0 + shift * w, y), w, h);
+                places.push((place, BEYOND_LANE_COST + shift.abs()));
             }
         }
         places

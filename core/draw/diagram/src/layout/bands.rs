@@ -4,6 +4,7 @@ use super::{BAND_FONT, FORBIDDEN, Font, MARK_SPACING, Painter, SMALL_FONT, Size}
 use crate::marks::rounded_rect;
 use crate::scene::{Rect, Shape};
 use crate::theme::ColourRole;
+use crate::wording::{choose_wordings, fixed_wording, state_of, wording_at};
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use std::sync::Arc;
 
@@ -17,10 +18,17 @@ const LETTER_FONT: f32 = 15.0;
 /// The cost for a label of covering a band, and a bare lane.
 pub(super) const BAND_COST: f32 = 4.0;
 const LANE_COST: f32 = 3.0;
-/// An idle band gets a word beside it only if it is this wide.
+/// A band of this width lacks room for a word only because of its marks and arrows.
 const WIDE_PX: f32 = 110.0;
+/// A narrower idle band gets no word beside it.
+const IDLE_PX_MIN: f32 = 28.0;
 /// With more bands without a word on a screen, words beside them could not be told apart.
 const NARROW_BANDS_MAX: usize = 40;
+/// So many of a state's bands may have their word beside them, before all get a shorter one.
+const BESIDE_PERCENT_MAX: usize = 34;
+/// The distance between the places that such a word tries, and their greatest number.
+const BESIDE_STEP_PX: f32 = 30.0;
+const BESIDE_PLACES_MAX: f32 = 12.0;
 /// The number of latest words in idle bands that a new word may line up with.
 const ALIGNED_WORDS_MAX: usize = 16;
 
@@ -151,17 +159,73 @@ impl Painter {
         }
     }
 
-    /// Writes the longest wording that fits between the marks of a band. Afterwards, other labels
-    /// avoid the band.
-    pub(crate) fn label_band(&mut self, span: &BandSpan) {
-        let rect = self.band_rect(span);
-        if rect.h >= SMALL_FONT + 1.0 {
-            let is_written = self.write_best_wording(span, rect);
-            if !is_written && (span.hint.hue != Hue::Grey || rect.w >= WIDE_PX) {
-                self.narrow_bands.push(span.clone());
+    /// Writes a word between the marks of each band, in one wording for each state. Afterwards,
+    /// other labels avoid the bands. The rows of a wrapped figure cannot choose one by one.
+    pub(crate) fn label_bands(&mut self, spans: &[BandSpan], is_wrapped: bool) {
+        let labels = spans.iter().map(|span| {
+            (
+                (!span.is_solid()).then(|| state_of(&span.hint)),
+                &span.hint.wordings[..],
+            )
+        });
+        let fits = |position: usize, text: &str| {
+            let span = &spans[position];
+            // A band that is cut off at an edge may be much longer, so it has no say.
+            let is_cut_off = span.from <= self.plot.x && span.to < self.plot.x + WIDE_PX;
+            is_cut_off || self.place_in_band(span, text).is_some()
+        };
+        // A box has no word beside it.
+        let spared_percent = |state: &Option<_>| {
+            if state.is_some() {
+                BESIDE_PERCENT_MAX
+            } else {
+                0
             }
+        };
+        let texts = if is_wrapped {
+            Vec::from_iter(spans.iter().map(|span| fixed_wording(&span.hint)))
+        } else {
+            choose_wordings(&Vec::from_iter(labels), &spared_percent, &fits)
+        };
+
+        let continues = |earlier: usize| {
+            let [first, second] = [&spans[earlier], &spans[earlier + 1]];
+            (first.y, first.to, first.hint.hue) == (second.y, second.from, second.hint.hue)
+                && !first.is_solid()
+        };
+        let mut is_named = vec![false; spans.len()];
+        for (i, (span, &text)) in spans.iter().zip(&texts).enumerate() {
+            // "Waits" is not written twice in a row, nor just before "Waits for c1".
+            let is_repeated = i > 0 && is_named[i - 1] && continues(i - 1) && texts[i - 1] == text;
+            let is_prelude = texts.get(i + 1).is_some_and(|next| {
+                continues(i)
+                    && next
+                        .strip_prefix(text)
+                        .is_some_and(|rest| rest.starts_with(' '))
+            });
+            is_named[i] = is_repeated || is_prelude || self.write_in_band(span, text);
+            // A box that is cut off has had no say, but must not be blank.
+            if !is_named[i] && span.is_solid() {
+                is_named[i] = self.write_in_band(span, wording_at(&span.hint.wordings, 0));
+            }
+            self.reserve_band(span);
         }
 
+        for (i, (span, &text)) in spans.iter().zip(&texts).enumerate() {
+            let rect = self.band_rect(span);
+            let is_known = || (0..spans.len()).any(|other| is_named[other] && texts[other] == text);
+            let needs_word = || match span.hint.hue {
+                Hue::Grey => rect.w >= IDLE_PX_MIN && !is_known(),
+                _ => rect.w >= SLIVER_PX_MIN,
+            };
+            if !is_named[i] && !text.is_empty() && rect.h >= SMALL_FONT + 1.0 && needs_word() {
+                self.narrow_bands.push((span.clone(), text.into()));
+            }
+        }
+    }
+
+    fn reserve_band(&mut self, span: &BandSpan) {
+        let rect = self.band_rect(span);
         let cost = if span.is_solid() {
             FORBIDDEN
         } else {
@@ -172,23 +236,6 @@ impl Painter {
         if let Some(footnote) = &span.hint.footnote {
             self.write_footnote(rect, footnote);
         }
-    }
-
-    /// Returns whether any wording fitted into the band.
-    fn write_best_wording(&mut self, span: &BandSpan, band: Rect) -> bool {
-        let wordings = &span.hint.wordings;
-
-        // A word without a crossing is better than a longer one with a crossing, unless it is
-        // only an abbreviation.
-        let is_word = |text: &&String| text.chars().count() > 3 || wordings.len() == 1;
-        let clear = wordings.iter().filter(is_word).map(|text| (text, 0.9));
-        let crossed = wordings.iter().map(|text| (text, FORBIDDEN));
-        for (text, cost_max) in clear.chain(crossed) {
-            if self.write_in_band(span, band, text, cost_max) {
-                return true;
-            }
-        }
-        false
     }
 
     /// Writes a text under a band. If there is no room, it drops the first word: "data from memory"
@@ -203,7 +250,9 @@ impl Painter {
                 w,
                 h,
             };
-            let place = self.placer.place(&mut std::iter::once((below, 0.0)), 1.0);
+            let place = self
+                .placer
+                .place_off_arrows(std::iter::once((below, 0.0)), 1.0);
             if let Some(place) = place
                 && !text.is_empty()
             {
@@ -217,36 +266,34 @@ impl Painter {
     pub(crate) fn label_narrow_bands(&mut self) {
         let mut spans = std::mem::take(&mut self.narrow_bands);
         if spans.len() > self.per_screen(NARROW_BANDS_MAX) {
-            spans.retain(|span| span.to - span.from >= WIDE_PX);
+            spans.retain(|(span, _)| span.to - span.from >= WIDE_PX);
         }
-        for span in spans {
-            let width = span.to - span.from;
-            // A wide band is only full of marks, so it has room beside it for the longest wording.
-            let (word, cost_max) = if width >= WIDE_PX {
-                (span.hint.wordings.first(), FORBIDDEN)
-            } else {
-                (span.hint.wordings.last(), LANE_COST)
+        for (span, word) in spans {
+            // A wide band is only full of marks and arrows, so try several places along it.
+            let left = span.from.max(self.placer.bounds.x);
+            let width = span.to - left;
+            let count = (width / BESIDE_STEP_PX).clamp(1.0, BESIDE_PLACES_MAX);
+            let style = match span.hint.hue {
+                Hue::Grey => Font::MUTED,
+                hue => Font::SMALL.bold().in_hue(hue),
             };
-            let x = span.from.max(self.placer.bounds.x) + width.min(WIDE_PX) / 2.0;
-            let style = Font::SMALL.bold().in_hue(span.hint.hue);
-            if let Some(word) = word {
-                self.write_beside((x, span.y), word, style, cost_max);
+            for place in 0..count as usize {
+                let x = left + (place as f32 + 0.5) * width / count;
+                if self.write_beside((x, span.y), &word, style, LANE_COST) {
+                    break;
+                }
             }
         }
     }
 
-    /// Writes one wording into a band. Returns whether a place cost less than `cost_max`.
-    fn write_in_band(&mut self, span: &BandSpan, band: Rect, text: &str, cost_max: f32) -> bool {
-        let is_letter = is_large_letter(text, band);
-        let style = span.word_style(band.h, is_letter);
-        let Some((rect, cost)) = self.place_in_band(span, band, text, style, cost_max) else {
+    /// Writes a word into a band. Returns whether it had room.
+    fn write_in_band(&mut self, span: &BandSpan, text: &str) -> bool {
+        let Some(rect) = self.place_in_band(span, text) else {
             return false;
         };
-
-        // Paint over the arrows that cross the word, so that it stays readable.
-        if cost > 0.3 && self.placer.crossings(&rect, None) > 0.0 {
-            self.add(Shape::Fill(rect), span.fill(), 1.0);
-        }
+        let band = self.band_rect(span);
+        let is_letter = is_large_letter(text, band);
+        let style = span.word_style(band.h, is_letter);
         self.placer.reserve(rect);
         if span.hint.hue == Hue::Grey {
             let x = rect.x + (rect.w - style.width(text)) / 2.0;
@@ -274,15 +321,14 @@ impl Painter {
         true
     }
 
-    /// The best place for a word in the visible part of a band, and its cost.
-    fn place_in_band(
-        &self,
-        span: &BandSpan,
-        band: Rect,
-        text: &str,
-        style: Font,
-        cost_max: f32,
-    ) -> Option<(Rect, f32)> {
+    /// The best place for a word in the visible part of a band, clear of its marks and of all arrows.
+    fn place_in_band(&self, span: &BandSpan, text: &str) -> Option<Rect> {
+        let band = self.band_rect(span);
+        if band.h < SMALL_FONT + 1.0 || text.is_empty() {
+            return None;
+        }
+        let style = span.word_style(band.h, is_large_letter(text, band));
+
         // The word's left edge can be anywhere from `left` to `right`.
         let w = style.width(text);
         let bounds = self.placer.bounds;
@@ -298,7 +344,7 @@ impl Painter {
             h: style.size,
         };
         if span.is_solid() {
-            return Some((rect_at(f32::midpoint(left, right)), 0.0));
+            return Some(rect_at(f32::midpoint(left, right)));
         }
 
         let is_letter = is_large_letter(text, band);
@@ -317,18 +363,20 @@ impl Painter {
             (rect_at(x).padded(margin, 0.0), penalty)
         };
         let cheapest = |xs: &mut dyn Iterator<Item = f32>| {
-            let mut uncovered = xs
-                .map(place_at)
-                .filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST);
-            self.placer.cheapest(&mut uncovered, cost_max)
+            let mut uncovered = xs.map(place_at).filter(|(rect, _)| {
+                self.placer.cover(rect) <= LANE_COST && self.placer.is_off_arrows(rect)
+            });
+            self.placer
+                .cheapest(&mut uncovered, FORBIDDEN)
+                .map(|(rect, _)| rect)
         };
 
         // This runs in every frame, and the preferred place is usually free, so try it alone first.
         let preferred = || std::iter::once(preferred_x.max(first));
-        if let Some((rect, cost)) = cheapest(&mut preferred())
+        if let Some(rect) = cheapest(&mut preferred())
             && self.placer.crossings(&rect, None) == 0.0
         {
-            return Some((rect, cost));
+            return Some(rect);
         }
 
         let step = ((right - left) / 80.0).max(2.0);

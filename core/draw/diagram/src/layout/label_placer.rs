@@ -10,8 +10,13 @@ const COLUMN_PX: f32 = 56.0;
 const COLUMNS_MAX: f32 = 100_000.0;
 /// Where more long lines pass, crossings are estimated from a sample.
 const LONG_LINES_MAX: usize = 64;
+/// The free room at the sides of a label.
+const MARGIN_PX: f32 = 2.5;
 /// The cost of a place that must not be used.
 pub const FORBIDDEN: f32 = 1e6;
+
+/// The round of a line that is no arrow, and that a label may cover at a cost.
+pub(crate) const NO_ROUND: usize = usize::MAX;
 
 /// The width and height of a label, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -112,6 +117,11 @@ impl LabelPlacer {
         total
     }
 
+    /// Whether no arrow passes through a rectangle.
+    pub(crate) fn is_off_arrows(&self, rect: &Rect) -> bool {
+        self.crossings(rect, Some(NO_ROUND)) == 0.0
+    }
+
     /// The cost of the dearest area under a rectangle; [`FORBIDDEN`] if it sticks out of the
     /// bounds.
     pub fn cover(&self, rect: &Rect) -> f32 {
@@ -153,6 +163,29 @@ impl LabelPlacer {
         best
     }
 
+    /// Like [`LabelPlacer::place`], among the candidates that lie on no arrow.
+    pub(crate) fn place_off_arrows(
+        &mut self,
+        candidates: impl Iterator<Item = (Rect, f32)>,
+        cost_max: f32,
+    ) -> Option<Rect> {
+        let mut clear = candidates.filter(|(rect, _)| self.is_off_arrows(rect));
+        let (rect, _) = self.cheapest(&mut clear, cost_max)?;
+        self.reserve(rect.padded(MARGIN_PX, 0.0));
+        Some(rect)
+    }
+
+    /// The same for a text that has to be written. If a place off the arrows would cost
+    /// `detour_max` or more, it takes the cheapest of all.
+    pub(crate) fn place_anyhow(
+        &mut self,
+        candidates: &[(Rect, f32)],
+        detour_max: f32,
+    ) -> Option<Rect> {
+        self.place_off_arrows(candidates.iter().copied(), detour_max)
+            .or_else(|| self.place(&mut candidates.iter().copied(), FORBIDDEN))
+    }
+
     /// Reserves the cheapest candidate, with a margin at its sides.
     pub(crate) fn place(
         &mut self,
@@ -160,7 +193,7 @@ impl LabelPlacer {
         cost_max: f32,
     ) -> Option<Rect> {
         let (rect, _) = self.cheapest(candidates, cost_max)?;
-        self.reserve(rect.padded(2.5, 0.0));
+        self.reserve(rect.padded(MARGIN_PX, 0.0));
         Some(rect)
     }
 }

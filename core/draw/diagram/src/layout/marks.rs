@@ -1,7 +1,7 @@
 //! Marks, chips and the clocks beside them.
 
 use super::clock::Clock;
-use super::{BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, FORBIDDEN, Font, MARK_SPACING, Painter, Size};
+use super::{BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, Font, MARK_SPACING, Painter, Size};
 use crate::marks::{mark_shapes, outline_points, rounded_rect};
 use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
@@ -14,6 +14,8 @@ const CHIP_PX: f32 = 21.0;
 const PILE_SHARE_MAX: f32 = 0.6;
 /// The number of places that a clock tries on each side of its mark.
 const SIDE_PLACES: u32 = 6;
+/// The least cost of such a place, in which a clock takes the room of the next one.
+const SIDE_COST: f32 = 6.0;
 /// The number of later marks among which a chip looks for the next plain one.
 const LOOKAHEAD_MARKS: usize = 64;
 
@@ -129,12 +131,15 @@ impl Painter {
             }
         }
 
-        // Keep labels off the marks.
+        for spot in spots.iter_mut().filter(|spot| spot.chip.is_none()) {
+            spot.pin = None;
+        }
+    }
+
+    /// Keeps labels off the marks, once they have their final places.
+    pub(crate) fn reserve_marks(&mut self, spots: &[MarkSpot]) {
         for spot in spots {
             self.placer.reserve(self.spot_rect(spot));
-            if spot.chip.is_none() {
-                spot.pin = None;
-            }
             if let Some(pin) = spot.pin {
                 self.placer
                     .reserve(Rect::around(pin, MARK_SPACING, MARK_SPACING));
@@ -429,7 +434,7 @@ impl Painter {
         let gaps = (0..SIDE_PLACES).map(|i| 2.0 + 5.0 * i as f32);
         let sides = gaps.flat_map(|gap| {
             let lefts = [mark.x + mark.w + gap, mark.x - w - gap];
-            lefts.map(|x| (rect_at(x, y - h / 2.0), 6.0 + gap * 0.3))
+            lefts.map(|x| (rect_at(x, y - h / 2.0), SIDE_COST + gap * 0.3))
         });
 
         // On a crowded lane, the outer rows are still free.
@@ -442,11 +447,11 @@ impl Painter {
                 .iter()
                 .all(|other| *other == spot.at || distance(other) > distance(&spot.at))
         };
-        let mut places = around
+        let places = around
             .chain(sides)
             .chain(outer)
             .filter(|(rect, _)| is_nearest_to_own_mark(rect));
-        let Some(rect) = self.placer.place(&mut places, FORBIDDEN) else {
+        let Some(rect) = self.placer.place_anyhow(&Vec::from_iter(places), SIDE_COST) else {
             return false;
         };
         self.write_clock(rect, clock, spot.alpha);

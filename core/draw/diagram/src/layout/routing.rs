@@ -17,6 +17,8 @@ const PIECE_PX: f32 = 16.0;
 const CURVE_PIECES: (f32, f32) = (6.0, 16.0);
 /// How far a message to the sender's own lane swings out.
 const LOOP_WIDTHS: [f32; 4] = [39.0, -39.0, 66.0, -66.0];
+/// What it adds for each loop inside it. Half of that is room for the inner loop's label.
+const NESTING_PX: f32 = 90.0;
 
 /// The cheapest path with its cost. It includes both ends. `count_touched` gives the number of
 /// foreign marks that a path comes too close to.
@@ -43,13 +45,15 @@ pub(crate) fn route(
 }
 
 /// Like [`route`], for a message to the sender's own lane while time runs down. It needs a loop to
-/// be visible.
+/// be visible. `depth` is the number of other loops that end during it, and that it swings around.
 pub(crate) fn route_loop(
     from: Point,
     to: Point,
+    depth: usize,
     count_touched: &dyn Fn(&[Point]) -> usize,
 ) -> (f32, Vec<Point>) {
     let loops = LOOP_WIDTHS.map(|width| {
+        let width = width + (depth as f32 * NESTING_PX).copysign(width);
         let path = curve(from, (from.0 + width, f32::midpoint(from.1, to.1)), to);
         (count_touched(&path), path)
     });

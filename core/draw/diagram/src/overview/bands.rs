@@ -104,8 +104,7 @@ fn merge_folded_bands(
         });
         // A state that outlasts the next step gets its own words back.
         let later = plan
-            .story
-            .step_at(*record)
+            .position_at(*record)
             .and_then(|fold| plan.sections.get(fold + 1));
         let end = chunks.peek().map_or(known_records, |next| next[0].record);
         if let Some(later) = later.filter(|later| later.last < end && !names_last_state) {

@@ -10,7 +10,7 @@ use crate::causes::{send_of, trigger_of};
 use crate::index::SubjectId;
 use crate::message_kinds::label_wordings;
 use lightcone_engine::story::handler_of;
-use lightcone_protocol::episodes::EpisodeId;
+use lightcone_protocol::episodes::{Episode, EpisodeId};
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,14 +19,10 @@ use std::collections::{BTreeMap, BTreeSet};
 const SILENCE_DELAYS: f64 = 5.0;
 /// A message may continue any of this many latest rounds.
 const OPEN_ROUNDS_MAX: usize = 3;
-/// The number of labels in the name of a bar, and the length above which one is shortened.
-const LABELS_MAX: usize = 2;
-const LABEL_CHARS_MAX: usize = 12;
 
 /// Fewer messages are as clear as arrows, in a step with this detail.
 fn messages_min(detail: Option<StepDetail>) -> usize {
     match detail {
-        Some(StepDetail::Bars) => 2,
         Some(StepDetail::Arrows) => 5,
         _ => 3,
     }
@@ -112,13 +108,13 @@ impl<'a> Selection<'a> {
                 .any(is_among_peers)
     }
 
-    /// Whether a bar may stand for a message. What a client and a server say to each other is the
-    /// outline of a step.
+    /// Whether a bar may stand for a message. What a client and a server say to each other stays
+    /// an arrow.
     fn may_close(&self, end: RecordId) -> bool {
         let message = self.trace.message(self.trace.record(end).message);
         let is_among_peers = self.run.role(message.from) == self.run.role(message.to);
         self.ends.get(&end).is_some_and(|&form| form != Form::Arrow)
-            && (is_among_peers || self.detail_at(end) == Some(StepDetail::Bars))
+            && is_among_peers
             && !self.is_interrupted(message.send, end)
     }
 
@@ -174,7 +170,11 @@ impl<'a> Selection<'a> {
     /// it.
     fn place_of_bar(&self, round: &Round, effects: &Effects) -> Option<RecordId> {
         let receives = BTreeSet::from_iter(round.receives.iter().copied());
-        if receives.len() < messages_min(self.detail_at(round.last_receive)) {
+        let is_preliminary = receives.iter().all(|&id| self.is_preliminary(id));
+        let detail = self
+            .detail_at(round.last_receive)
+            .filter(|_| !is_preliminary);
+        if receives.len() < messages_min(detail) {
             return None;
         }
 
@@ -233,26 +233,38 @@ impl<'a> Selection<'a> {
         let ids = round.receives.iter();
         let messages = Vec::from_iter(ids.map(|&id| self.trace.record(id).message));
 
-        let main = self.main_messages(&messages);
-        let hint = self.index.hints.message(main[0]);
-        let hue = episode.and_then(|episode| episode.round);
+        let main = self.main_message(&messages);
+        let hint = self.index.hints.message(main);
+        let preliminaries = &self.index.hints.summary.preliminaries;
+        let is_preliminary = messages.iter().all(|id| preliminaries.contains_key(id));
+        let hue = episode
+            .and_then(|episode| episode.round)
+            .filter(|_| !is_preliminary);
         let hue = hue.or(hint.map(|hint| hint.hue));
+        let start = self.trace.message(messages[0]).send;
+        let follows = |episode: &Episode| (episode.first + 1..start).contains(&episode.deciding);
         let name = match (episode, hint.and_then(|hint| hint.bookkeeping)) {
-            (Some(episode), _) if episode.round.is_some() && episode.request.is_none() => {
-                episode.kind.singular.into()
+            _ if is_preliminary => Some(preliminaries[&main]),
+            // What follows the decision of an election is no election any more.
+            (Some(episode), _)
+                if episode.round.is_some() && episode.request.is_none() && !follows(episode) =>
+            {
+                Some(episode.kind.singular)
             }
-            (None, Some(plural)) if !plural.is_empty() => plural.into(),
-            _ => {
-                let mut labels = Vec::from_iter(main.iter().map(|&id| self.label_of(id)));
-                labels.dedup();
-                labels.truncate(LABELS_MAX);
-                labels.join(", ")
-            }
+            (None, plural) => plural.filter(|plural| !plural.is_empty()),
+            _ => None,
+        };
+        let label = hint.map(|hint| label_wordings(self.run, self.index, main, 1, hint));
+        let (kind, wordings) = match (name, label) {
+            (Some(name), _) => ("", vec![name.into()]),
+            (None, Some(label)) if !label.is_empty() => (self.run.message_kind(main), label),
+            (None, _) => ("", vec![self.run.display_message_label(main)]),
         };
         Bar {
-            members: self.members_of(round, main[0]),
+            members: self.members_of(round, main),
             hue: hue.unwrap_or(Hue::Grey),
-            name,
+            wordings,
+            kind,
             episode: round.episode,
             receives: round.receives.clone(),
         }
@@ -279,51 +291,17 @@ impl<'a> Selection<'a> {
         members
     }
 
-    /// The messages that name a round: what a client asks for, or else the first multicast.
-    /// A minor message names only a round that has nothing else.
-    fn main_messages(&self, messages: &[MessageId]) -> Vec<MessageId> {
-        let first = self.trace.message(messages[0]);
-        let is_request = |&id: &MessageId| {
-            let message = self.trace.message(id);
-            message.from == first.from && self.run.role(message.from) != self.run.role(message.to)
+    /// The message that names a round: its first multicast. A minor message names only a round that
+    /// has nothing else.
+    fn main_message(&self, messages: &[MessageId]) -> MessageId {
+        let is_single = |id: MessageId| {
+            let send = self.trace.record(self.trace.message(id).send);
+            send.sent_messages().len() == 1
         };
-        let mut main = Vec::from_iter(messages.iter().copied().filter(is_request));
-        if main.iter().any(|&id| !self.is_minor(id)) {
-            main.retain(|&id| !self.is_minor(id));
-        }
-        // A round that goes on to a third party, such as a file, has to say what it does there.
-        if let [only] = main[..] {
-            let roles = [first.from, self.trace.message(only).to].map(|node| self.run.role(node));
-            let is_onward =
-                |&&id: &&MessageId| !roles.contains(&self.run.role(self.trace.message(id).to));
-            main.extend(messages.iter().rfind(is_onward));
-        }
-        if main.is_empty() {
-            let is_multicast = |&&id: &&MessageId| {
-                self.trace
-                    .record(self.trace.message(id).send)
-                    .sent_messages()
-                    .len()
-                    > 1
-            };
-            let rank = |id: &&MessageId| (self.is_minor(**id), !is_multicast(id));
-            main.extend(messages.iter().min_by_key(rank));
-        }
-        main
-    }
-
-    fn label_of(&self, id: MessageId) -> String {
-        let hint = self.index.hints.message(id);
-        let mut wordings = hint.map_or(Vec::new(), |hint| {
-            label_wordings(self.run, self.index, id, 1, hint)
-        });
-        let shortest = wordings.pop();
-        let short = wordings
-            .into_iter()
-            .find(|text| text.chars().count() <= LABEL_CHARS_MAX);
-        short
-            .or(shortest)
-            .unwrap_or_else(|| self.run.display_message_label(id))
+        let main = messages
+            .iter()
+            .min_by_key(|&&id| (self.is_minor(id), is_single(id)));
+        *main.expect("a round has a message")
     }
 
     /// Removes a round's messages, and a request that only starts it.

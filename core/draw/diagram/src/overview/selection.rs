@@ -4,6 +4,7 @@ use super::{Compression, OverviewPlan, StepDetail};
 use crate::DiagramIndex;
 use crate::causes::send_of;
 use lightcone_engine::Run;
+use lightcone_engine::story::handler_of;
 use lightcone_protocol::episodes::{Episode, EpisodeId, Prominence};
 use lightcone_trace::causality::{happened_before, step_input};
 use lightcone_trace::hints::Stroke;
@@ -71,6 +72,7 @@ impl<'a> Selection<'a> {
             .pending
             .extend(bands.filter(|&&id| plan.story.step_at(id).is_some()));
         selection.add_causes();
+        selection.add_further_hops();
         selection
     }
 
@@ -87,7 +89,7 @@ impl<'a> Selection<'a> {
     }
 
     pub(super) fn detail_at(&self, id: RecordId) -> Option<StepDetail> {
-        Some(self.plan.sections[self.plan.story.step_at(id)?].detail)
+        Some(self.plan.section_at(id)?.detail)
     }
 
     /// Whether a record's step is drawn as a summary would draw it.
@@ -144,6 +146,11 @@ impl<'a> Selection<'a> {
             }
         };
         let prominence = self.prominence(id);
+        if self.is_preliminary(id) && (self.plan.is_authored || !self.is_cited(id)) {
+            let is_loss = self.trace.record(id).kind == RecordKind::Drop;
+            return (detail == StepDetail::Arrows && !is_loss && !self.is_aside(id))
+                .then_some(Form::ArrowOrBar);
+        }
         if detail == StepDetail::Arrows {
             let is_plain = || {
                 let is_aside = !self.is_in_full(id) && self.is_aside(id);
@@ -153,14 +160,22 @@ impl<'a> Selection<'a> {
             return is_wanted.then_some(Form::Arrow);
         }
         match prominence {
-            Prominence::Featured if detail == StepDetail::Outline => Some(Form::Arrow),
-            Prominence::Featured | Prominence::Cited => Some(Form::ArrowOrBar),
+            Prominence::Featured => Some(Form::Arrow),
+            Prominence::Cited => Some(Form::ArrowOrBar),
             _ => {
                 // Without its chip, a message would seem to be held back.
                 let is_told = self.is_cited(id) || self.opens_episode(id) || self.has_chip(id);
                 is_told.then_some(Form::ArrowOrBar)
             }
         }
+    }
+
+    /// Whether a record sends, receives or loses a message of a preliminary round, and its step is
+    /// not open.
+    pub(super) fn is_preliminary(&self, id: RecordId) -> bool {
+        let preliminaries = &self.index.hints.summary.preliminaries;
+        preliminaries.contains_key(&self.trace.record(id).message)
+            && self.plan.section_at(id).is_some_and(|step| !step.is_open)
     }
 
     /// Whether a record is the send with which a request or a timer starts its episode.
@@ -297,6 +312,62 @@ impl<'a> Selection<'a> {
                 self.add_end(receive, Form::ArrowOrBar);
             }
         }
+    }
+
+    /// A message that is passed on is drawn to its last hop, or it would seem to stop halfway.
+    fn add_further_hops(&mut self) {
+        let Selection { run, trace, .. } = *self;
+        let mut receives = Vec::from_iter(self.ends.keys().copied());
+        while let Some(receive) = receives.pop() {
+            let record = trace.record(receive);
+            if record.kind != RecordKind::Receive || self.plan.fold_at(receive).is_some() {
+                continue;
+            }
+            for send in handler_of(trace, receive).map(|id| trace.record(id)) {
+                let is_passed_on = send.sent_messages().len() == 1
+                    && run.message_kind(send.message) == run.message_kind(record.message)
+                    && trace.message(send.message).to != trace.message(record.message).from
+                    && !self.index.hints.is_hidden(send.message);
+                if is_passed_on
+                    && let Some(end) = self.index.ends_of(trace, send.message).next()
+                    && !self.ends.contains_key(&end)
+                {
+                    self.ends.insert(end, Form::ArrowOrBar);
+                    receives.push(end);
+                }
+            }
+        }
+    }
+
+    /// Removes the folded messages. Returns their names, and the processes whose redirects only the
+    /// lanes can decide on.
+    pub(super) fn fold(&mut self) -> (BTreeSet<&'static str>, BTreeSet<NodeId>) {
+        let Selection {
+            trace, index, plan, ..
+        } = *self;
+        let fold_of = |message| plan.unfolded.fold_of(index, message, &|_| false);
+        let mut names = BTreeSet::new();
+        let mut redirecting = BTreeSet::new();
+        let mut is_drawn = |message: MessageId| {
+            let trip = index.hints.summary.plumbing.trip_of(message);
+            redirecting.extend(trip.filter(|trip| trip.is_redirect).map(|trip| trip.home));
+            names.extend(fold_of(message));
+            fold_of(message).is_none()
+        };
+        self.ends
+            .retain(|&end, _| is_drawn(trace.record(end).message));
+        self.unreceived.retain(|&message| is_drawn(message));
+
+        // A request that consists of plumbing goes with its result.
+        self.events.retain(|&id| {
+            let record = trace.record(id);
+            let request = record
+                .cause_id()
+                .filter(|_| record.kind == RecordKind::Reply);
+            let first = request.and_then(|id| index.hints.summary.plumbing.by_request.get(&id));
+            first.is_none_or(|&first| fold_of(first).is_none())
+        });
+        (names, redirecting)
     }
 
     /// What an effect has waited for: all that its process has received in its episode before.

@@ -1,7 +1,7 @@
 //! Turns a placement and its labels into shapes.
 
 use super::columns::NUMBER_RADIUS;
-use super::graph::{BAR_HEIGHT, Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind, member_lanes};
+use super::graph::{BAR_HEIGHT, Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind};
 use super::labels::{BAND_WIDTH, Label, Labels, Subject, TAG_LINE_PX};
 use super::placement::Placement;
 use super::rows::Paragraph;
@@ -13,9 +13,11 @@ use crate::legend::DiagramNote;
 use crate::marks::{outline_points, rounded_rect};
 use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
+use crate::wording::state_of;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandShape, Hue, Stroke};
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// At this distance between lanes, the painter draws marks at their full size.
 const FULL_SIZE_SPACING: f32 = 100.0;
@@ -148,8 +150,18 @@ impl<'a> Artist<'a> {
             let ends = [(x, columns.top), (x, self.placement.bottom())];
             self.painter.line(ends, 1.3, None, ColourRole::Lane, 0.55);
         }
+        // An idle band goes unless its state is named somewhere.
+        let mut named = BTreeSet::new();
+        for label in &self.labels.placed {
+            if let Subject::Tag(band) = label.subject {
+                named.insert(state_of(&graph.bands[band].hint));
+            }
+        }
         for band in &graph.bands {
-            self.draw_band(band);
+            let is_plain = band.hint.hue == Hue::Grey && band.hint.shape == BandShape::Plain;
+            if !is_plain || band.needs_tag() || named.contains(&state_of(&band.hint)) {
+                self.draw_band(band);
+            }
         }
         self.draw_folds();
         for &[start, bend, number] in &self.labels.leaders {
@@ -196,7 +208,8 @@ impl<'a> Artist<'a> {
                 w: right - left,
                 h: bottom - top,
             };
-            self.painter.draw_side(area, side.number);
+            self.painter.shade_side(area);
+            self.painter.outline_side(area, side.number);
         }
     }
 
@@ -222,25 +235,19 @@ impl<'a> Artist<'a> {
         }
     }
 
-    /// A repetition is a box with a dot for each process that takes part.
+    /// A folded stretch is a strip that interrupts all lanes, so that it does not look like a bar.
     fn draw_folds(&mut self) {
-        let VerticalLayout {
-            columns,
-            content,
-            graph,
-            ..
-        } = self.layout;
-        for (node, &y) in graph.nodes.iter().zip(&self.placement.ys) {
-            if let (NodeKind::Fold(section), Some(plan), Some(strip)) =
-                (node.kind, content.view.mode.plan(), node.footprint(0.0, y))
-            {
-                self.painter.draw_box(strip.bounds(), 4.0, Hue::Grey, 1.0);
-                self.painter.add_hitbox(node.key.0, (node.x, y), true);
-                for lane in member_lanes(content, &plan.sections[section]) {
-                    let at = (columns.xs[lane], y);
+        for (node, &y) in self.layout.graph.nodes.iter().zip(&self.placement.ys) {
+            if let (NodeKind::Fold(_), Some(strip)) = (node.kind, node.footprint(0.0, y)) {
+                let area = strip.bounds();
+                self.painter
+                    .add(Shape::Fill(area), ColourRole::tint(Hue::Grey), 1.0);
+                for y in [area.y, area.bottom()] {
+                    let ends = [(area.x, y), (area.right(), y)];
                     self.painter
-                        .add(Shape::Disc { at, r: DOT_RADIUS }, ColourRole::Muted, 1.0);
+                        .line(ends, 0.8, Some((2.0, 3.0)), ColourRole::Muted, 1.0);
                 }
+                self.painter.add_hitbox(node.key.0, (node.x, y), true);
             }
         }
     }
@@ -569,6 +576,7 @@ impl<'a> Artist<'a> {
         if lines.iter().any(|line| line.hitbox.in_flight) {
             remarks.push("Arrows that end between lanes have not been received.".into());
         }
+
         remarks.extend(content.explain_group());
         if !graph.sides.is_empty() {
             remarks.extend(content.explain_sides());

@@ -9,8 +9,8 @@ use crate::content::{Content, Mark, Side, Transmission};
 use crate::index::BandStart;
 use crate::layout::footprint::Footprint;
 use crate::layout::{ArrowEnd, ArrowLine, MARK_RADIUS, WAITING_DASH, chip_width};
+use crate::overview::StepDetail;
 use crate::overview::bands::{merge_idle_bands, merge_similar_bands};
-use crate::overview::{Section, StepDetail};
 use crate::scene::{ArrowHitbox, Point, Rect};
 use crate::theme::ColourRole;
 use lightcone_engine::story::Story;
@@ -24,7 +24,7 @@ pub(super) const CHIP_HEIGHT: f32 = 17.0;
 pub(super) const BAR_HEIGHT: f32 = 11.0;
 /// How far a bar reaches beyond its outer lanes.
 const BAR_OVERHANG: f32 = 9.0;
-const FOLD_HEIGHT: f32 = 17.0;
+const FOLD_HEIGHT: f32 = 20.0;
 /// The radius of a mark with a ring, and that of the cross of a loss.
 const RINGED_RADIUS: f32 = 10.5;
 const CROSS_RADIUS: f32 = 5.0;
@@ -73,7 +73,7 @@ pub(crate) type NodeKey = (RecordId, Slot);
 pub(super) enum NodeKind {
     /// By its position among the content's marks.
     Mark(usize),
-    /// The strip of a repetition, by its position among the overview's sections.
+    /// The strip of a folded stretch, by its position among the overview's sections.
     Fold(usize),
     Cross,
     /// The end of an arrow at a record without a mark, such as a retransmission.
@@ -134,6 +134,8 @@ pub(super) struct Band {
     pub(super) lane: usize,
     pub(super) span: Span,
     pub(super) hint: Arc<BandHint>,
+    /// The wording of its state in this figure. Empty if it needs none.
+    pub(super) tag: String,
 }
 
 /// The user's cut, or one of the lab's, such as a snapshot.
@@ -151,6 +153,8 @@ pub(super) struct Graph {
     pub(super) bands: Vec<Band>,
     pub(super) sides: Vec<(Side, Span)>,
     pub(super) cuts: Vec<Cut>,
+    /// By the records at which the bars stand.
+    pub(super) bar_names: BTreeMap<RecordId, String>,
 }
 
 impl Graph {
@@ -184,7 +188,9 @@ impl Graph {
             Some(cut) => builder.add_users_cut(cut),
             None => builder.add_hinted_cuts(),
         }
-        builder.graph.sorted()
+        let mut graph = builder.graph.sorted();
+        graph.choose_wordings(content, columns);
+        graph
     }
 
     /// Puts the nodes into the order of their keys.
@@ -249,12 +255,13 @@ impl GraphBuilder<'_> {
         lanes: Range<usize>,
         shape: Option<Footprint>,
     ) -> usize {
+        let row = self.row_of(key.0);
         *self.by_key.entry(key).or_insert_with(|| {
             self.graph.nodes.push(Node {
                 key,
                 kind,
                 at_us: self.content.trace.record(key.0).at_us,
-                row: self.rows.partition_point(|row| row.first <= key.0) - 1,
+                row,
                 x,
                 shape,
                 offsets: vec![0.0],
@@ -264,6 +271,10 @@ impl GraphBuilder<'_> {
             });
             self.graph.nodes.len() - 1
         })
+    }
+
+    fn row_of(&self, id: RecordId) -> usize {
+        self.rows.partition_point(|row| row.first <= id) - 1
     }
 
     fn add_point(&mut self, key: NodeKey, lane: usize) -> usize {
@@ -366,13 +377,14 @@ impl GraphBuilder<'_> {
             return;
         };
         for (position, section) in plan.sections.iter().enumerate() {
-            let members = member_lanes(content, section);
-            if section.detail == StepDetail::Folded
-                && content.records.contains(&section.first)
-                && let (Some(&first), Some(&last)) = (members.first(), members.last())
-            {
-                let lanes = first..last + 1;
-                let strip = self.across(&lanes, BAR_OVERHANG + 3.0, FOLD_HEIGHT);
+            if section.detail == StepDetail::Folded && content.records.contains(&section.first) {
+                let lanes = 0..content.lanes.all.len();
+                let strip = Footprint::of_rect(Rect {
+                    x: 0.0,
+                    y: 0.0,
+                    w: self.columns.lanes_right,
+                    h: FOLD_HEIGHT,
+                });
                 let key = (section.first, Slot::Network);
                 let kind = NodeKind::Fold(position);
                 self.add_node(key, kind, strip.centre.0, lanes, Some(strip));
@@ -492,8 +504,11 @@ impl GraphBuilder<'_> {
             {
                 let starts_inside = side.lanes.contains(&sender);
                 x = self.columns.edges_of(&side)[usize::from(starts_inside == (sender < receiver))];
-                // It ends just beside its sender, so any later it would run along the lane.
-                if starts_inside && side.start < drawn.start {
+                // It ends just beside its sender, so any later it would run along the lane. That is
+                // still better than a cross far from the sentence that tells the loss.
+                let is_told_later =
+                    self.is_cited(loss) && self.row_of(loss) > self.graph.nodes[tail].row;
+                if starts_inside && side.start < drawn.start && !is_told_later {
                     let send = self.graph.nodes[tail].key.0;
                     key = (send, Slot::Unreceived(drawn.arrow.message));
                 }
@@ -612,6 +627,7 @@ impl GraphBuilder<'_> {
                     lane,
                     span: [*from, to],
                     hint: content.words.band(hint),
+                    tag: String::new(),
                 });
             }
         }
@@ -640,6 +656,7 @@ impl GraphBuilder<'_> {
                 lane,
                 span: cone.span.map(|id| Some(self.by_key[&(id?, Slot::Mark)])),
                 hint: cone.hint,
+                tag: String::new(),
             });
         }
     }
@@ -782,23 +799,6 @@ fn told_bufferings(content: &Content, story: &Story) -> BTreeMap<(RecordId, Node
     found
 }
 
-/// The lanes of those who take part in a repetition, ascending. All lanes, if none is known.
-pub(super) fn member_lanes(content: &Content, section: &Section) -> Vec<usize> {
-    let lanes = &content.lanes;
-    let mut members = Vec::from_iter(
-        section
-            .members
-            .iter()
-            .filter_map(|&node| lanes.of_node(node)),
-    );
-    if members.is_empty() {
-        members.extend(0..lanes.all.len());
-    }
-    members.sort_unstable();
-    members.dedup();
-    members
-}
-
 fn mark_radius(mark: &Mark) -> f32 {
     match mark.kind {
         RecordKind::Send | RecordKind::Receive => MARK_RADIUS + 0.3,
@@ -810,7 +810,7 @@ fn mark_radius(mark: &Mark) -> f32 {
 impl Band {
     /// An idle state gets its word only if there is room to spare.
     pub(super) fn needs_tag(&self) -> bool {
-        !self.hint.wordings.is_empty() && (self.hint.hue != Hue::Grey || is_letter(&self.hint))
+        !self.tag.is_empty() && (self.hint.hue != Hue::Grey || is_letter(&self.hint))
     }
 }
 

@@ -4,7 +4,7 @@
 //! A word never covers anything. If it has no place, it is reported, so that the repair can make
 //! room.
 //!
-//! A *tag* is the word on a band. A *form* is one way to write a text: a wording on one line or
+//! A *tag* is the word on a band. A *form* is one way to write a text: on one line or
 //! two. A *place* is a form at a position, and its *price* adds up its drawbacks. A word is either
 //! *needed* by the figure, or *minor*.
 
@@ -13,6 +13,7 @@ use super::columns::{Columns, NUMBER_RADIUS};
 use super::graph::{Band, Link, Node, NodeKind, Span};
 use super::placement::Placement;
 use crate::Orientation;
+use crate::causes::trigger_of;
 use crate::content::Mark;
 use crate::geometry::{direction, distance, distance_to_segment, lerp};
 use crate::layout::footprint::{Footprint, FootprintIndex};
@@ -29,8 +30,7 @@ pub(super) const BAND_WIDTH: f32 = 11.0;
 const TAG_PADDING: f32 = 3.5;
 /// A tag beside its band stays this far from the next band.
 const SIDE_TAG_CLEARANCE: f32 = 8.0;
-/// A longer tag gives way to a shorter wording, since the sentences say the rest.
-const TAG_LENGTH_PX: f32 = 105.0;
+
 /// How far a tag may be from the start of its band: one that the figure needs, and a minor one.
 const NEEDED_TAG_DELAY_MAX: f32 = 75.0;
 const MINOR_TAG_DELAY_MAX: f32 = 18.0;
@@ -51,10 +51,7 @@ const HORIZONTAL: Point = (1.0, 0.0);
 
 // The prices of a place's drawbacks. Each is roughly the height in pixels that the figure may grow
 // to avoid it.
-const SHORTER_WORDING: f32 = 14.0;
-const LOST_NUMBER: f32 = 25.0;
-/// For each pixel beyond `TAG_LENGTH_PX`.
-const LONG_TAG: f32 = 0.45;
+
 /// For each pixel between a tag and the start of its band, and for passing the lane's next mark.
 const LATE_TAG: f32 = 0.6;
 const TAG_AFTER_MARK: f32 = 26.0;
@@ -136,41 +133,26 @@ enum Obstacle {
     Other,
 }
 
-/// Each wording on one line and, if it is long, on two.
-fn forms_of(wordings: &[String], font: Font) -> Vec<Form> {
-    let mut forms = Vec::new();
-    for (shortening, text) in wordings.iter().enumerate() {
-        let text = text.replace(char::is_control, " ");
-        let mut add = |price: f32, lines: Vec<String>| {
-            forms.push(Form {
-                price: price + SHORTER_WORDING * shortening as f32,
-                width: lines
-                    .iter()
-                    .fold(0.0, |widest, line| font.width(line).max(widest)),
-                height: TAG_LINE_PX * lines.len() as f32 - 0.5,
-                lines,
-            });
-        };
-        if font.width(&text) > SPLIT_WIDTH_MIN
-            && let Some(halves) = halves(&text)
-        {
-            add(SECOND_LINE, halves);
-        }
-        add(0.0, vec![text]);
-    }
-    forms
+/// A text on one line and, if it is long, on two.
+fn forms_of(text: &str, font: Font) -> Vec<Form> {
+    let text = text.replace(char::is_control, " ");
+    let form = |price: f32, lines: Vec<String>| Form {
+        price,
+        width: lines
+            .iter()
+            .fold(0.0, |widest, line| font.width(line).max(widest)),
+        height: TAG_LINE_PX * lines.len() as f32 - 0.5,
+        lines,
+    };
+    let split = halves(&text).filter(|_| font.width(&text) > SPLIT_WIDTH_MIN);
+    let split = split.map(|halves| form(SECOND_LINE, halves));
+    Vec::from_iter(split.into_iter().chain([form(0.0, vec![text])]))
 }
 
-/// A shorter wording is worse if it leaves out a number, such as a timestamp or a token.
-fn charge_for_lost_numbers(forms: &mut [Form]) {
-    let count_digits = |form: &Form| {
-        let chars = form.lines.iter().flat_map(|line| line.chars());
-        chars.filter(char::is_ascii_digit).count()
-    };
-    let all = forms.first().map_or(0, count_digits);
-    for form in forms.iter_mut().filter(|form| count_digits(form) < all) {
-        form.price += LOST_NUMBER;
-    }
+/// The least width in which a text can be written.
+pub(super) fn narrowest_width(text: &str, font: Font) -> f32 {
+    let forms = forms_of(text, font);
+    forms.iter().map(|form| form.width).fold(f32::MAX, f32::min)
 }
 
 /// Splits a text at the space that is nearest to its middle, between phrases if possible.
@@ -185,7 +167,7 @@ fn halves(text: &str) -> Option<Vec<String>> {
     Some(vec![text[..space].into(), text[space + 1..].into()])
 }
 
-fn tag_font(band: &Band) -> Font {
+pub(super) fn tag_font(band: &Band) -> Font {
     match band.hint.hue {
         Hue::Grey => Font::MUTED,
         hue => Font::SMALL.bold().in_hue(hue),
@@ -194,9 +176,8 @@ fn tag_font(band: &Band) -> Font {
 
 /// The lines that a band's tag needs at least, if it is to stay off the neighbouring lanes.
 pub(super) fn tag_lines(band: &Band, columns: &Columns) -> usize {
-    let shortest = band.hint.wordings.last().map_or("", String::as_str);
-    let is_wide = tag_font(band).width(shortest) > 2.0 * (columns.pitch - BAND_WIDTH);
-    1 + usize::from(is_wide && shortest.contains(' '))
+    let is_wide = tag_font(band).width(&band.tag) > 2.0 * (columns.pitch - BAND_WIDTH);
+    1 + usize::from(is_wide && band.tag.contains(' '))
 }
 
 impl VerticalLayout<'_> {
@@ -208,6 +189,7 @@ impl VerticalLayout<'_> {
             labels: Labels::default(),
         };
         labeller.add_obstacles();
+        labeller.place_names_of_folds();
         labeller.add_leaders();
 
         // The words that the figure needs choose first, and minor ones take what is left.
@@ -261,10 +243,12 @@ impl Labeller<'_> {
     fn add_obstacles(&mut self) {
         let graph = &self.layout.graph;
         for (position, node) in graph.nodes.iter().enumerate() {
-            if let Some(footprint) = node.footprint(
+            let footprint = node.footprint(
                 self.placement.offsets[position],
                 self.placement.ys[position],
-            ) {
+            );
+            // The strip of a fold has its name inside.
+            if let Some(footprint) = footprint.filter(|_| !matches!(node.kind, NodeKind::Fold(_))) {
                 self.obstacles.insert(footprint, Obstacle::Node(position));
             }
         }
@@ -512,11 +496,11 @@ impl Labeller<'_> {
     /// Places the tags of the bands that `is_due` selects.
     fn place_tags(&mut self, is_due: fn(&Band) -> bool) {
         for (position, band) in self.layout.graph.bands.iter().enumerate() {
-            if !is_due(band) || band.hint.wordings.is_empty() {
+            if !is_due(band) || band.tag.is_empty() {
                 continue;
             }
             let font = tag_font(band);
-            let forms = forms_of(&band.hint.wordings, font);
+            let forms = forms_of(&band.tag, font);
             let mut places = Vec::new();
             for (form_index, form) in forms.iter().enumerate() {
                 self.add_tag_places(position, form, form_index, &mut places);
@@ -567,12 +551,6 @@ impl Labeller<'_> {
             0.5
         };
         let width = (form.width + 2.0 * padding).max(BAND_WIDTH + 3.0);
-        let length: f32 = form
-            .lines
-            .iter()
-            .map(|line| tag_font(band).width(line))
-            .sum();
-        let length_price = LONG_TAG * (length - TAG_LENGTH_PX).max(0.0);
         let height = form.height + 1.0;
 
         let delay_max = if band.needs_tag() {
@@ -631,7 +609,7 @@ impl Labeller<'_> {
                         + TAG_AFTER_MARK * f32::from(y + height > next_mark_y)
                         + TAG_OVER_LANE * covered;
                     places.push(Place {
-                        price: form.price + length_price + price,
+                        price: form.price + price,
                         form: form_index,
                         area,
                         subject: Subject::Tag(position),
@@ -659,7 +637,9 @@ impl Labeller<'_> {
             let is_same = |old: &Link| {
                 let [old_tail, new_tail] = [old.tail, new.tail].map(|node| &graph.nodes[node]);
                 let is_multicast = old_tail.x == new_tail.x && old_tail.at_us == new_tail.at_us;
+                // Requests that race each have their own label.
                 let is_reply = old_tail.x != new_tail.x
+                    && trigger_of(self.layout.content.trace, new.line.hitbox.origin).is_some()
                     && old_tail.row == new_tail.row
                     && graph.nodes[old.head].x == graph.nodes[new.head].x
                     && (new.tail < old.head || new.line.stroke == Stroke::Faint);
@@ -700,10 +680,7 @@ impl Labeller<'_> {
                 ink => ink,
             };
             let font = Font::SMALL.bold_if(is_strong).in_ink(ink).with_halo();
-            let mut forms = forms_of(&first.line.wordings, font);
-            if is_strong {
-                charge_for_lost_numbers(&mut forms);
-            }
+            let forms = forms_of(&first.line.wordings[0], font);
             let mut places = Vec::new();
             for &link in group.iter().take(ARROWS_TRIED) {
                 for (form_index, form) in forms.iter().enumerate() {
@@ -791,23 +768,42 @@ impl Labeller<'_> {
         }
     }
 
-    /// Writes the names of bars and repetitions, and what the lab says about single events.
+    /// Writes the name of each fold in its strip, and keeps other words out of that.
+    fn place_names_of_folds(&mut self) {
+        let VerticalLayout {
+            graph,
+            content,
+            columns,
+            ..
+        } = self.layout;
+        for (position, node) in graph.nodes.iter().enumerate() {
+            let y = self.placement.ys[position];
+            if let (NodeKind::Fold(section), Some(plan), Some(strip)) =
+                (node.kind, content.view.mode.plan(), node.footprint(0.0, y))
+            {
+                let name = content.words.label(&plan.sections[section].heading);
+                let xs = ARROW_SHARES.map(|share| (share * columns.lanes_right, y));
+                self.place_near(
+                    &xs,
+                    name,
+                    Font::SMALL.bold().in_ink(ColourRole::Muted),
+                    Some(position),
+                );
+                self.obstacles.insert(strip, Obstacle::Other);
+            }
+        }
+    }
+
+    /// Writes the names of bars, and what the lab says about single events.
     fn place_notes(&mut self) {
         let VerticalLayout { graph, content, .. } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
-            if let NodeKind::Fold(section) = node.kind
-                && let Some(plan) = content.view.mode.plan()
-            {
-                self.place_name_of_bar(position, &plan.sections[section].heading, Hue::Grey);
-            }
             let NodeKind::Mark(mark) = node.kind else {
                 continue;
             };
             let mark = &content.marks[mark];
-            if let Some(bar) = &mark.bar
-                && let Some(plan) = content.view.mode.plan()
-            {
-                self.place_name_of_bar(position, &plan.bars[&mark.id].name, bar.hue);
+            if let Some(bar) = &mark.bar {
+                self.place_name_of_bar(position, &graph.bar_names[&mark.id], bar.hue);
                 continue;
             }
 
@@ -841,7 +837,7 @@ impl Labeller<'_> {
             ];
             for (text, font, cost) in texts {
                 let Some(text) = text else { continue };
-                let forms = forms_of(std::slice::from_ref(text), font);
+                let forms = forms_of(text, font);
                 let places = self.places_beside(position, &forms, Subject::Note(position));
                 let movers = self.movers_around(position);
                 self.choose(places, &forms, font.with_halo(), Fault { cost, movers });
@@ -873,7 +869,7 @@ impl Labeller<'_> {
             return;
         };
         let font = Font::SMALL.in_hue(hue).with_halo();
-        let forms = forms_of(&[self.layout.content.words.label(name)], font);
+        let forms = forms_of(&self.layout.content.words.label(name), font);
         let mut places = Vec::new();
         for (form_index, form) in forms.iter().enumerate() {
             // Prefer the ends of the bar, and then the places above and below it.
@@ -933,7 +929,7 @@ impl Labeller<'_> {
 
     /// Writes a text at or beside the first of some points that has room.
     fn place_near(&mut self, anchors: &[Point], text: String, font: Font, mover: Option<usize>) {
-        let forms = forms_of(&[text], font);
+        let forms = forms_of(&text, font);
         let mut places = Vec::new();
         for (form_index, form) in forms.iter().enumerate() {
             for (rank, &(x, y)) in anchors.iter().enumerate() {

@@ -135,11 +135,7 @@ impl<'a> Placer<'a> {
         let graph = &layout.graph;
         let mut top = layout.columns.top;
         let mut tags: BTreeMap<usize, Vec<(usize, f32)>> = BTreeMap::new();
-        for band in graph
-            .bands
-            .iter()
-            .filter(|band| !band.hint.wordings.is_empty())
-        {
+        for band in graph.bands.iter().filter(|band| !band.tag.is_empty()) {
             let height = tag_lines(band, &layout.columns) as f32 * TAG_LINE_PX + 3.0;
             match band.span[0] {
                 // The first states are named in a strip above the first row.
@@ -581,7 +577,15 @@ impl<'a> Placer<'a> {
         let from = self.point_of(link.tail);
         let count_touched = |path: &[Point]| self.blockers(&self.poses_near(link, path)).len();
         if (to.0 - from.0).abs() < 1.0 {
-            route_loop(from, to, &count_touched)
+            let links = &self.layout.graph.links;
+            let nodes = &self.layout.graph.nodes;
+            let is_loop =
+                |other: &&Link| [other.tail, other.head].map(|node| nodes[node].x) == [to.0; 2];
+            let earlier = nodes[link.tail + 1..link.head]
+                .iter()
+                .flat_map(|node| &node.incoming);
+            let depth = earlier.map(|&other| &links[other]).filter(is_loop).count();
+            route_loop(from, to, depth, &count_touched)
         } else {
             route(from, to, curve_price.unwrap_or(f32::MAX), &count_touched)
         }

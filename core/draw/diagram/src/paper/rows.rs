@@ -135,9 +135,7 @@ fn first_record(
             .step_at(previous)
             .map(|step| story.steps[step].told_until);
         let plan = content.view.mode.plan().map(|plan| &**plan);
-        let section = plan
-            .zip(story.step_at(event.id))
-            .map(|(plan, step)| &plan.sections[step]);
+        let section = plan.and_then(|plan| plan.section_at(event.id));
         let causes = [cause, section.and_then(|section| section.first_cause)];
         starts.extend(
             causes

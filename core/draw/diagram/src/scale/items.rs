@@ -12,7 +12,11 @@ use crate::layout::{self, BAND_FONT, BAR_WIDTH, CHIP_GAP, LABEL_FONT, MARK_SPACI
 use crate::overview::bands::merge_idle_bands;
 use crate::overview::{Compression, HEADING_GAP, OverviewPlan, StepDetail, heading_indent};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
+use lightcone_base::shared_map::SharedMap;
 use lightcone_engine::Run;
+use lightcone_trace::DropReason;
+use lightcone_trace::MessageId;
+use lightcone_trace::drop_reason;
 use lightcone_trace::hints::{BandHint, BandShape, Hue, Stroke};
 use lightcone_trace::{RecordId, RecordKind};
 
@@ -46,6 +50,8 @@ const CROWDED_OPEN_STRETCH_RATIO_MAX: f32 = 0.3;
 /// The least width of one message delay in an open step, and its share of spare room.
 const OPEN_DELAY_PX: f32 = 90.0;
 const OPEN_STRETCH: f32 = 8.0;
+/// About the share of the distance between two lanes that a chip takes on each side of its own.
+const CHIP_SHARE: f32 = 0.17;
 /// Only this many items at the end of an instant are searched for chips that overhang.
 const OVERHANG_ITEMS_MAX: usize = 64;
 
@@ -61,6 +67,18 @@ pub(super) struct BandNeed {
     /// The room that its word needs, for each [`LabelRoom`].
     pub(super) word_px: [f32; 4],
     pub(super) is_solid: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct LabelNeed {
+    pub(super) px: f32,
+    /// Whether an earlier arrow has the same label, so that this one can do without.
+    pub(super) is_repeated: bool,
+    /// Whether a layout has found no place for it, so that it gets all its room first.
+    pub(super) is_wanting: bool,
+    pub(super) message: MessageId,
+    /// Labels that read and look alike have the same number.
+    pub(super) wording: usize,
 }
 
 /// Something that has a position on the axis.
@@ -92,12 +110,24 @@ pub(super) struct Item {
     /// The item that sent the arrow that ends here, and the first and last gap between lanes that
     /// the arrow crosses.
     pub(super) arrow: Option<(usize, [usize; 2])>,
-    /// The room that the arrow's label needs, if it is the one to carry it.
-    pub(super) label_px: f32,
+    pub(super) goes_up: bool,
+    /// The room for that arrow's label, if it is the one to carry it.
+    pub(super) label: LabelNeed,
+    /// The same for an arrow that starts here, with its gaps. Moving its start takes less room than
+    /// moving its end.
+    pub(super) sent_label: Option<([usize; 2], LabelNeed)>,
+    /// If it is the first chip after arrows that leave to both sides: how long these take to get
+    /// clear of it.
+    pub(super) lead_us: f32,
     /// The interval before it, if it is the first item of its instant.
     pub(super) interval: Interval,
     /// How far the chips of the previous instant reach into that interval.
     pub(super) overhang: f32,
+    /// The lanes of the sender and the receiver of its arrow, if that reaches another lane.
+    pub(super) arrow_lanes: Option<[usize; 2]>,
+    /// The width of the chips that follow its arrow's sender, if that has arrows to both sides.
+    pub(super) sender_trail: f32,
+    pub(super) is_chip: bool,
     /// How far a repair has moved its instant on.
     pub(super) push: f32,
     /// Its position, if a timeline has drawn it already.
@@ -221,6 +251,7 @@ impl<'a> Collector<'a> {
                 lane: Some(mark.lane),
                 half_width: width / 2.0,
                 is_attached: mark.is_attached,
+                is_chip: mark.chip.is_some(),
                 bar: mark
                     .bar
                     .as_ref()
@@ -261,16 +292,21 @@ impl<'a> Collector<'a> {
             let extent = |text: &str, is_bold| {
                 self.extent(text_width(text, SMALL_FONT, is_bold), 0.0) + HEADING_GAP
             };
-            let has_number = self.view.excerpt.has(section.first);
+            let has_number = !plan.is_authored && self.view.excerpt.has(section.first);
             // In a figure, events set the width, and a heading appears where it fits.
-            let text_px = if self.view.footer {
+            let is_folded = section.detail == StepDetail::Folded;
+            let text_px = if self.view.footer && !is_folded {
                 0.0
             } else if section.is_open || plan.compression <= Compression::Outlines {
                 extent(&section.heading, true).max(extent(&section.time, false))
             } else {
                 extent(&section.short_heading, true)
             };
-            let heading_px = text_px + heading_indent(has_number);
+            let heading_px = if plan.has_heading(section) {
+                text_px + heading_indent(has_number)
+            } else {
+                0.0
+            };
             self.items.push(Item {
                 heading_px,
                 heading_row: i % plan.heading_rows(self.view),
@@ -524,7 +560,8 @@ impl<'a> Collector<'a> {
                 *stretch *= stretch_factor.min(1.0);
             }
             if is_crowded {
-                item.label_px /= 2.0;
+                item.label.px /= 2.0;
+                item.sent_label = None;
             }
         }
     }
@@ -650,6 +687,9 @@ impl<'a> Collector<'a> {
     pub(super) fn link_arrows(&mut self) {
         // The arrows that are still in transit, with the times at which they end.
         let mut in_transit: Vec<(&Transmission, u64)> = Vec::new();
+        let mut labels = SharedMap::default();
+        // For each sender with chips, the ends of its arrows, and whether they lie below it.
+        let mut ends_after_chips: SharedMap<usize, Vec<(usize, bool)>> = SharedMap::default();
         let trace = self.run.trace();
         for drawn in &self.content.arrows {
             let (Some(from), Some(to)) = (self.item_of(drawn.start), self.item_of(drawn.arrow.end))
@@ -672,13 +712,15 @@ impl<'a> Collector<'a> {
             } else {
                 Some(self.run.display_message_label(drawn.arrow.message))
             };
-            let width = label.map_or(0.0, |label| {
-                text_width(&self.content.words.apply(&label), LABEL_FONT, true)
+            let width = label.as_ref().map_or(0.0, |label| {
+                text_width(&self.content.words.apply(label), LABEL_FONT, true)
             });
+            let wording_count = labels.len() + 1;
+            let wording = *labels.get_or_insert_with((drawn.hint.hue, label), || wording_count);
             in_transit.push((drawn, ended_us));
 
             let share = if drawn.hint.stroke == Stroke::Faint {
-                0.7
+                0.9
             } else {
                 1.0
             };
@@ -689,7 +731,46 @@ impl<'a> Collector<'a> {
                 0.0
             };
             self.items[to].arrow = Some((from.min(to), [a.min(b), a.max(b)]));
-            self.items[to].label_px = label_px;
+            self.items[to].goes_up = b < a;
+            let label = LabelNeed {
+                px: label_px,
+                is_repeated: wording < wording_count,
+                is_wanting: false,
+                message: drawn.arrow.message,
+                wording,
+            };
+            self.items[to].label = label;
+            // A reply starts where its request ends, and a multicast has room further on.
+            let is_single = trace.record(drawn.start).sent_messages().len() == 1;
+            if self.items[from].arrow.is_none() && is_single {
+                self.items[from].sent_label = Some(([a.min(b), a.max(b)], label));
+            }
+
+            let end = trace.record(drawn.arrow.end);
+            let reaches_lane =
+                end.kind != RecordKind::Drop || drop_reason(end) == DropReason::Crashed;
+            self.items[to].arrow_lanes = (reaches_lane && a != b).then_some(drawn.lanes);
+            if self.items[from].trail > 0.0 {
+                ends_after_chips
+                    .get_or_insert_with(from, Vec::new)
+                    .push((to, a < b));
+            }
+        }
+
+        for (&sender, ends) in ends_after_chips.iter() {
+            if ends.iter().any(|&(_, goes_down)| goes_down != ends[0].1) {
+                let chip =
+                    (sender + 1..self.items.len()).find(|&item| self.items[item].is_attached);
+                for &(end, _) in ends {
+                    self.items[end].sender_trail = self.items[sender].trail;
+                    let duration_us = self.items[end].at_us - self.items[sender].at_us;
+                    if let (Some(chip), Some((_, [top, bottom]))) = (chip, self.items[end].arrow) {
+                        let lead_us =
+                            CHIP_SHARE * duration_us as f32 / (bottom - top).max(1) as f32;
+                        self.items[chip].lead_us = lead_us.max(self.items[chip].lead_us);
+                    }
+                }
+            }
         }
     }
 }
@@ -722,10 +803,20 @@ fn band_need(content: &Content, band: &BandHint, short: Option<&String>, is_new:
     // With little room, only the first band in each state gets its word.
     let is_idle = band.hue == Hue::Grey;
     let once = if is_new { short } else { 0.0 };
+    // A number, such as that of a term, says something that the colour does not.
+    let has_number = band
+        .wordings
+        .first()
+        .is_some_and(|word| word.contains(char::is_numeric));
+    let readable = if has_number && is_new && content.view.footer {
+        long
+    } else {
+        short
+    };
     let word_px = if is_idle {
         [0.0, 0.0, once, short]
     } else {
-        [0.0, once, short, long.max(AMPLE_BAND_PX)]
+        [0.0, once, readable, long.max(AMPLE_BAND_PX)]
     };
     BandNeed {
         word_px,

@@ -8,6 +8,11 @@
 //! An *instant* is a sequence of items with the same time. It is *pushed* if it lies to the right
 //! of where its time would put it. A *gap* is the space between two neighbouring lanes.
 
+use super::Hindsight;
+use super::clearance::{
+    CHIP_REACH, Clearance, MARK_CLEARANCE, MARK_REACH, Obstacle, Ray, lane_positions,
+};
+use super::items::LabelNeed;
 use super::items::{
     BandNeed, Collector, HEADING_PADDING, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN,
     WORD_PADDING,
@@ -43,6 +48,11 @@ const BISECTION_STEPS: usize = 16;
 const ALIGNED_ITEMS_MAX: usize = 64;
 /// How many items back the search for an earlier mark on the same lane goes, within an instant.
 const LOOKBACK_ITEMS_MAX: usize = 16;
+/// How far chips make way for the arrows that leave their event.
+const CHIP_LEAD_MAX: f32 = 48.0;
+/// The shares of their width that labels try where room is tight. With less than all, some still
+/// fit on the other side of their arrows.
+const TIGHT_SHARES: [f32; 4] = [1.0, 0.75, 0.5, 0.25];
 /// The margin on each side of a grey column.
 const SILENCE_MARGIN_PX: f32 = 9.0;
 
@@ -51,7 +61,7 @@ const SILENCE_MARGIN_PX: f32 = 9.0;
 pub(crate) enum LabelRoom {
     /// No room for words.
     Bare,
-    /// Each word of a band once on each lane, and half of each label.
+    /// Each word of a band once on each lane, and each label once.
     Tight,
     /// A short wording in every band, and every label.
     Readable,
@@ -66,6 +76,20 @@ struct Pass {
     /// The longest interval that is drawn to scale. Longer ones shrink.
     to_scale_us: f64,
     label_room: LabelRoom,
+    /// The share of their width that labels get if room is tight.
+    label_share: f32,
+}
+
+impl Pass {
+    /// The pass in which time takes no room.
+    fn shortest(label_room: LabelRoom) -> Pass {
+        Pass {
+            px_per_us: 0.0,
+            to_scale_us: f64::MAX,
+            label_room,
+            label_share: TIGHT_SHARES[TIGHT_SHARES.len() - 1],
+        }
+    }
 }
 
 /// What is known about a lane during a pass.
@@ -126,7 +150,7 @@ fn space_by_order(items: &mut [Item]) {
 
 /// Everything that needs room along the axis of a view.
 pub(crate) struct Spacing {
-    items: Vec<Item>,
+    pub(super) items: Vec<Item>,
     /// The bands that the lanes start with.
     first_bands: Vec<BandNeed>,
     records: std::ops::Range<RecordId>,
@@ -137,8 +161,7 @@ pub(crate) struct Spacing {
     row_px: f32,
     is_wrapped: bool,
     has_columns: bool,
-    /// Whether the user has ordered all events by hand, so that their times mean nothing.
-    pub(super) has_only_order: bool,
+    lane_ys: Vec<f32>,
     /// How much of its room a heading gives up when there is little.
     heading_saving: f32,
     /// Whether a label fits below each lane. Between two tracks, none does.
@@ -147,6 +170,7 @@ pub(crate) struct Spacing {
     first_tracks: Vec<usize>,
     overview: Option<Arc<OverviewPlan>>,
     tracks: Arc<[TrackRow]>,
+    hindsight: Arc<Hindsight>,
 }
 
 impl Spacing {
@@ -193,12 +217,18 @@ impl Spacing {
         if run.scenario().setup.is_always_holding() && !view.is_overview() {
             space_by_order(&mut collector.items);
         }
-        Spacing::of_items(collector, first_bands)
+        let hindsight = Hindsight {
+            folds: content.folded_messages(),
+            ambiguous_chips: Arc::clone(&index.hints.summary.ambiguous_chips),
+        };
+        Spacing {
+            hindsight: Arc::new(hindsight),
+            ..Spacing::of_items(collector, first_bands)
+        }
     }
 
     pub(super) fn of_items(collector: Collector<'_>, first_bands: Vec<BandNeed>) -> Spacing {
         let Collector {
-            run,
             index,
             view,
             content,
@@ -243,12 +273,13 @@ impl Spacing {
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,
-            has_only_order: run.scenario().setup.is_always_holding(),
+            lane_ys: lane_positions(&content.lanes, view),
             heading_saving,
             label_gaps,
             first_tracks,
             overview: view.mode.plan().cloned(),
             tracks: index.hints.tracks.rows(),
+            hindsight: Arc::default(),
         }
     }
 
@@ -258,30 +289,14 @@ impl Spacing {
         self.is_wrapped = is_wrapped;
     }
 
-    /// Puts this much more room before the instant of a record.
-    pub(crate) fn set_push(&mut self, id: RecordId, px: f32) {
-        for item in self.items.iter_mut().filter(|item| item.id == id) {
-            item.push = px;
-        }
-    }
-
     /// The shortest length in which everything has its room.
     pub(crate) fn length_min(&self, label_room: LabelRoom) -> f32 {
-        self.place(Pass {
-            px_per_us: 0.0,
-            to_scale_us: f64::MAX,
-            label_room,
-        })
-        .length
+        self.place(Pass::shortest(label_room)).length
     }
 
     /// The items with their positions if all words get their room, and the length that this takes.
     pub(super) fn place_readably(self) -> (Vec<(Item, f32)>, f32) {
-        let placement = self.place(Pass {
-            px_per_us: 0.0,
-            to_scale_us: f64::MAX,
-            label_room: LabelRoom::Readable,
-        });
+        let placement = self.place(Pass::shortest(LabelRoom::Readable));
         (
             self.items.into_iter().zip(placement.px).collect(),
             placement.length,
@@ -353,6 +368,8 @@ impl Spacing {
         let gap_edges = vec![0.0; self.first_bands.len() + 1];
         let mut state = PassState {
             label_room: pass.label_room,
+            label_share: pass.label_share,
+            px_per_us: pass.px_per_us as f32,
             lanes,
             gap_edges,
             label_gaps: &self.label_gaps,
@@ -363,6 +380,7 @@ impl Spacing {
                 0.0
             },
             heading_edges: [0.0; 2],
+            clearance: Clearance::new(&self.lane_ys),
             px: Vec::with_capacity(self.items.len()),
         };
 
@@ -411,9 +429,9 @@ impl Spacing {
             let mut last = start;
             for (i, item) in instant.iter().enumerate() {
                 let px = if item.has_own_mark() {
-                    within_row(item, start.max(state.least_position(item)))
+                    within_row(item, state.clear_position(item, start))
                 } else if item.arrow.is_some() {
-                    start.max(state.least_position(item))
+                    state.clear_position(item, start)
                 } else {
                     // An item without a mark of its own stays with the mark before it.
                     let is_host = |other: &Item| item.lane.is_none() || other.lane == item.lane;
@@ -457,8 +475,9 @@ impl Spacing {
         }
     }
 
-    /// The pass with the largest scale that fits in `length`, or scale 0.
-    fn largest_scale(&self, length: f32, to_scale_us: f64, label_room: LabelRoom) -> Pass {
+    /// The pass with the largest scale that fits in `length`, or scale 0. Words get the room that
+    /// they have in `words`.
+    fn largest_scale(&self, length: f32, to_scale_us: f64, words: Pass) -> Pass {
         let intervals = self
             .items
             .windows(2)
@@ -477,7 +496,7 @@ impl Spacing {
         let pass = |px_per_us| Pass {
             px_per_us,
             to_scale_us,
-            label_room,
+            ..words
         };
         for _ in 0..BISECTION_STEPS {
             let middle = f64::midpoint(low, high);
@@ -493,24 +512,29 @@ impl Spacing {
     /// The scale with the most label room for a length. The scale is longer if marks and clocks
     /// need more.
     pub(crate) fn fit(&self, length: f32) -> AxisScale {
-        let levels = [LabelRoom::Readable, LabelRoom::Tight];
-        let label_room = levels
+        let tight = TIGHT_SHARES.map(|label_share| Pass {
+            label_share,
+            ..Pass::shortest(LabelRoom::Tight)
+        });
+        let mut levels = [Pass::shortest(LabelRoom::Readable)]
             .into_iter()
-            .find(|&label_room| self.length_min(label_room) <= length)
-            .unwrap_or(LabelRoom::Bare);
-        let mut pass = self.largest_scale(length, f64::MAX, label_room);
+            .chain(tight);
+        let words = levels.find(|&pass| self.place(pass).length <= length);
+        let words = words.unwrap_or(Pass::shortest(LabelRoom::Bare));
+
+        let mut pass = self.largest_scale(length, f64::MAX, words);
         if self.has_columns || self.place(pass).pushed > DISTORTION_MAX * length {
             let delays = if self.has_columns {
                 1.0
             } else {
                 TO_SCALE_DELAYS
             };
-            pass = self.largest_scale(length, delays * self.delay_us, label_room);
+            pass = self.largest_scale(length, delays * self.delay_us, words);
         }
 
         // Give the longest wordings room only if that hardly reduces the scale. Columns are not to
         // scale anyway, so for them any scale above 0 will do.
-        let ample = self.largest_scale(length, pass.to_scale_us, LabelRoom::Ample);
+        let ample = self.largest_scale(length, pass.to_scale_us, Pass::shortest(LabelRoom::Ample));
         let scale_min = if self.has_columns {
             0.0
         } else {
@@ -531,6 +555,7 @@ impl Spacing {
             silences: self.silences(&placement.px),
             records: self.records.clone(),
             tracks: Arc::clone(&self.tracks),
+            hindsight: Arc::clone(&self.hindsight),
             background_from_us: None,
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
         }
@@ -616,23 +641,27 @@ struct PassState<'a> {
     first_tracks: &'a [usize],
     heading_saving: f32,
     label_room: LabelRoom,
+    label_share: f32,
+    px_per_us: f32,
     lanes: Vec<LaneCursor>,
-    /// How far arrows and their labels reach in the gap below each lane.
+    /// How far the arrows reach at the height of a label, in the gap below each lane.
     gap_edges: Vec<f32>,
     /// Where the next heading may start in each of their rows.
     heading_edges: [f32; 2],
+    clearance: Clearance<'a>,
     /// The positions of the items placed so far.
     px: Vec<f32>,
 }
 
 impl PassState<'_> {
-    fn label_px(&self, item: &Item) -> f32 {
-        let share = match self.label_room {
+    fn label_px(&self, label: LabelNeed) -> f32 {
+        match self.label_room {
+            _ if label.is_wanting => label.px,
             LabelRoom::Bare => 0.0,
-            LabelRoom::Tight => 0.5,
-            LabelRoom::Readable | LabelRoom::Ample => 1.0,
-        };
-        item.label_px * share
+            LabelRoom::Tight if label.is_repeated => 0.0,
+            LabelRoom::Tight => label.px * self.label_share,
+            LabelRoom::Readable | LabelRoom::Ample => label.px,
+        }
     }
 
     /// How far the marks, clocks and words so far reach.
@@ -658,12 +687,10 @@ impl PassState<'_> {
             .fold(0.0, f32::max)
     }
 
-    /// The gap that has most room for the label of an arrow.
-    fn least_crowded_gap(&self, gaps: [usize; 2]) -> usize {
-        (gaps[0]..gaps[1])
-            .filter(|&gap| self.label_gaps[gap])
-            .min_by(|&a, &b| self.gap_edges[a].total_cmp(&self.gap_edges[b]))
-            .unwrap_or(gaps[0])
+    /// The least position for any of an arrow's gaps that has room for a label.
+    fn least_in_gaps(&self, gaps: [usize; 2], position: impl Fn(usize) -> f32) -> f32 {
+        let usable = (gaps[0]..gaps[1]).filter(|&gap| self.label_gaps[gap]);
+        usable.map(position).reduce(f32::min).unwrap_or(0.0)
     }
 
     /// The leftmost position at which an item is clear of everything placed so far.
@@ -673,12 +700,25 @@ impl PassState<'_> {
         } else {
             0.0
         };
-        if let Some((sender, gaps)) = item.arrow {
-            least = least.max(self.px.get(sender).map_or(0.0, |sent| sent + SLANT_PX));
-            if item.label_px > 0.0 {
-                least =
-                    least.max(self.gap_edges[self.least_crowded_gap(gaps)] + self.label_px(item));
+        if let Some((sender, gaps)) = item.arrow
+            && let Some(&sent) = self.px.get(sender)
+        {
+            least = least.max(sent + SLANT_PX);
+            // A label stands before its arrow, which only reaches a gap on part of its way.
+            let label_px = self.label_px(item.label);
+            let end_beyond = |gap: usize| {
+                let share = self.clearance.share_at_gap(gaps, item.goes_up, gap);
+                sent + (self.gap_edges[gap] + label_px - sent) / share
+            };
+            if label_px > 0.0 {
+                least = least.max(self.least_in_gaps(gaps, end_beyond));
             }
+        }
+        if let Some((gaps, label)) = item.sent_label
+            && self.label_px(label) > 0.0
+        {
+            let start_beyond = |gap: usize| self.gap_edges[gap] + self.label_px(label) - SLANT_PX;
+            least = least.max(self.least_in_gaps(gaps, start_beyond));
         }
         if let Some([top, bottom]) = item.bar {
             least = self.lanes[top..=bottom]
@@ -711,6 +751,31 @@ impl PassState<'_> {
         least
     }
 
+    fn ray_of(&self, item: &Item) -> Option<Ray> {
+        let (sender, _) = item.arrow?;
+        Some(Ray {
+            start_px: *self.px.get(sender)?,
+            lanes: item.arrow_lanes?,
+        })
+    }
+
+    /// The leftmost position from `start` on at which an item's arrow is clear too.
+    fn clear_position(&self, item: &Item, start: f32) -> f32 {
+        let least = start.max(self.least_position(item));
+        self.ray_of(item)
+            .map_or(least, |ray| self.clearance.clear_end(ray, least))
+    }
+
+    /// Between arrows that leave to both sides, the sender's chips have to move on to where those
+    /// have left the lane.
+    fn make_room_for_chips(&mut self, item: &Item, ray: Ray, px: f32) {
+        if item.sender_trail > 0.0 {
+            let left = self.clearance.departure(ray, px);
+            let lane = &mut self.lanes[ray.lanes[0]];
+            lane.edge = lane.edge.max(left + item.sender_trail);
+        }
+    }
+
     /// Commits items whose positions are fixed, and returns the rightmost position.
     fn commit_fixed(&mut self, items: &[Item]) -> f32 {
         let mut end = 0.0;
@@ -732,14 +797,22 @@ impl PassState<'_> {
             self.heading_edges[item.heading_row] = px + item.heading_px - self.heading_saving;
         }
         if let Some((sender, gaps)) = item.arrow {
-            let least_crowded = self.least_crowded_gap(gaps);
-            let middle = f32::midpoint(self.px[sender], px);
-            let labelled = self.gap_edges[least_crowded] + self.label_px(item);
-            for edge in &mut self.gap_edges[gaps[0]..gaps[1]] {
-                *edge = edge.max(middle);
+            let sent = self.px[sender];
+            for gap in gaps[0]..gaps[1] {
+                let share = self.clearance.share_at_gap(gaps, item.goes_up, gap);
+                self.gap_edges[gap] = self.gap_edges[gap].max(sent + share * (px - sent));
             }
-            self.gap_edges[least_crowded] = self.gap_edges[least_crowded].max(labelled);
         }
+        if let Some(ray) = self.ray_of(item) {
+            self.make_room_for_chips(item, ray, px);
+            // Later marks and the words of bands need their room beyond the arrow.
+            for (lane, [left, right]) in self.clearance.crossings(ray, px) {
+                if right > self.lanes[lane].edge {
+                    self.lanes[lane].add_mark(f32::midpoint(left, right), (right - left) / 2.0);
+                }
+            }
+        }
+
         if let Some([top, bottom]) = item.bar {
             for edge in &mut self.gap_edges[top..bottom] {
                 *edge = edge.max(px + item.half_width);
@@ -762,11 +835,17 @@ impl PassState<'_> {
             lane.widest_gap = 0.0;
         } else {
             let centre = if item.is_attached {
-                lane.edge + item.half_width
+                lane.edge + item.half_width + (item.lead_us * self.px_per_us).min(CHIP_LEAD_MAX)
             } else {
                 px
             };
             lane.add_mark(centre, item.half_width);
+            let obstacle = Obstacle {
+                left: centre - item.half_width - MARK_CLEARANCE,
+                right: centre + item.half_width + MARK_CLEARANCE,
+                reach: if item.is_chip { CHIP_REACH } else { MARK_REACH },
+            };
+            self.clearance.add(track, obstacle);
             if item.clock_px > 0.0 {
                 let centre = centre.max(lane.clock_edges[0] + item.clock_px / 2.0);
                 lane.edge = lane.edge.max(centre + item.half_width);

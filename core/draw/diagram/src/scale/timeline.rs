@@ -14,6 +14,7 @@ use crate::{Axis, DiagramIndex, DiagramView, Framing};
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// The width of a message delay in the scenario's own network, and its limits in any other.
 const DELAY_PX: f64 = 42.0;
@@ -112,6 +113,7 @@ impl Default for Timeline {
                 is_to_scale: false,
                 background_from_us: None,
                 tracks: [].into(),
+                hindsight: Arc::default(),
             },
             record_count: 0,
             needed_px: 0.0,

@@ -4,6 +4,7 @@
 use super::KeyEvent;
 use crate::content::Content;
 use crate::lanes::Lanes;
+use crate::overview::untold::{Stretch, untold_stretches};
 use crate::overview::{Compression, OverviewPlan, PlanRequest, StepDetail};
 use crate::scale::LabelRoom;
 use crate::{DiagramIndex, DiagramView, Mode};
@@ -23,12 +24,11 @@ const PARTITIONED_ARROWS_MAX: usize = 50;
 /// The most arrows that are worth drawing although they are part of no automatic step.
 const UNTOLD_ARROWS_MAX: usize = 8;
 /// The overviews to try, each with the room that its labels need.
-const OVERVIEW_ATTEMPTS: [(Compression, LabelRoom); 5] = [
+const OVERVIEW_ATTEMPTS: [(Compression, LabelRoom); 4] = [
     (Compression::Folds, LabelRoom::Readable),
     (Compression::Outlines, LabelRoom::Tight),
     (Compression::ShortHeadings, LabelRoom::Tight),
     (Compression::StaggeredHeadings, LabelRoom::Tight),
-    (Compression::Bars, LabelRoom::Bare),
 ];
 
 /// How much a view that hides bookkeeping shows.
@@ -55,6 +55,17 @@ impl DetailRequest {
     pub fn new(level: DetailLevel, open: Vec<RecordId>) -> DetailRequest {
         DetailRequest { level, open }
     }
+}
+
+/// The records that every overview draws: the events of an author's steps, and of violations.
+fn pinned_by(view: &DiagramView) -> Vec<RecordId> {
+    let authored = view
+        .excerpt
+        .events
+        .iter()
+        .filter(|step| !step.is_automatic());
+    let events = authored.map(|step| step.id);
+    events.chain(view.lit.iter().copied()).collect()
 }
 
 pub(super) struct DetailChooser<'a> {
@@ -124,6 +135,9 @@ impl DetailChooser<'_> {
         {
             return true;
         }
+        if self.is_mostly_untold(content) {
+            return true;
+        }
         let is_authored = content.view.excerpt.is_authored(self.run);
         let untold = content
             .arrows
@@ -138,6 +152,33 @@ impl DetailChooser<'_> {
             CROSSINGS_MAX
         };
         (self.has_repetition() || !is_authored) && content.has_more_crossings_than(limit)
+    }
+
+    /// The stretches that a view's author does not tell. Each event matters if it has a clock.
+    pub(super) fn untold(&self, view: &DiagramView) -> Vec<Stretch> {
+        if !view.excerpt.is_authored(self.run) || self.index.hints.run.features_clocks {
+            return Vec::new();
+        }
+        let lanes = Lanes::of(self.run, self.index, view);
+        let is_grouped = |node| lanes.is_grouped(node);
+        untold_stretches(
+            self.run,
+            self.index,
+            self.story,
+            &pinned_by(view),
+            &is_grouped,
+        )
+    }
+
+    /// Whether most arrows of a summary belong to stretches that its author does not tell.
+    pub(super) fn is_mostly_untold(&self, content: &Content) -> bool {
+        let mut untold = self.untold(content.view);
+        untold.retain(|stretch| {
+            let first = self.story.steps[stretch.steps.start].first;
+            content.records.contains(&first)
+        });
+        let arrows: usize = untold.iter().map(|stretch| stretch.arrows).sum();
+        !content.view.is_overview() && 2 * arrows > content.arrows.len()
     }
 
     fn has_repetition(&self) -> bool {
@@ -169,14 +210,15 @@ impl DetailChooser<'_> {
         view: &DiagramView,
         attempt: &dyn Fn(DiagramView, LabelRoom) -> Option<T>,
     ) -> Option<T> {
-        let may_only_fold = self.has_repetition() && self.level(view) == DetailLevel::Automatic;
+        let has_folds = self.has_repetition() || !self.untold(view).is_empty();
+        let may_only_fold = has_folds && self.level(view) == DetailLevel::Automatic;
         let mut attempts = OVERVIEW_ATTEMPTS.into_iter();
         attempts.find_map(|(compression, room)| {
             let is_useful = match compression {
                 Compression::Folds => may_only_fold,
                 // A figure gives its headings only the room that its events leave.
                 Compression::ShortHeadings | Compression::StaggeredHeadings => !view.footer,
-                Compression::Outlines | Compression::Bars => true,
+                Compression::Outlines => true,
             };
             let overview = is_useful.then(|| self.overview(view, compression))?;
             let is_tangled = || {
@@ -200,7 +242,7 @@ impl DetailChooser<'_> {
     pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
         let detail = match compression {
             Compression::Folds => StepDetail::Arrows,
-            Compression::Bars => StepDetail::Bars,
+
             _ => StepDetail::Outline,
         };
         self.with_plan(view, compression, &|_| detail)
@@ -213,20 +255,15 @@ impl DetailChooser<'_> {
         compression: Compression,
         closed_detail: &dyn Fn(usize) -> StepDetail,
     ) -> DiagramView {
-        let authored = view
-            .excerpt
-            .events
-            .iter()
-            .filter(|step| !step.is_automatic());
-        let mut pinned = Vec::from_iter(authored.map(|step| step.id));
-        pinned.extend(&view.lit);
+        let untold = self.untold(view);
         let request = PlanRequest {
             story: self.story,
             compression,
             open: &self.open_steps(),
             closed_detail,
             has_clocks: view.labels != ClockLabels::None,
-            pinned: &pinned,
+            pinned: &pinned_by(view),
+            untold: view.excerpt.is_authored(self.run).then_some(&untold),
         };
         let plan = Some(Arc::new(OverviewPlan::new(self.run, self.index, &request)));
         let mut view = view.clone();

@@ -6,6 +6,8 @@ use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use super::framing::idle_lanes;
 use super::highlights::RangeFinder;
 use super::{Highlights, RecordFilter, ResolvedSteps};
+use crate::AxisScale;
+use crate::KeyEvent;
 use crate::caption::{Caption, PartText};
 use crate::content::Content;
 use crate::figure::told_records;
@@ -14,10 +16,11 @@ use crate::overview::Compression;
 use crate::paper::{Paper, Style};
 use crate::preset::{FigurePreset, SLIDE_ZOOMS};
 use crate::scale::{LabelRoom, Spacing};
-use crate::sources::run::{EXPORT_MARKS_MAX, ROUTED_ARROWS_MAX, axis_length, lay_out, row_height};
-use crate::{Axis, AxisScale, DiagramIndex, DiagramView, Mode, Orientation};
+use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out, row_height};
+use crate::{Axis, DiagramIndex, DiagramView, Mode, Orientation};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
+use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::collections::BTreeMap;
@@ -31,6 +34,8 @@ const AXIS_SHARE_OF_PAGE: f32 = 0.7;
 /// The share of the axis that words take at most, and on a slide that could still shrink.
 const FILL_MAX: f32 = 0.97;
 const FILL_PREFERRED: f32 = 0.78;
+/// How much wider than its widest canvas a slide gets, if its clocks have no room.
+const CROWDED_SLIDE_ZOOMS: [f32; 4] = [1.15, 1.3, 1.5, 1.75];
 /// Estimates of the height of the footer, and of a caption's title and each of its lines of steps.
 const FOOTER_PX: f32 = 26.0;
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
@@ -260,7 +265,7 @@ pub fn fit_story_figure(
         ..base
     };
 
-    view.told = told_records(run, &view, story);
+    view.told = told_records(run, index, &view, story);
 
     // On paper, a step keeps its arrows anyway for as long as they fit.
     let mut detail = detail.clone();
@@ -297,6 +302,7 @@ pub fn fit_story_figure(
     let expanded = chooser.groups_to_expand_in(&planner.view, request.is_close_up());
     planner.view.expanded = planner.view.expanded_after_toggling(&expanded);
     planner.level = chooser.level(&planner.view);
+    planner.omit_start_up();
     if request.paper_preset().is_none() {
         return planner.fit();
     }
@@ -355,6 +361,41 @@ impl Planner<'_> {
             && !has_marks
             && self.request.may_skip
             && self.view.excerpt.is_authored(self.run)
+    }
+
+    /// Leaves out the election with which a group starts, if its members share a lane. The figure
+    /// would have nothing to show for it.
+    fn omit_start_up(&mut self) {
+        let Planner { run, index, .. } = *self;
+        let is_grouped = self.view.expanded.is_empty()
+            && (self.level == DetailLevel::Overview || !index.hints.groups_need_overview);
+        if self.has_own_range || !self.view.folded || !is_grouped {
+            return;
+        }
+
+        let story = self.chooser.story;
+        let is_start_up = |event: &KeyEvent| {
+            let is_election = |&id: &EpisodeId| {
+                let episode = story.log.episode(id);
+                let node = run.trace().record(episode.first).node;
+                let mut groups = index.hints.run.groups.iter();
+                episode.request.is_none()
+                    && *episode.kind != EpisodeKind::ACTION
+                    && groups.any(|group| group.members.contains(&node))
+            };
+            let step = story.step_at(event.id).map(|step| &story.steps[step]);
+            // A sentence of the user's stays.
+            step.is_some_and(|step| {
+                step.text == event.step.says && step.episodes.iter().all(is_election)
+            })
+        };
+        let events = &mut self.view.excerpt.events;
+        let count = events.iter().take_while(|event| is_start_up(event)).count();
+        if (1..events.len()).contains(&count) {
+            events.drain(..count);
+            self.records.start = events[0].id;
+            self.view.told.retain(|id| self.records.contains(id));
+        }
     }
 
     /// The paper of a figure along an axis.
@@ -606,7 +647,8 @@ impl Planner<'_> {
             (fits || grows).then_some(planner.view)
         };
         let fitting = self.chooser.first_overview(&self.view, &attempt);
-        self.view = fitting.unwrap_or_else(|| self.chooser.overview(&self.view, Compression::Bars));
+        self.view =
+            fitting.unwrap_or_else(|| self.chooser.overview(&self.view, Compression::Outlines));
         self.fit_axis()
     }
 
@@ -622,6 +664,15 @@ impl Planner<'_> {
         {
             canvases.extend((largest.rows + 1..=ROWS_MAX).map(|rows| Canvas { rows, ..largest }));
         }
+        // A slide cannot grow, so its type shrinks before a clock is dropped.
+        if self.request.size == FigureSize::Preset(FigurePreset::Slide) && self.has_clocks() {
+            let row_min = row_height(&self.lanes(), &self.view, self.lane_spacings()[1]);
+            canvases.extend(CROWDED_SLIDE_ZOOMS.map(|zoom| {
+                let width = largest.width * zoom;
+                let rows = (self.slide_room(width) / row_min).max(1.0) as u8;
+                full_canvas(width, rows, LabelRoom::Tight)
+            }));
+        }
         self.first_fitting(&canvases).unwrap_or(largest)
     }
 
@@ -630,7 +681,7 @@ impl Planner<'_> {
         self.view.rows = canvas.rows;
         let content = self.content();
         let mut spacing = Spacing::new(&content, None);
-        let is_small = content.arrows.len() <= ROUTED_ARROWS_MAX;
+
         let lanes = content.lanes;
         if self.request.size == FigureSize::Growing
             && (self.has_clocks() || self.view.is_overview())
@@ -642,14 +693,10 @@ impl Planner<'_> {
         self.set_height();
         let row = axis_length(&lanes, &self.view);
         spacing.set_rows(row, canvas.rows > 1);
-        let mut scale = spacing.fit(row * f32::from(canvas.rows));
-        if is_small {
-            let frame = self.run.frame();
-            let lay_out = |scale: &AxisScale| {
-                lay_out(self.run, self.index, &self.view.with_scale(scale), &frame)
-            };
-            scale = spacing.repair(scale, &lay_out);
-        }
+        let frame = self.run.frame();
+        let lay_out =
+            |scale: &AxisScale| lay_out(self.run, self.index, &self.view.with_scale(scale), &frame);
+        let scale = spacing.fit_and_repair(row * f32::from(canvas.rows), &lay_out);
         self.view.with_scale(&scale)
     }
 
@@ -675,11 +722,13 @@ impl Planner<'_> {
             }
             FigureSize::Preset(preset) => {
                 let page = HEIGHT_MAX_MM * view.width / preset.width_mm();
-                height(spacing).min(if view.rows > 1 {
-                    page.max(height(spacing_min))
-                } else {
-                    page
-                })
+                let height_max = match height(spacing_min) {
+                    // Clocks get their room if the figure takes further pages anyway.
+                    least if view.rows > 1 && least > page && self.has_clocks() => f32::MAX,
+                    least if view.rows > 1 => page.max(least),
+                    _ => page,
+                };
+                height(spacing).min(height_max)
             }
             _ if view.orientation == Orientation::Down => view.height,
             FigureSize::FixedWidth if view.rows == 1 && !view.folded => view.height,

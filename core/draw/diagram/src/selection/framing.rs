@@ -2,12 +2,14 @@
 //! axis.
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
+use crate::Orientation;
 use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::overview::{Compression, OverviewPlan};
 use crate::scale::{LabelRoom, STAGGER_PX, Spacing};
-use crate::sources::run::{EXPORT_MARKS_MAX, axis_length, lay_out};
+use crate::sources::run::{EXPORT_MARKS_MAX, axis_length};
 use crate::{Axis, AxisScale, DiagramIndex, DiagramView, Mode};
+use crate::{lay_out, readable_height};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_trace::hints::Hue;
@@ -29,6 +31,8 @@ const SUMMARY_CROWDING_MAX: f32 = 1.15;
 /// A summary that fits on an axis of this length scrolls on a shorter one, so that a phone shows
 /// what a laptop does.
 const LAPTOP_AXIS_PX: f32 = 850.0;
+/// The height of the diagram in a window of 1366×650.
+const LAPTOP_HEIGHT_PX: f32 = 282.0;
 /// The most marks for which a summary is tried. No screen has room for more.
 const SUMMARY_MARKS_MAX: usize = 1_000;
 
@@ -244,21 +248,23 @@ impl Candidate {
         } else {
             readable * slack
         };
-        let mut scale = self.spacing.fit(length);
-        // On screen, arrows are routed around marks only if all messages are held. Such a run
-        // should look like a textbook's diagram, so straighten its arrows if it does not scroll.
-        if run.scenario().setup.is_always_holding()
-            && scale.length() <= f64::from(self.axis_px) + 1.0
-        {
-            let view = DiagramView {
+        let mut scale = if length > self.axis_px || self.view.orientation == Orientation::Down {
+            self.spacing.fit(length)
+        } else {
+            // The axis does not depend on the window's height, so it is made for a low one.
+            let mut view = DiagramView {
+                height: LAPTOP_HEIGHT_PX.max(readable_height(run, index, &self.view)),
                 now_us: None,
                 seen_us: None,
+                focus: None,
                 ..self.view.clone()
             };
+            view.excerpt.numbered = true;
             let frame = run.frame();
             let lay_out = |scale: &AxisScale| lay_out(run, index, &view.with_scale(scale), &frame);
-            scale = self.spacing.repair(scale, &lay_out);
-        }
+            self.spacing.fit_and_repair(length, &lay_out)
+        };
+
         // The run may grow while this framing is in use, so let the scale cover later records too.
         scale.records.end = RecordId::MAX;
         scale

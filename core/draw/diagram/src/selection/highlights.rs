@@ -130,6 +130,19 @@ fn pause_before(content: &Content, mark: usize) -> u64 {
     time(mark) - time(mark - 1)
 }
 
+/// Whether a mark and the one before it belong to one episode. What joins them may be folded.
+fn splits_episode(content: &Content, mark: usize) -> bool {
+    let owner = |mark: usize| {
+        content
+            .view
+            .paper()?
+            .story
+            .log
+            .owner(content.marks.get(mark)?.id)
+    };
+    mark > 0 && owner(mark).is_some() && owner(mark) == owner(mark - 1)
+}
+
 impl<'a> RangeFinder<'a> {
     pub(super) fn new(content: &'a Content) -> Self {
         // How the number of arrows in transit changes just before each mark.
@@ -149,7 +162,7 @@ impl<'a> RangeFinder<'a> {
                 SAME_INSTANT_COST
             } else {
                 let is_busy = (pause_us as f64) < BUSY_DELAYS * content.index.story_unit();
-                u32::from(is_busy)
+                u32::from(is_busy || splits_episode(content, mark))
             };
             cut_costs.push(SEVERED_ARROW_COST * in_transit.max(0) as u32 + pause_cost);
         }

@@ -14,16 +14,16 @@ use crate::paper::{Paper, Style, VerticalLayout};
 use crate::preset::FigurePreset;
 use crate::{DiagramView, Mode, Orientation};
 use lightcone_engine::story::StoryStep;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 /// More marks fill over ten pages, and are drawn along an axis instead.
 const MARKS_MAX: usize = 1_500;
 /// The same before repetitions are folded. What remains of such a load is slow to repair.
 const UNFOLDED_MARKS_MAX: usize = 10_000;
-/// With more of these, one row is hard to read although it has no defect.
+/// With more steps, one row is hard to read although it has no defect.
 const PLAIN_STEPS_MAX: usize = 8;
-const PLAIN_CURVES_MAX: usize = 1;
+
 /// From the most generous to the tightest, each with the share of the page that the figure may fill
 /// before its repair.
 const STYLES: [(Style, f32); 9] = [
@@ -58,8 +58,8 @@ const REPAIR_SHARE: f32 = 0.06;
 /// The size of the smallest text in a vertical figure, and the least in any figure.
 const TYPE_PT: f32 = 8.0;
 
-/// The position of a step, and the detail to which it is reduced.
-type Closing = (usize, StepDetail);
+/// The position of a step that is reduced to its outline.
+type Closing = usize;
 
 /// A view with the figure that it gives.
 struct Candidate {
@@ -84,7 +84,7 @@ impl Candidate {
 
     /// Whether it has few steps and straight arrows, like a textbook's figure.
     fn is_plain(&self) -> bool {
-        self.view.excerpt.events.len() <= PLAIN_STEPS_MAX && self.curves <= PLAIN_CURVES_MAX
+        self.view.excerpt.events.len() <= PLAIN_STEPS_MAX && self.curves == 0
     }
 
     fn is_tidy(&self) -> bool {
@@ -216,7 +216,8 @@ impl Planner<'_> {
         });
         let level = self.chooser.level(&base);
         let is_authored = base.excerpt.is_authored(self.run);
-        let prefers_summary = level == DetailLevel::Automatic && is_authored;
+        let prefers_summary =
+            level == DetailLevel::Automatic && is_authored && self.chooser.untold(&base).is_empty();
         if level == DetailLevel::Summary || prefers_summary {
             let summary = self.finish(self.with_range(base.clone()));
             // An author's steps speak of the arrows, so these matter more than a word.
@@ -271,7 +272,7 @@ impl Planner<'_> {
         let records = authored.flat_map(|event| [event.id.saturating_sub(1), event.id]);
         let told = Vec::from_iter(records.filter_map(|id| self.chooser.story.step_at(id)));
         let mut closings = outlines.to_vec();
-        closings.retain(|(step, _)| !told.contains(step));
+        closings.retain(|step| !told.contains(step));
         let height = self.height(&self.with_closings(base, &closings))?;
         (height <= 2.0 * room).then_some(closings)
     }
@@ -280,17 +281,16 @@ impl Planner<'_> {
     /// servers share a lane. If neither is enough, the figure takes further pages.
     fn with_least_compression(&self, base: &DiagramView) -> Option<Candidate> {
         let mut closings = self.closings();
-        let mut outlines = closings.partition_point(|(_, detail)| *detail == StepDetail::Outline);
-        let outlined = self.with_closings(base, &closings[..outlines]);
+        let outlined = self.with_closings(base, &closings);
         let room = (1.0 - REPAIR_SHARE) * self.room(&outlined, self.height(&outlined)?);
         // An author's steps speak of the single servers, and one lane cannot show their sides.
         let mut may_group =
             !base.excerpt.is_authored(self.run) && !self.chooser.has_divided_group();
-        if let Some(gentle) = self.gentle_closings(base, &closings[..outlines], room) {
+        if let Some(gentle) = self.gentle_closings(base, &closings, room) {
             may_group = false;
-            outlines = gentle.len();
             closings = gentle;
         }
+        let outlines = closings.len();
         let view = |base: &DiagramView, count: usize| self.with_closings(base, &closings[..count]);
         let least = match self.chooser.request.level {
             DetailLevel::Overview => outlines,
@@ -306,19 +306,21 @@ impl Planner<'_> {
         }
         let mut best: Option<Candidate> = None;
         for base in &bases {
-            let count = self
-                .fitting_count(base, &closings, least..=closings.len(), room)
-                .unwrap_or(closings.len());
-            // Fewer arrows leave more room for the words, but no word is worth all arrows of a step.
-            let counts = [count, count.max(outlines), closings.len()];
-            for (attempt, count) in counts.into_iter().enumerate() {
-                let is_new = attempt == 0 || count > counts[attempt - 1];
-                let is_good =
-                    |best: &Candidate| best.is_tidy() || (attempt != 1 && best.is_passable());
-                if is_new && !best.as_ref().is_some_and(is_good) {
-                    let next = self.finish(view(base, count));
-                    best = best.into_iter().chain(next).min_by_key(rank);
-                }
+            let count = self.fitting_count(base, &closings, least..=outlines, room);
+            let count = count.unwrap_or(outlines);
+            let first = self.finish(view(base, count));
+            best = best.into_iter().chain(first).min_by_key(rank);
+
+            // Fewer arrows leave more room for the words.
+            if count < outlines && !best.as_ref().is_some_and(Candidate::is_tidy) {
+                // A figure that has nothing but bars shows less than one that lacks a word.
+                let is_readable = best
+                    .as_ref()
+                    .is_some_and(|best| best.is_readable() && best.is_passable());
+                let next = self
+                    .finish(view(base, outlines))
+                    .filter(|next| next.arrows > 0 || !is_readable);
+                best = best.into_iter().chain(next).min_by_key(rank);
             }
             if best.as_ref().is_some_and(Candidate::is_passable) {
                 break;
@@ -348,7 +350,7 @@ impl Planner<'_> {
     }
 
     /// The steps in the order in which they give up detail: repeats first, and first occurrences
-    /// last. All become outlines before any becomes a bar.
+    /// last.
     fn closings(&self) -> Vec<Closing> {
         let story = self.chooser.story;
         let open = self.chooser.open_steps();
@@ -365,11 +367,7 @@ impl Planner<'_> {
             }
         }
         ranked.sort();
-        let mut closings = Vec::new();
-        for detail in [StepDetail::Outline, StepDetail::Bars] {
-            closings.extend(ranked.iter().map(|(.., position)| (position.0, detail)));
-        }
-        closings
+        ranked.iter().map(|(.., position)| position.0).collect()
     }
 
     /// Whether a step decides a kind of episode that no earlier one has.
@@ -385,8 +383,11 @@ impl Planner<'_> {
     }
 
     fn with_closings(&self, base: &DiagramView, closings: &[Closing]) -> DiagramView {
-        let closed = BTreeMap::from_iter(closings.iter().copied());
-        let detail = |step: usize| closed.get(&step).copied().unwrap_or(StepDetail::Arrows);
+        let closed = BTreeSet::from_iter(closings);
+        let detail = |step: usize| match closed.contains(&step) {
+            true => StepDetail::Outline,
+            false => StepDetail::Arrows,
+        };
         self.with_range(self.chooser.with_plan(base, Compression::Outlines, &detail))
     }
 
@@ -394,7 +395,8 @@ impl Planner<'_> {
     fn with_range(&self, mut view: DiagramView) -> DiagramView {
         let Planner { run, index, .. } = self;
         let mut records = self.records.clone();
-        if self.may_trim() {
+        // What a plan does not tell has a row of its own.
+        if self.may_trim() && (!view.is_overview() || self.chooser.untold(&view).is_empty()) {
             let content = Content::select(run, index, &view, records, usize::MAX);
             records = RangeFinder::new(&content).story(&view.excerpt.events);
         }

@@ -181,9 +181,9 @@ impl ResolvedSteps {
                     .map_or(step.end, |next| next.id - 1);
                 let text = step.text_until(end);
                 if !text.is_empty() {
-                    resolved
-                        .events
-                        .insert(position, KeyEvent::automatic(step.first, &text));
+                    let mut event = KeyEvent::automatic(step.first, &text);
+                    event.step.figure = !step.is_condition;
+                    resolved.events.insert(position, event);
                 }
             }
         }
@@ -224,6 +224,7 @@ impl ResolvedSteps {
         match (steps.clone().min_by_key(is_setting), event) {
             (Some(i), _) if self.events[i].is_automatic() => {
                 self.events[i].step.says = text.into();
+                self.events[i].step.figure = true;
                 return Some(self.events[i].id);
             }
             (None, Some(id)) => {

@@ -367,9 +367,7 @@ impl LogRow<'_> {
                 with_text.insert(n);
             }
         }
-        for band in &bands {
-            painter.label_band(band);
-        }
+        painter.label_bands(&bands, false);
         painter.label_narrow_bands();
         // An event's text already names its message, so an arrow needs no label if either end has
         // its text. A figure has room for all texts.

@@ -296,6 +296,7 @@ impl<'a> RunRow<'a> {
         self.draw_ruler();
         self.draw_partitions();
         self.draw_lanes();
+        self.outline_partitions();
         self.backdrop_len = self.painter.scene.items.len();
 
         if self.content.is_dense {
@@ -319,10 +320,14 @@ impl<'a> RunRow<'a> {
 
     /// Draws the arrows and marks, and then their labels.
     fn draw_events(&mut self) {
+        let has_bars = self.content.marks.iter().any(|mark| mark.bar.is_some());
+        self.painter.has_fixed_wordings = has_bars || self.view.rows > 1;
+
         // Arrows end at marks, so the marks need their places first, although they lie on top.
         self.place_marks();
         let mut lines = self.arrow_lines();
         self.keep_arrows_off_marks(&mut lines);
+        self.painter.reserve_marks(&self.spots);
         self.highlight(&lines);
         let rounds = self.painter.draw_arrows(&lines);
         self.draw_solid_bands();

@@ -285,6 +285,7 @@ impl LogRow<'_> {
             None => (arrow.ink, 1.0),
         };
         ArrowLine {
+            kind: "",
             hitbox: ArrowHitbox {
                 message,
                 copy: 1,

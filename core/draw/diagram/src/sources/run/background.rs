@@ -163,9 +163,7 @@ impl RunRow<'_> {
     }
 
     pub(super) fn label_bands(&mut self) {
-        for band in &self.bands {
-            self.painter.label_band(band);
-        }
+        self.painter.label_bands(&self.bands, self.view.rows > 1);
     }
 
     /// Draws a histogram of the events on each lane, with marks only for faults and search hits.

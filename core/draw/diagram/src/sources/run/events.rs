@@ -14,7 +14,7 @@ use lightcone_trace::{RecordId, RecordKind};
 const ANNOTATED_MARKS_MAX: usize = 500;
 /// Only marks within this distance can be nearer to a clock than its own.
 const NEIGHBOUR_PX: f32 = 160.0;
-/// Notes give way to arrows; a callout may cross one.
+/// A note may cover a line that is no arrow, or touch a ring.
 const NOTE_COST_MAX: f32 = 2.3;
 const CALLOUT_COST_MAX: f32 = 0.9;
 /// A note on a track may cover its lane and its band.

@@ -3,15 +3,18 @@
 
 use super::RunRow;
 use crate::content::Side;
+use crate::layout::NO_ROUND;
 use crate::layout::{FORBIDDEN, Font, Size};
 use crate::scene::{Point, Rect};
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::Hue;
 
 /// The largest distance between a lane and the edge of its box.
-const PADDING_MAX: f32 = 21.0;
+const PADDING_MAX: f32 = 30.0;
 /// A partition that has only just begun must be seen too.
 const NEW_BOX_WIDTH: f32 = 28.0;
+/// The cost for a word of lying on the edge of a box.
+const EDGE_COST: f32 = 0.5;
 /// How far a name may move along its box to avoid marks.
 const NAME_SHIFTS: [f32; 5] = [4.0, 16.0, 32.0, 56.0, 88.0];
 
@@ -34,8 +37,22 @@ impl RunRow<'_> {
                     w: right - left,
                     h: bottom - top,
                 };
-                self.painter.draw_side(area, side.number);
+                self.painter.shade_side(area);
                 self.sides.push((side, area));
+            }
+        }
+    }
+
+    /// The outlines lie on top of the bands, which would otherwise hide much of a box.
+    pub(super) fn outline_partitions(&mut self) {
+        for (side, area) in &self.sides {
+            self.painter.outline_side(*area, side.number);
+            let placer = &mut self.painter.placer;
+            for x in [area.x, area.right()] {
+                placer.add_line((x, area.y), (x, area.bottom()), EDGE_COST, NO_ROUND);
+            }
+            for y in [area.y, area.bottom()] {
+                placer.add_line((area.x, y), (area.right(), y), EDGE_COST, NO_ROUND);
             }
         }
     }
@@ -64,10 +81,15 @@ impl RunRow<'_> {
         for (side, area) in &self.sides {
             let Some(name) = &side.name else { continue };
             let Size { w, h } = self.painter.text_size(name, font);
-            let places = NAME_SHIFTS.into_iter().flat_map(|shift| {
-                let x = area.x + shift;
-                [area.y, area.bottom() - h].map(|y| (Rect { x, y, w, h }, 0.03 * shift))
-            });
+            // A box at the end of the picture may be narrower than its name.
+            let places = NAME_SHIFTS
+                .into_iter()
+                .chain([-w - NAME_SHIFTS[0]])
+                .flat_map(|shift| {
+                    let x = area.x + shift;
+                    [area.y + 1.0, area.bottom() - h - 1.0]
+                        .map(|y| (Rect { x, y, w, h }, 0.03 * shift.abs()))
+                });
             self.painter.write_cheapest(places, FORBIDDEN, name, font);
         }
     }

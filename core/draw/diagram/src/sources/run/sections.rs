@@ -6,6 +6,7 @@ use crate::overview::{HEADING_GAP, OverviewPlan, Section, StepDetail, heading_in
 use crate::scale::STAGGER_PX;
 use crate::scene::{GapHitbox, Rect};
 use crate::theme::ColourRole;
+use crate::wording::wording_at;
 use lightcone_trace::hints::Hue;
 
 /// How far a step's heading and frame start before its first record.
@@ -15,7 +16,7 @@ const HEADING_Y: f32 = 13.0;
 const TIME_Y: f32 = 28.0;
 /// The middles of two rows of headings.
 const STAGGERED_YS: [f32; 2] = [11.0, 30.0];
-/// The name of a bar may cross an arrow or a lane.
+/// The name of a bar may cover a line that is no arrow.
 const NAME_COST_MAX: f32 = 2.3;
 const CLOSE: &str = "Close";
 
@@ -34,7 +35,13 @@ impl RunRow<'_> {
 
             // A heading may reach up to the next one in its row. That whole area reacts to clicks.
             let rows = plan.heading_rows(self.view);
-            let heading_end = self.section_edge(plan, i + rows);
+            let mut later = plan.sections.iter().skip(i + rows);
+            let has_text = |later: &Section| plan.has_heading(later);
+            let skipped = match plan.has_heading(section) {
+                true => later.position(has_text).unwrap_or(plan.sections.len()),
+                false => 0,
+            };
+            let heading_end = self.section_edge(plan, i + rows + skipped);
             let left = (x - OVERHANG).max(0.0);
             let row_height = self.plot.y / rows as f32;
             let click_area = Rect {
@@ -62,7 +69,7 @@ impl RunRow<'_> {
             {
                 self.painter.draw_fold(column);
                 self.painter.scene.folds.push(GapHitbox {
-                    from_us: i as u64,
+                    from_us: section.step as u64,
                     rect: column,
                 });
             }
@@ -71,14 +78,14 @@ impl RunRow<'_> {
                 let staggered_y = (rows > 1).then_some(STAGGERED_YS[i % rows]);
                 // Zoomed out, a long run has room for only some of its numbers.
                 if x >= number_end || rows > 1 {
-                    self.draw_heading(section, x, heading_end, staggered_y);
+                    self.draw_heading(plan, section, [x, heading_end], staggered_y);
                     number_end = x + STAGGER_PX;
                 }
                 self.locate_section(section, x);
             }
             if click_area.w > 0.0 {
                 self.painter.scene.folds.push(GapHitbox {
-                    from_us: i as u64,
+                    from_us: section.step as u64,
                     rect: click_area,
                 });
             }
@@ -102,7 +109,10 @@ impl RunRow<'_> {
             if let Some(bar) = &mark.bar
                 && self.is_in_row(spot.x)
             {
-                let name = self.content.words.label(&plan.bars[&mark.id].name);
+                let name = self
+                    .content
+                    .words
+                    .label(wording_at(&plan.bars[&mark.id].wordings, 0));
                 let font = Font::SMALL.in_hue(bar.hue).with_halo();
                 let size = self.painter.text_size(&name, font);
                 let gap = self.painter.band_half() + 3.0 + size.h / 2.0;
@@ -148,10 +158,16 @@ impl RunRow<'_> {
     }
 
     /// Draws a step's number, heading and time between `x` and `end`, as far as they fit.
-    fn draw_heading(&mut self, section: &Section, x: f32, end: f32, staggered_y: Option<f32>) {
+    fn draw_heading(
+        &mut self,
+        plan: &OverviewPlan,
+        section: &Section,
+        [x, end]: [f32; 2],
+        staggered_y: Option<f32>,
+    ) {
         let y = staggered_y.unwrap_or(HEADING_Y);
         let steps = &self.view.excerpt;
-        let step = if steps.numbered {
+        let step = if steps.numbered && !plan.is_authored {
             steps
                 .events
                 .iter()
@@ -161,6 +177,10 @@ impl RunRow<'_> {
         };
         if let Some(step) = step {
             self.draw_number((x, y), step);
+        }
+
+        if !plan.has_heading(section) {
+            return;
         }
 
         // With time downwards, only the time stands beside the number.

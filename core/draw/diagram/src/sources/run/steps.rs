@@ -3,6 +3,7 @@
 use super::RunRow;
 use crate::KeyEvent;
 use crate::geometry::centre;
+use crate::layout::NO_ROUND;
 use crate::layout::{FORBIDDEN, Font, Size};
 use crate::marks::point_before_end;
 use crate::scene::{Point, Rect, Shape, ShapeOwner};
@@ -40,13 +41,14 @@ impl RunRow<'_> {
                 .view
                 .mode
                 .plan()
-                .is_some_and(|plan| plan.starts_section(id))
+                .is_some_and(|plan| !plan.is_authored && plan.starts_section(id))
     }
 
     /// Keeps words off the lines that steps without a mark will get.
     pub(super) fn reserve_step_lines(&mut self) {
-        for id in self.view.excerpt.events.iter().map(|event| event.id) {
-            if !self.starts_section(id)
+        for &KeyEvent { id, ref step } in &self.view.excerpt.events {
+            if step.figure
+                && !self.starts_section(id)
                 && self.partition_corner(id).is_none()
                 && self.content.records.contains(&id)
                 && self.content.mark_of(id).is_none()
@@ -56,7 +58,7 @@ impl RunRow<'_> {
                 let top = self.plot.y + 2.0 * NUMBER_RADIUS + 10.0;
                 self.painter
                     .placer
-                    .add_line((x, top), (x, self.plot.bottom()), 0.5, usize::MAX);
+                    .add_line((x, top), (x, self.plot.bottom()), 0.5, NO_ROUND);
             }
         }
     }
@@ -94,13 +96,21 @@ impl RunRow<'_> {
         if self.has_columns() {
             in_columns.extend((0..self.spots.len()).filter_map(|mark| self.step_in_heading(mark)));
         }
+        let has_names = self.steps_name_events();
         let mut numbers = Vec::new();
         for (step, event) in self.view.excerpt.events.iter().enumerate() {
-            if in_columns.contains(&step) || self.is_identified_otherwise(event) {
+            let is_violation =
+                self.trace.record(event.id.min(self.trace.len() - 1)).kind == RecordKind::Violation;
+            let is_named = has_names && (event.is_automatic() || self.view.footer);
+            if in_columns.contains(&step)
+                || self.is_identified_otherwise(event)
+                || (is_named && !is_violation)
+            {
                 continue;
             }
             if let Some(at) = self.mark_step(event.id)
                 && self.view.excerpt.numbered
+                && !is_named
                 && !self.starts_section(event.id)
                 && let Some(centre) = self.place_number(at)
             {
@@ -115,23 +125,24 @@ impl RunRow<'_> {
         numbers
     }
 
-    /// Whether a step needs neither a number nor a line among the lanes.
-    fn is_identified_otherwise(&self, event: &KeyEvent) -> bool {
-        // If events have names, a step's sentence names its event. A number beside the event is
-        // then not needed, and would look like a Lamport clock.
-        let is_named = self.index.hints.run.features_clocks
+    /// Whether the steps' sentences name their events. A number beside an event is then not needed,
+    /// and would look like a Lamport clock. Only a figure puts the name before an author's sentence.
+    fn steps_name_events(&self) -> bool {
+        let mut events = self.view.excerpt.events.iter();
+        self.index.hints.run.features_clocks
             && self.view.folded
             && (self.view.labels != ClockLabels::None || self.run.has_event_names())
-            && event.drawn_name(self.run, self.index).is_some();
+            && events.any(|event| event.drawn_name(self.run, self.index).is_some())
+    }
+
+    /// Whether a step needs neither a number nor a line among the lanes.
+    fn is_identified_otherwise(&self, event: &KeyEvent) -> bool {
         if !event.is_automatic() {
-            // Only a figure puts the event's name before an author's sentence. On screen the
-            // sentence stays as it was written, so the step needs its number.
-            return is_named && self.view.footer;
+            return false;
         }
-        if is_named || !event.step.figure {
-            return true;
-        }
-        self.starts_section(event.id) && self.trace.record(event.id).kind != RecordKind::Violation
+        !event.step.figure
+            || self.starts_section(event.id)
+                && self.trace.record(event.id).kind != RecordKind::Violation
     }
 
     /// The longest label that fits. A narrow figure has no room for the rule's name.
@@ -277,13 +288,13 @@ impl RunRow<'_> {
             let rect = Rect::around((at.0 + dx, at.1 + dy), side, side);
             (rect, 0.1 * dx.hypot(dy))
         };
-        let mut further = grid
+        let further = grid
             .clone()
             .flat_map(|dx| grid.clone().map(move |dy| place_at(dx, dy)));
         let placer = &mut self.painter.placer;
         let place = placer
-            .place(&mut beside.into_iter(), FORBIDDEN)
-            .or_else(|| placer.place(&mut further, FORBIDDEN))?;
+            .place_off_arrows(beside.into_iter(), FORBIDDEN)
+            .or_else(|| placer.place_anyhow(&Vec::from_iter(further), FORBIDDEN))?;
         let centre = centre(place);
 
         // Join the number to its event with a line if it could be mistaken for another's.
@@ -405,11 +416,14 @@ impl RunRow<'_> {
 
         // Try every height, with a slight preference for the top.
         let rows = (0..(plot.h / 4.0) as u32).map(|row| 4.0 * row as f32);
-        let mut places = rows.flat_map(|dy| {
+        let places = rows.flat_map(|dy| {
             let y = plot.y + dy;
             xs.map(|(x, cost)| (Rect { x, y, w, h }, cost + dy * 0.000_5))
         });
-        let place = self.painter.placer.place(&mut places, FORBIDDEN)?;
+        let place = self
+            .painter
+            .placer
+            .place_anyhow(&Vec::from_iter(places), CONFUSION_COST)?;
         self.painter.write(place, text, style);
         Some(place)
     }
