@@ -331,7 +331,7 @@ fn an_image_that_is_too_tall_stays_whole_and_a_pdf_gets_more_pages() {
     let [image, pdf] = ["svg", "pdf"].map(|format| lightcone(&[&args[..], &[format]].concat()));
     let warning = String::from_utf8_lossy(&image.stderr);
     assert!(
-        warning.contains("mm tall, which is more than 120 mm; steps 1 to 2 would fit"),
+        warning.contains("mm tall, which is more than 120 mm; step 1 alone would fit"),
         "{warning}"
     );
     assert_eq!(String::from_utf8_lossy(&pdf.stderr), "");
@@ -559,7 +559,7 @@ fn a_round_of_a_program_has_no_nameless_bar() {
     let script = "lab program/paxos\nat 0: partition P1\nat 5: P1 propose tea\n\
                   at 10: P3 propose coffee\nat 100: heal";
     let svg = figure_of_script("phases.lightcone", script, &["--preset", "half"]);
-    assert!(svg.contains(">prepare(n=4)</text>"));
+    assert!(svg.contains(">prepare(4)</text>"));
     assert!(!svg.contains(">phase</text>"));
 }
 
@@ -569,4 +569,24 @@ fn a_figure_with_every_message_hides_nothing() {
     let options = ["--preset", "page", "--orientation", "down"];
     let svg = figure_of_script("ring.lightcone", script, &options);
     assert!(svg.contains("Not to scale.") && !svg.contains("Hidden"));
+}
+
+#[test]
+fn the_messages_of_a_program_have_one_short_form() {
+    let script = "lab program/chang-roberts\nset processes=4\nP1 elect & P3 elect";
+    let svg = figure_of_script("forms.lightcone", script, &["--preset", "page"]);
+    assert!(svg.contains(">election(1)</text>") && svg.contains(">election(2)</text>"));
+    assert!(!svg.contains(">election(number"));
+}
+
+#[test]
+fn an_acknowledgement_is_drawn_with_all_its_hops() {
+    let script = "lab program/chain-replication\nclient put x 1\nclient get x\nclient put x 2";
+    let svg = figure_of_script("hops.lightcone", script, &["--preset", "page"]);
+    for hop in [
+        "server2 receives ack(count=1)",
+        "server1 receives ack(count=1)",
+    ] {
+        assert!(svg.contains(&format!("<title>{hop}")), "{hop}");
+    }
 }

@@ -11,12 +11,13 @@ use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::LABS;
 use lightcone_core::protocol::episodes::Prominence;
 use lightcone_core::spec::Setup;
+use lightcone_core::trace::causality::step_input;
 use lightcone_core::trace::{ActionTime, PlannedAction, RecordId, RecordKind};
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
     Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, automatic_steps, fit_story_figure, lay_out, svg,
+    FigureSize, automatic_steps, fit_story_figure, lay_out, round_trip_of, svg,
 };
 use lightcone_diagram::{Caption, RunFigure};
 
@@ -197,14 +198,52 @@ fn in_random_runs_bars_stand_at_events_of_their_rounds_and_open_steps_show_what_
         let name = format!("{} {seed}", lab.spec().id);
         let scene = overview(&run, &index, Vec::new());
         let file = svg::write(&scene, &run, &index, Theme::Light, "", "");
-        for (id, _) in bars(&scene) {
-            // A round with an earlier effect than its decision stands at that effect's receive.
-            let mut episodes = story.log.episodes().iter();
+        for (id, members) in bars(&scene) {
+            // A bar stands at the record that decides its episode, or at a receive of its own round.
+            // That is a round among peers.
+            let is_deciding = story
+                .log
+                .episodes()
+                .iter()
+                .any(|episode| episode.deciding == id);
+            let place = if is_deciding {
+                step_input(trace, id).unwrap()
+            } else {
+                id
+            };
+            let receive = trace.record(place);
+            assert_eq!(receive.kind, RecordKind::Receive, "{name}: {id}");
+            let message = trace.message(receive.message);
             assert!(
-                episodes.any(|episode| episode.deciding == id)
-                    || trace.record(id).kind == RecordKind::Receive,
+                scene.arrows.iter().all(|arrow| arrow.end != Some(place)),
                 "{name}: {id}"
             );
+            let lanes = Vec::from_iter(members.iter().map(|&node| scene.lanes[usize::from(node)]));
+            for node in [message.from, message.to] {
+                assert!(
+                    lanes.contains(&scene.lanes[usize::from(node)]),
+                    "{name}: {id}"
+                );
+            }
+            let is_peer = |&node: &u16| run.role(node) == run.role(message.to);
+            assert!(members.iter().all(is_peer), "{name}: {id}");
+
+            // What its episode decides follows it, unless an arrow or another bar brings that about.
+            let episode = story
+                .log
+                .owner(id)
+                .map(|episode| story.log.episode(episode));
+            if let Some(input) = episode.and_then(|episode| step_input(trace, episode.deciding))
+                && input < place
+                && trace.record(input).kind == RecordKind::Receive
+                && trace.record(input).node == receive.node
+            {
+                let is_arrow = scene.arrows.iter().any(|arrow| arrow.end == Some(input));
+                let mut others = bars(&scene).into_iter();
+                let is_closed = others
+                    .any(|(other, _)| other < id && story.log.owner(other) == story.log.owner(id));
+                assert!(is_arrow || is_closed, "{name}: {id} follows {input}");
+            }
             let attributes = format!(
                 "data-event=\"{id}\" data-at-us=\"{}\"",
                 trace.record(id).at_us
@@ -233,6 +272,7 @@ fn in_random_runs_bars_stand_at_events_of_their_rounds_and_open_steps_show_what_
                 .step_of(id)
                 .is_some_and(|step| !story.steps[step].is_folded)
                 && !is_within_lane
+                && round_trip_of(&index, trace.record(id).message).is_none()
             {
                 assert!(
                     scene.arrows.iter().any(|arrow| arrow.end == Some(id)),
@@ -332,7 +372,7 @@ fn a_story_about_locks_has_the_servers_in_one_lane_between_the_clients() {
     assert!(a < s1 && [s2, s3] == [s1; 2] && s1 < b);
     assert_eq!(
         track(&scene, "b"),
-        ["free", "client_B", "B holds, A waits", "client_A", "free"]
+        ["free", "B holds", "B holds, A waits", "A holds", "free"]
     );
 }
 

@@ -290,10 +290,9 @@ fn a_run_without_steps_is_told_in_the_words_of_its_protocol() {
                 "Crashed",
                 "Waits for c2",
                 "watch fires",
-                "getChildren",
             ],
         ),
-        ("queue", &["owner", "tea is ready", "Crashed", "tea again"]),
+        ("queue", &["owner", "tea: ready", "Crashed", "tea again"]),
     ];
     for (lab, words) in stories {
         let (intro, _) = run_builtin_with_index(lab, "intro");
@@ -306,12 +305,7 @@ fn a_run_without_steps_is_told_in_the_words_of_its_protocol() {
         assert_eq!(ResolvedSteps::of(&run), ResolvedSteps::default());
         let (_, scene) = preset_figure(&run, &index, FigurePreset::Slide);
         let texts = scene_texts(&scene);
-        // A band names its queue if there is room.
-        let is_shown = |word: &str| {
-            texts
-                .iter()
-                .any(|text| text.trim_start_matches("Owns drinks: ").starts_with(word))
-        };
+        let is_shown = |word: &str| texts.iter().any(|text| text.starts_with(word));
         let missing: Vec<_> = words.iter().filter(|word| !is_shown(word)).collect();
         assert!(
             missing.is_empty() && !scene.is_torn,

@@ -84,12 +84,12 @@ fn a_violation_quotes_values_whole() {
 }
 
 #[test]
-fn similar_messages_keep_the_words_that_differ() {
+fn long_messages_get_letters() {
     let labels = labels(
         "lab queue\np1 produce kitchen_orders_floor_1 \"Soup for the table 4\"\n\
          p1 produce kitchen_orders_floor_2 \"Soup for the table 7\"",
     );
-    for label in ["produce Soup for…table 4", "produce Soup for…table 7"] {
+    for label in ["produce A", "produce B"] {
         assert!(labels.contains(label), "{labels:#?}");
     }
 }
@@ -125,10 +125,7 @@ fn the_chips_of_the_store_have_a_key_and_a_value() {
         "lab causal-kv\nclient1 put node1 x 1\nclient1 put node1 x 2\n\
          client1 put node1 kitchen_orders_floor_1 \"Soup for the table 4\"",
     );
-    assert_eq!(
-        Vec::from_iter(chips),
-        ["kitchen…1=Soup for…4", "x=1", "x=2"]
-    );
+    assert_eq!(Vec::from_iter(chips), ["A=B", "x=1", "x=2"]);
 }
 
 #[test]
@@ -139,7 +136,7 @@ fn a_text_file_is_not_shown_as_a_counter() {
     assert!(!text.iter().any(is_counter), "{text:#?}");
 
     let counter = labels("lab zk-lock\nc1 increment");
-    for label in ["Counter = 0", "counter 0", "Counter = 1"] {
+    for label in ["Counter = 0", "0", "Counter = 1"] {
         assert!(counter.contains(label), "{counter:#?}");
     }
 }

@@ -1,10 +1,13 @@
-//! Whatever a figure draws or tells has its causes drawn. The check reads only the finished scene.
+//! Whatever a figure draws or tells has its causes drawn. The check reads the finished scene, and
+//! asks the diagram only what is marked as plumbing and what lies in a named fold.
+//!
+//! A retry needs no rule of its own: one that has a visible effect is a cause like any other.
 
 use lightcone_core::engine::{Run, story::Story};
 use lightcone_core::trace::causality::{happened_before, step_input};
 use lightcone_core::trace::{NodeId, RecordId, RecordKind};
 use lightcone_diagram::scene::{Rect, Scene};
-use lightcone_diagram::{DiagramIndex, DiagramView, visible_records};
+use lightcone_diagram::{DiagramIndex, DiagramView, round_trip_of, visible_records};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -53,7 +56,9 @@ impl<'a> CauseCheck<'a> {
             let Some(receive) = self.trigger(effect) else {
                 continue;
             };
-            if !self.is_shown(receive, shown_at) {
+            if let Some(start) = self.folded_round_trip(receive) {
+                pending.push((start, shown_at));
+            } else if !self.is_shown(receive, shown_at) {
                 missing.push(format!(
                     "{} lacks {}",
                     self.name(effect),
@@ -66,6 +71,20 @@ impl<'a> CauseCheck<'a> {
             }
         }
         missing
+    }
+
+    /// If a receive ends a round trip of plumbing of which nothing is drawn, the send with which
+    /// that began. It must have come back to the same lane.
+    fn folded_round_trip(&self, receive: RecordId) -> Option<RecordId> {
+        let trace = self.run.trace();
+        let first = round_trip_of(self.index, trace.record(receive).message)?;
+        let start = trace.message(first);
+        let lane = |node: NodeId| self.scene.lanes[usize::from(node)];
+        let mut arrows = self.scene.arrows.iter();
+        let is_whole = arrows.all(|arrow| round_trip_of(self.index, arrow.message) != Some(first));
+        let returns = lane(start.from) == lane(trace.record(receive).node)
+            && happened_before(trace, start.send, receive);
+        (is_whole && returns).then_some(start.send)
     }
 
     fn name(&self, id: RecordId) -> String {
@@ -125,8 +144,7 @@ impl<'a> CauseCheck<'a> {
     }
 
     fn is_folded(&self, id: RecordId) -> bool {
-        let step = self.story.step_at(id).map(|step| &self.story.steps[step]);
-        self.view.is_overview() && step.is_some_and(|step| step.is_folded && id <= step.told_until)
+        self.view.mode.plan().is_some_and(|plan| plan.is_folded(id))
     }
 
     /// Whether a received message is an arrow, or a lane, a bar, a fold or a box stands for it.

@@ -11,28 +11,28 @@ use lightcone_diagram::scene::{Point, Rect, Scene, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{DiagramIndex, FigureRequest, Orientation};
 
-const HALF: FigureRequest = FigureRequest {
+pub(super) const HALF: FigureRequest = FigureRequest {
     height_max_mm: FigureRequest::HALF_PAGE_HEIGHT_MM,
     ..PAGE
 };
-const DOWN: FigureRequest = FigureRequest {
+pub(super) const DOWN: FigureRequest = FigureRequest {
     orientation: Some(Orientation::Down),
     ..PAGE
 };
-const RIGHT: FigureRequest = FigureRequest {
+pub(super) const RIGHT: FigureRequest = FigureRequest {
     orientation: Some(Orientation::Right),
     ..PAGE
 };
 const OVERTAKEN: &str = "lab causal-multicast; delay P1->P3 70; at 0: P1 multicast question; \
                          at 20: P2 multicast answer; at 40: P1 multicast thanks";
 
-fn scene(script: &str, request: FigureRequest) -> Scene {
+pub(super) fn scene(script: &str, request: FigureRequest) -> Scene {
     let run = run(compile(&script.replace("; ", "\n"), None).unwrap().scenario);
     figure(&run, &DiagramIndex::of(&run), request).scene
 }
 
 /// Where the texts stand that `is_wanted` accepts, from the top.
-fn places(scene: &Scene, is_wanted: impl Fn(&str) -> bool) -> Vec<Point> {
+pub(super) fn places(scene: &Scene, is_wanted: impl Fn(&str) -> bool) -> Vec<Point> {
     let texts = scene.items.iter().filter_map(|item| match &item.shape {
         Shape::Text { at, text, .. } if is_wanted(text) => Some(*at),
         _ => None,
@@ -42,7 +42,7 @@ fn places(scene: &Scene, is_wanted: impl Fn(&str) -> bool) -> Vec<Point> {
     places
 }
 
-fn heights(scene: &Scene, wanted: &str) -> Vec<f32> {
+pub(super) fn heights(scene: &Scene, wanted: &str) -> Vec<f32> {
     let places = places(scene, |text| text == wanted);
     places.into_iter().map(|(_, y)| y).collect()
 }
@@ -69,16 +69,22 @@ pub(super) fn shaded_boxes(scene: &Scene) -> Vec<Rect> {
 }
 
 #[test]
-fn a_bar_precedes_the_writes_that_it_brings() {
+fn a_write_is_applied_after_the_message_that_brings_it() {
     let scene = scene(
         "lab causal-kv; client1 put node1 a 1; client2 get node2 a; crash node3; \
          client2 put node2 b 2; client1 get node1 b; restart node3; client1 put node3 c 3; \
          client2 get node1 c",
         HALF,
     );
-    let chips = heights(&scene, "a=1");
+    let chips = heights(&scene, "a");
     assert_eq!(chips.len(), 3);
-    assert!(bottom(&bars(&scene)[0]) < chips[0]);
+    let mut heads = Vec::from_iter(scene.arrows.iter().map(|arrow| arrow.to.1));
+    heads.sort_by(f32::total_cmp);
+    // The request, and its copies to the two other nodes.
+    assert!(
+        chips.iter().zip(heads).all(|(chip, head)| head <= *chip),
+        "{chips:?}"
+    );
 }
 
 #[test]
@@ -89,7 +95,7 @@ fn copies_are_drawn_when_they_happen() {
         PAGE,
     );
     let healed = bottom(&shaded_boxes(&scene)[0]);
-    let stored = places(&scene, |text| text.contains("lamp is ready")).pop();
+    let stored = places(&scene, |text| text.contains("lamp: ready")).pop();
     let copies = heights(&scene, "copy");
     assert!(
         copies
@@ -116,22 +122,15 @@ fn the_leader_takes_part_in_a_commit() {
 
 #[test]
 fn a_reply_has_its_request_and_a_retry_its_reason() {
-    let redirected = scene(
+    let scene = scene(
         "lab raft-lock; set servers=3; timeout S1; client_A acquire a; \
          partition client_A & client_A release a; wait 30; heal; client_B acquire a",
         PAGE,
     );
-    let redirect = heights(&redirected, "ask S1")[0];
-    let releases = heights(&redirected, "release a");
+    let redirect = heights(&scene, "ask S1")[0];
+    let releases = heights(&scene, "release a");
     // The first one is lost.
     assert_eq!(releases.iter().filter(|y| **y < redirect).count(), 2);
-
-    let retried = scene(
-        "lab zk-lock; set clients=2; c1 lock; c2 lock; crash c1",
-        PAGE,
-    );
-    let creates = heights(&retried, "create");
-    assert!((creates[0]..creates[1]).contains(&heights(&retried, "no parent node")[0]));
 }
 
 #[test]
@@ -139,7 +138,7 @@ fn lost_copies_go_towards_their_receivers_and_end() {
     let scene = scene(
         "lab causal-multicast; P1 multicast hello; partition P2; \
          P2 multicast alone & P3 multicast news; wait 50; heal; P1 multicast bye",
-        PAGE,
+        DOWN,
     );
     let side = shaded_boxes(&scene)[0];
     let inside = scene
@@ -214,7 +213,7 @@ fn nothing_waits_below_its_delivery() {
 fn an_earlier_send_comes_in_from_the_edge() {
     let start_and_plot = |orientation| {
         let excerpt = FigureRequest {
-            steps: Some((3, 5)),
+            steps: Some((2, 4)),
             orientation: Some(orientation),
             ..HALF
         };
@@ -295,40 +294,7 @@ fn an_arrow_that_leaves_a_partition_is_explained() {
     }
 }
 
-#[test]
-fn a_bar_marks_the_cache_lines_that_it_is_about() {
-    let scene = scene(
-        "lab mesi; C2 read x; C1 write x 1; C2 read x; C1 write x 2; C2 read x; C1 read z; C2 read z",
-        FigureRequest {
-            orientation: Some(Orientation::Down),
-            has_caption: false,
-            ..HALF
-        },
-    );
-    let bar = bars(&scene).pop().unwrap();
-    let dots = scene.items.iter().filter_map(|item| match item.shape {
-        Shape::Disc { at, .. } | Shape::Ring { at, .. } if bar.contains(at) => Some(at.0.round()),
-        _ => None,
-    });
-    let lanes = [
-        places(&scene, |text| text == "z"),
-        places(&scene, |text| text == "bus"),
-    ]
-    .concat();
-    assert_eq!(
-        Vec::from_iter(dots),
-        Vec::from_iter(lanes.iter().map(|at| at.0.round()))
-    );
-
-    // C2 has started the round.
-    let filled = scene.items.iter().filter_map(|item| match item.shape {
-        Shape::Disc { at, .. } if bar.contains(at) => Some(at.0.round()),
-        _ => None,
-    });
-    assert_eq!(Vec::from_iter(filled), [lanes[1].0.round()]);
-}
-
-fn all_words(scene: &Scene) -> String {
+pub(super) fn all_words(scene: &Scene) -> String {
     scene_texts(scene).join(" ")
 }
 
@@ -348,7 +314,7 @@ fn a_figure_says_what_no_request_explains() {
             "lab zk-lock; c1 lock; c2 lock; crash c1",
             "c1’s session expires",
         ),
-        ("lab zk-lock; c1 lock", "creates the missing parent node"),
+        ("lab zk-lock; c1 lock", "creating the parent node"),
         ("lab zk-lock; c1 lock", "ZooKeeper: zk1, zk2, zk3."),
     ] {
         let text = all_words(&scene(script, DOWN));

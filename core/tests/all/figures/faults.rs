@@ -123,6 +123,6 @@ fn a_narrow_band_has_its_word_beside_it() {
             .iter()
             .any(|text| ["C", "L"].contains(text))
     );
-    let is_beside = |shape: &Shape| matches!(shape, Shape::Text { text, halo: true, .. } if text == "Candidate");
+    let is_beside = |shape: &Shape| matches!(shape, Shape::Text { text, halo: true, .. } if text.starts_with("Candidate"));
     assert!(scene.items.iter().any(|item| is_beside(&item.shape)));
 }

@@ -20,8 +20,10 @@ pub(super) const PAGE: FigureRequest = FigureRequest {
 };
 /// A run with more steps may need a second page.
 const STEPS_MAX: usize = 20;
-/// The others need a further page, or lack a word.
+/// The others need a third page, or lack a word.
 const CLEAN_PERCENT_MIN: usize = 90;
+/// The messages of clients stay arrows, even if these need a second page.
+const ONE_PAGE_PERCENT_MIN: usize = 80;
 const STRAIGHT_PERCENT_MIN: usize = 95;
 
 /// Also checks that every effect in it has its causes.
@@ -101,6 +103,7 @@ fn assert_time_runs_down(run: &Run, scene: &Scene, name: &str) {
 #[test]
 fn overlapping_runs_fit_a_page_with_straight_arrows() {
     let mut judged = 0;
+    let mut one_page = 0;
     let mut faulty = Vec::new();
     // Arrows and straight ones, in all labs and in those with chips.
     let mut totals = [[0, 0]; 2];
@@ -122,7 +125,8 @@ fn overlapping_runs_fit_a_page_with_straight_arrows() {
             if Story::of(&run).steps.len() <= STEPS_MAX {
                 judged += 1;
                 let height = height_mm(&figure.scene);
-                if defects.total() > 0 || height > 240.01 {
+                one_page += usize::from(height <= 240.01);
+                if defects.total() > 0 || height > 480.0 {
                     faulty.push(format!("{name}: {height:.0} mm, {defects:?}"));
                 }
             }
@@ -136,6 +140,10 @@ fn overlapping_runs_fit_a_page_with_straight_arrows() {
         );
     }
     assert!(judged >= 2 * LAB_IDS.len());
+    assert!(
+        100 * one_page >= ONE_PAGE_PERCENT_MIN * judged,
+        "{one_page} of {judged}"
+    );
     assert!(
         100 * (judged - faulty.len()) >= CLEAN_PERCENT_MIN * judged,
         "of {judged}: {faulty:#?}"

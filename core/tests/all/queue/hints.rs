@@ -67,7 +67,7 @@ fn a_track_follows_one_queue() {
     // A status ends at the input, one record before the broker notes that it serves the queue.
     assert_eq!(
         bands("owner-crash-before", 1, "orders"),
-        "Owns orders | Owns orders: tea is ready | - | Catching up | - | Owns orders"
+        "- | tea: ready | - | Catching up | - | Owns orders"
     );
 }
 

@@ -291,12 +291,17 @@ fn a_phone_shows_the_transactions_and_states_of_a_whole_run() {
     tab.go_to_end();
     tab.run(SessionCommand::Fit.into());
     let scene = tab.scene();
+
     let words_on = |lane: usize| {
         let mut words = texts(&scene, |item| item.clipped);
         words.retain(|(rect, _)| rect.contains((rect.x, scene.lanes[lane])));
         Vec::from_iter(words.into_iter().map(|(_, word)| word))
     };
-    assert_eq!(words_on(0), ["I", "E", "M", "S", "I", "S"]);
+    assert_eq!(words_on(0), ["I", "E", "M", "S", "I"]);
+    // An arrow crosses the last band, so its letter stands above it.
+    let mut words = texts(&scene, |item| item.clipped);
+    words.retain(|(rect, word)| rect.y + rect.h < scene.lanes[0] && *word == "S");
+    assert_eq!(words.len(), 1);
     assert_eq!(words_on(3), ["Rd", "Rd", "Upgr", "RdX", "Rd"]);
 }
 

@@ -28,6 +28,7 @@ mod generated;
 mod guides;
 mod imported_screen;
 mod importing;
+mod introductions;
 mod lab_views;
 mod legibility;
 mod live;

@@ -1,0 +1,109 @@
+//! The diagram on a laptop's screen has its causes too, and few defects.
+
+use super::causes::CauseCheck;
+use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
+use crate::common::{
+    framed_view_at, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
+};
+use lightcone_core::engine::{Run, story::Story};
+use lightcone_core::labs::LABS;
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{Defects, DetailLevel, DiagramIndex, DiagramView, lay_out};
+
+/// The diagram's size in windows of 1366×650 and 1440×900.
+const SIZES: [(f32, f32); 2] = [(863.0, 282.0), (937.0, 387.0)];
+/// A run with more steps is too long for one screen.
+const STEPS_MAX: usize = 20;
+/// The share of screens on which nothing lies on an arrow, and no arrow passes through an event.
+const PREPARED_PERCENT_MIN: usize = 85;
+const OVERLAPPING_PERCENT_MIN: usize = 60;
+
+/// Also checks that every effect on it has its causes.
+fn screen(run: &Run, index: &DiagramIndex, (width, height): (f32, f32)) -> Scene {
+    let view = DiagramView {
+        height,
+        ..framed_view_at(run, index, width, DetailLevel::Automatic)
+    };
+    let scene = lay_out(run, index, &view, &run.frame());
+    let missing = CauseCheck::new(run, index, &view, &scene).missing_causes();
+    assert_eq!(missing, [""; 0], "{}", run.scenario().to_json());
+    scene
+}
+
+fn assert_mostly_clear(runs: impl Iterator<Item = (String, Run, DiagramIndex)>, percent: usize) {
+    let mut judged = 0;
+    let mut faulty = Vec::new();
+    for (name, run, index) in runs {
+        let is_judged = Story::of(&run).steps.len() <= STEPS_MAX;
+        for size in SIZES {
+            let defects = Defects::of(&screen(&run, &index, size), &[]);
+            judged += usize::from(is_judged);
+            if is_judged && defects.misleading() > 0 {
+                faulty.push(format!("{name} at {size:?}: {defects:?}"));
+            }
+        }
+    }
+    println!("{} of {judged} screens mislead", faulty.len());
+    assert!(judged >= 2 * LAB_IDS.len());
+    assert!(
+        100 * (judged - faulty.len()) >= percent * judged,
+        "of {judged}: {faulty:#?}"
+    );
+}
+
+#[test]
+fn overlapping_runs_have_their_causes_and_few_defects_on_a_laptop() {
+    let seeds = 0..scaled_cases(10).max(3);
+    let runs = seeds.flat_map(|seed| {
+        LAB_IDS.map(|lab| {
+            let (run, index) = run_with_index(&overlapping_scenario_json(lab, seed));
+            (format!("{lab}, seed {seed}"), run, index)
+        })
+    });
+    assert_mostly_clear(runs, OVERLAPPING_PERCENT_MIN);
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn built_in_scenarios_have_their_causes_and_few_defects_on_a_laptop() {
+    let runs = LABS.iter().map(|lab| lab.spec()).flat_map(|spec| {
+        spec.scenarios.iter().map(|builtin| {
+            let (run, index) = run_builtin_with_index(spec.id, builtin.id);
+            (format!("{}/{}", spec.id, builtin.id), run, index)
+        })
+    });
+    assert_mostly_clear(runs, PREPARED_PERCENT_MIN);
+}
+
+#[test]
+fn no_arrow_of_the_textbook_run_passes_through_an_event() {
+    let (run, index) = run_builtin_with_index("vector-clocks", "textbook");
+    for size in SIZES {
+        assert_eq!(Defects::of(&screen(&run, &index, size), &[]).total(), 0);
+    }
+}
+
+#[test]
+fn what_no_step_tells_is_one_named_column() {
+    let (run, index) = run_builtin_with_index("queue", "join");
+    let scene = screen(&run, &index, SIZES[0]);
+    let texts = scene_texts(&scene);
+    assert!(texts.contains(&"12 messages are produced"), "{texts:?}");
+    assert!(
+        !texts.iter().any(|text| text.starts_with("produce")),
+        "{texts:?}"
+    );
+}
+
+#[test]
+fn retries_are_counted() {
+    for (lab, id) in [("raft-lock", "minority-leader"), ("zk-lock", "late-append")] {
+        let (run, index) = run_builtin_with_index(lab, id);
+        let scene = screen(&run, &index, SIZES[1]);
+        let texts = scene_texts(&scene);
+        assert!(
+            texts.iter().any(|text| text.ends_with(" retries")),
+            "{texts:?}"
+        );
+    }
+}

@@ -1,0 +1,40 @@
+//! The first diagram that a student sees of each lab is fit for a screenshot.
+
+use crate::browser::Browser;
+use crate::tab::Tab;
+use lightcone_core::labs::LABS;
+use lightcone_diagram::Defects;
+
+/// The diagram's size in windows of 1366×650 and 1440×900.
+const SIZES: [(f64, f64); 2] = [(863.0, 282.0), (937.0, 387.0)];
+
+#[test]
+fn an_introduction_has_no_bar_and_no_defect_on_a_laptop() {
+    for lab in LABS.iter().map(|lab| lab.spec().id) {
+        for size in SIZES {
+            let browser = Browser::default();
+            browser.device.borrow_mut().canvas_size = size;
+            let mut tab = Tab::open_in(browser, &format!("#lab={lab}&scenario=intro"));
+            tab.go_to_end();
+            tab.next_frame(16.0);
+            tab.wait_ms(1000.0);
+
+            let scene = tab.scene().clone();
+            let defects = Defects::of(&scene, &[]);
+            assert_eq!(defects.total(), 0, "{lab} at {size:?}: {defects:?}");
+            // Only an overview has bars.
+            let view = tab.session().diagram_view(size.0 as f32, size.1 as f32);
+            assert!(!view.is_overview(), "{lab} at {size:?}");
+
+            // It does not scroll.
+            let plot = scene.plot.unwrap();
+            assert!(!scene.arrows.is_empty());
+            for arrow in &scene.arrows {
+                assert!(
+                    plot.x <= arrow.from.0 && arrow.to.0 <= plot.x + plot.w,
+                    "{lab}"
+                );
+            }
+        }
+    }
+}
