@@ -130,7 +130,7 @@ test('words are changed by a click in the preview, and the sentences are copied 
   await chooseExport(dialog, 'SVG');
   const download = await saveExport(page);
   const svg = await text(download);
-  for (const words of ['>Pemimpin,', 'periode 1', '>Pemilihan &lt;pertama&gt;<']) expect(svg).toContain(words);
+  for (const words of ['>Pemimpin', '>Candidate, periode 1<', '>Pemilihan &lt;pertama&gt;<']) expect(svg).toContain(words);
 });
 
 test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@full-phone' }, async ({ page }) => {

@@ -97,7 +97,7 @@ test('the slider seeks to any time, and shortcuts work while it has focus', { ta
   await still(page);
   const slider = page.getByRole('slider', { name: 'Time' });
   await dragSlider(page, slider, 0.8);
-  await expect.poll(() => shownMs(page)).toBeGreaterThan(130);
+  await expect.poll(() => shownMs(page)).toBeGreaterThan(120);
   expect(await shownMs(page)).toBeLessThan(150);
   await frames(page);
   const [events, before, line] = [await eventCount(page), await picture(page), await nowX(page)];

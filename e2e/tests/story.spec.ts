@@ -15,7 +15,8 @@ const routine = (page: Page) => page.getByLabel('Every event', { exact: true });
 const located = (page: Page, id: number) => page.evaluate((event) => window.lightcone.locate(event), id);
 
 test("a key, a check box and the note show every event, and a click on a group's name shows every lane", { tag: '@full-phone' }, async ({ page }) => {
-  await at(page, '#lab=raft-lock&scenario=first-election&r=0', 900);
+  // This run fits the window. One that scrolls would come back at another position.
+  await at(page, '#lab=raft-lock&scenario=intro-crash&r=0', 900);
   await expect(routine(page)).not.toBeChecked();
   const folded = await picture(page);
   await page.keyboard.press('r');
