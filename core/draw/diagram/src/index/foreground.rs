@@ -55,9 +55,11 @@ impl DiagramIndex {
             self.hints.keep_causes(trace, id, &causes);
         }
         // The lab may have revealed earlier messages at this record.
-        for message in std::mem::take(&mut self.hints.revealed) {
+        while let Some(message) = self.hints.revealed.pop() {
             self.add_message_to_foreground(trace, message);
-            self.reveal_causes(trace, trace.message(message).send);
+            let send = trace.message(message).send;
+            let causes = self.reveal_causes(trace, send);
+            self.hints.keep_causes(trace, send, &causes);
         }
     }
 
