@@ -4,7 +4,7 @@
 //! because labels of one kind may have a different number of them.
 
 use lightcone_base::sort::sort_by_key;
-use lightcone_trace::hints::{BandHint, BandShape, Hue};
+use lightcone_trace::hints::{BandHint, Hue};
 
 /// The wording of a level, or else the longest.
 pub(crate) fn wording_at(wordings: &[String], level: usize) -> &str {
@@ -29,7 +29,7 @@ pub(crate) fn state_of(band: &BandHint) -> (Option<Hue>, &str) {
 /// A band's wording where the room has no say: the shortest, unless the longest has a number that
 /// matters, such as a leader's term.
 pub(crate) fn fixed_wording(band: &BandHint) -> &str {
-    let is_active = band.hue != Hue::Grey && band.shape != BandShape::Solid;
+    let is_active = band.hue != Hue::Grey;
     let has_number = |word: &&String| word.contains(char::is_numeric);
     let is_value = state_of(band).0.is_none();
     match band.wordings.first().filter(has_number) {
@@ -41,7 +41,8 @@ pub(crate) fn fixed_wording(band: &BandHint) -> &str {
 /// The wording of each label, given its kind and its wordings.
 ///
 /// A kind gets its highest level at which the labels fit, apart from `spared_percent` of them. Those
-/// that do not even fit at the lowest level have no say. `fits` takes a label's position.
+/// that do not even fit at the lowest level have no say, but at least one has to fit. `fits`
+/// takes a label's position.
 pub(crate) fn choose_wordings<'a, Kind: Ord>(
     labels: &[(Kind, &'a [String])],
     spared_percent: &dyn Fn(&Kind) -> usize,
@@ -59,6 +60,9 @@ pub(crate) fn choose_wordings<'a, Kind: Ord>(
                 !fits(position, text(position, level)) && fits(position, text(position, 0))
             });
             100 * misfits.count() <= spared_percent(kind) * members.len()
+                && members
+                    .iter()
+                    .any(|&position| fits(position, text(position, level)))
         };
         let levels = members.iter().map(|&position| labels[position].1.len());
         let level = (1..levels.max().unwrap_or(0)).rev().find(suits);

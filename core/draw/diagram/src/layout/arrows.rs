@@ -501,12 +501,14 @@ impl Painter {
             }
         }
 
-        // An outer lane has room beyond it, beside the arrow's head.
+        // There may be room behind the arrow's tail, and beyond its head on an outer lane.
         let outer_lanes = [(self.lane_ys.first(), -1.0), (self.lane_ys.last(), 1.0)];
-        for (_, side) in outer_lanes.into_iter().filter(|(y, _)| *y == Some(&to.1)) {
-            let y = to.1 + side * (self.band_half() + 2.5 + h / 2.0);
+        let heads = outer_lanes.into_iter().filter(|(y, _)| *y == Some(&to.1));
+        let tail = (from, (from.1 - to.1).signum());
+        for (end, side) in heads.map(|(_, side)| (to, side)).chain([tail]) {
+            let y = end.1 + side * (self.band_half() + 2.5 + h / 2.0);
             for shift in [0.0, -0.3, 0.3, -0.8, 0.8_f32] {
-                let place = Rect::around((to.0 + shift * w, y), w, h);
+                let place = Rect::around((end.0 + shift * w, y), w, h);
                 places.push((place, BEYOND_LANE_COST + shift.abs()));
             }
         }

@@ -182,11 +182,13 @@ impl Painter {
                 0
             }
         };
-        let texts = if is_wrapped {
-            Vec::from_iter(spans.iter().map(|span| fixed_wording(&span.hint)))
-        } else {
-            choose_wordings(&Vec::from_iter(labels), &spared_percent, &fits)
-        };
+        let mut texts = choose_wordings(&Vec::from_iter(labels), &spared_percent, &fits);
+        for (span, text) in spans.iter().zip(&mut texts) {
+            // The axis has made room for the words of boxes.
+            if is_wrapped && !span.is_solid() {
+                *text = fixed_wording(&span.hint);
+            }
+        }
 
         let continues = |earlier: usize| {
             let [first, second] = [&spans[earlier], &spans[earlier + 1]];
@@ -213,10 +215,13 @@ impl Painter {
 
         for (i, (span, &text)) in spans.iter().zip(&texts).enumerate() {
             let rect = self.band_rect(span);
-            let is_known = || (0..spans.len()).any(|other| is_named[other] && texts[other] == text);
-            let needs_word = || match span.hint.hue {
-                Hue::Grey => rect.w >= IDLE_PX_MIN && !is_known(),
-                _ => rect.w >= SLIVER_PX_MIN,
+            let mut alike =
+                (0..spans.len()).filter(|&other| is_named[other] && texts[other] == text);
+            let mut needs_word = || match span.hint.hue {
+                Hue::Grey => rect.w >= IDLE_PX_MIN && alike.next().is_none(),
+                // A letter is short enough to be repeated on its lane.
+                _ if text.chars().count() == 1 => rect.w >= SLIVER_PX_MIN,
+                _ => rect.w >= SLIVER_PX_MIN && alike.all(|other| spans[other].y != span.y),
             };
             if !is_named[i] && !text.is_empty() && rect.h >= SMALL_FONT + 1.0 && needs_word() {
                 self.narrow_bands.push((span.clone(), text.into()));
@@ -271,12 +276,15 @@ impl Painter {
         for (span, word) in spans {
             // A wide band is only full of marks and arrows, so try several places along it.
             let left = span.from.max(self.placer.bounds.x);
-            let width = span.to - left;
-            let count = (width / BESIDE_STEP_PX).clamp(1.0, BESIDE_PLACES_MAX);
             let style = match span.hint.hue {
                 Hue::Grey => Font::MUTED,
                 hue => Font::SMALL.bold().in_hue(hue),
             };
+            // Beyond the band's end, the word would seem to name the next state.
+            let length = span.to - left;
+            let width =
+                (length - self.text_size(&word, style).w / 2.0).max(length.min(BESIDE_STEP_PX));
+            let count = (width / BESIDE_STEP_PX).clamp(1.0, BESIDE_PLACES_MAX);
             for place in 0..count as usize {
                 let x = left + (place as f32 + 0.5) * width / count;
                 if self.write_beside((x, span.y), &word, style, LANE_COST) {

@@ -80,8 +80,9 @@ fn count_arrows(
     let sent = records.flat_map(|id| trace.record(id).sent_messages());
     let drawn = sent.filter(|&id| {
         let message = trace.message(id);
+        let is_within_group = is_grouped(message.from) && is_grouped(message.to);
         !index.hints.is_hidden(id)
-            && !(is_grouped(message.from) && is_grouped(message.to))
+            && !is_within_group
             && unfolded.fold_of(index, id, is_grouped).is_none()
     });
     drawn.count()

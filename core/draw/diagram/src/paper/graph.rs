@@ -704,6 +704,13 @@ impl GraphBuilder<'_> {
     /// `None` for the state with which the figure begins.
     fn start_of_band(&mut self, id: RecordId, lane: usize) -> Option<usize> {
         let content = self.content;
+        // All changes within a fold happen at its strip, even those at a mark that is drawn after it.
+        // Otherwise a later state would seem to come first.
+        let fold = content.view.mode.plan().and_then(|plan| plan.fold_at(id));
+        let strip = fold.and_then(|fold| self.by_key.get(&(fold.first, Slot::Network)));
+        if let Some(&strip) = strip {
+            return Some(strip);
+        }
         if let Some(mark) = self.mark_causing(id, lane) {
             return Some(self.by_key[&(content.marks[mark].id, Slot::Mark)]);
         }
@@ -712,11 +719,7 @@ impl GraphBuilder<'_> {
         if id < content.records.start || id < first_mark.min(first_step) {
             return None;
         }
-        let fold = content.view.mode.plan().and_then(|plan| plan.fold_at(id));
-        let strip = fold.and_then(|fold| self.by_key.get(&(fold.first, Slot::Network)));
-        strip
-            .copied()
-            .or_else(|| Some(self.add_point((id, Slot::Lane(lane)), lane)))
+        Some(self.add_point((id, Slot::Lane(lane)), lane))
     }
 
     fn add_partitions(&mut self) {

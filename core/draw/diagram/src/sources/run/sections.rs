@@ -119,14 +119,14 @@ impl RunRow<'_> {
                 let below = self.lane_y(bar.lanes[bar.lanes.len() - 1]) + gap;
                 let above = self.lane_y(bar.lanes[0]) - gap;
                 let beside = (size.w + BAR_WIDTH) / 2.0 + 2.0;
-                let between = f32::midpoint(self.lane_y(bar.lanes[0]), self.lane_y(bar.lanes[1]));
-                let places = [
-                    (spot.x, below),
-                    (spot.x, above),
-                    (spot.x + beside, between),
-                    (spot.x - beside, between),
-                ];
-                let places = places.map(|at| (Rect::around(at, size.w + 4.0, size.h), 0.0));
+                let mut places = vec![(spot.x, below), (spot.x, above)];
+                for lane in bar.lanes[0]..bar.lanes[bar.lanes.len() - 1] {
+                    let between = f32::midpoint(self.lane_y(lane), self.lane_y(lane + 1));
+                    places.extend([(spot.x + beside, between), (spot.x - beside, between)]);
+                }
+                let places = places
+                    .into_iter()
+                    .map(|at| (Rect::around(at, size.w + 4.0, size.h), 0.0));
                 let is_written = self
                     .painter
                     .write_cheapest(places, NAME_COST_MAX, &name, font);
