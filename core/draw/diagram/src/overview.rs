@@ -167,8 +167,10 @@ impl OverviewPlan {
         }
 
         let mut unfolded = Unfolded::default();
-        let steps = story.steps.iter().filter(|_| untold.is_none());
-        let clauses = steps
+        // An author's steps replace the automatic ones, and are among the pinned records.
+        let automatic: &[_] = if untold.is_none() { &story.steps } else { &[] };
+        let clauses = automatic
+            .iter()
             .filter(|step| !step.is_folded)
             .flat_map(|step| &step.clauses);
         let told = clauses

@@ -18,6 +18,9 @@ use lightcone_trace::{ActionTime, PlannedAction};
 use serde_json::Value;
 use std::fmt::Display;
 
+/// The diagram's size in windows of 1366×650 and 1440×900.
+pub const LAPTOP_DIAGRAM_SIZES: [(f32, f32); 2] = [(863.0, 282.0), (937.0, 387.0)];
+
 /// The id and the text of every built-in guide.
 pub fn guide_texts() -> Vec<(String, String)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../guides");

@@ -3,7 +3,7 @@
 
 use super::paper::{PAGE, count_straight_arrows, figure};
 use crate::common::scene_texts;
-use lightcone_core::engine::run;
+use lightcone_core::engine::{Run, run};
 use lightcone_core::script::compile;
 use lightcone_core::trace::hints::Hue;
 use lightcone_diagram::layout::wrap_text;
@@ -26,9 +26,15 @@ pub(super) const RIGHT: FigureRequest = FigureRequest {
 const OVERTAKEN: &str = "lab causal-multicast; delay P1->P3 70; at 0: P1 multicast question; \
                          at 20: P2 multicast answer; at 40: P1 multicast thanks";
 
-pub(super) fn scene(script: &str, request: FigureRequest) -> Scene {
+pub(super) fn scripted(script: &str) -> (Run, DiagramIndex) {
     let run = run(compile(&script.replace("; ", "\n"), None).unwrap().scenario);
-    figure(&run, &DiagramIndex::of(&run), request).scene
+    let index = DiagramIndex::of(&run);
+    (run, index)
+}
+
+pub(super) fn scene(script: &str, request: FigureRequest) -> Scene {
+    let (run, index) = scripted(script);
+    figure(&run, &index, request).scene
 }
 
 /// Where the texts stand that `is_wanted` accepts, from the top.

@@ -1,10 +1,11 @@
 //! A figure draws the lesson and folds the rest, and it says each thing once and in one wording.
 
-use super::effects::{DOWN, HALF, RIGHT, all_words, heights, places, scene, shaded_boxes};
+use super::effects::{
+    DOWN, HALF, RIGHT, all_words, heights, places, scene, scripted, shaded_boxes,
+};
 use super::paper::{PAGE, count_straight_arrows, figure};
 use crate::common::{run_builtin_with_index, scene_texts};
-use lightcone_core::engine::{Run, run};
-use lightcone_core::script::compile;
+use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::hints::Hue;
@@ -12,12 +13,6 @@ use lightcone_diagram::scene::{Point, Scene, Shape, ShapeOwner};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{Axis, DiagramIndex, DiagramView, fit_figure, lay_out};
 use std::collections::BTreeSet;
-
-fn scripted(script: &str) -> (Run, DiagramIndex) {
-    let run = run(compile(&script.replace("; ", "\n"), None).unwrap().scenario);
-    let index = DiagramIndex::of(&run);
-    (run, index)
-}
 
 /// The different texts that `is_wanted` accepts, sorted.
 fn wordings(scene: &Scene, is_wanted: impl Fn(&str) -> bool) -> Vec<&str> {

@@ -9,9 +9,8 @@ use lightcone_core::engine::{Run, story::Story};
 use lightcone_core::labs::LABS;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{Defects, DetailLevel, DiagramIndex, DiagramView, lay_out};
+use lightcone_test_support::LAPTOP_DIAGRAM_SIZES;
 
-/// The diagram's size in windows of 1366×650 and 1440×900.
-const SIZES: [(f32, f32); 2] = [(863.0, 282.0), (937.0, 387.0)];
 /// A run with more steps is too long for one screen.
 const STEPS_MAX: usize = 20;
 /// The share of screens on which nothing lies on an arrow, and no arrow passes through an event.
@@ -35,7 +34,7 @@ fn assert_mostly_clear(runs: impl Iterator<Item = (String, Run, DiagramIndex)>, 
     let mut faulty = Vec::new();
     for (name, run, index) in runs {
         let is_judged = Story::of(&run).steps.len() <= STEPS_MAX;
-        for size in SIZES {
+        for size in LAPTOP_DIAGRAM_SIZES {
             let defects = Defects::of(&screen(&run, &index, size), &[]);
             judged += usize::from(is_judged);
             if is_judged && defects.misleading() > 0 {
@@ -78,7 +77,7 @@ fn built_in_scenarios_have_their_causes_and_few_defects_on_a_laptop() {
 #[test]
 fn no_arrow_of_the_textbook_run_passes_through_an_event() {
     let (run, index) = run_builtin_with_index("vector-clocks", "textbook");
-    for size in SIZES {
+    for size in LAPTOP_DIAGRAM_SIZES {
         assert_eq!(Defects::of(&screen(&run, &index, size), &[]).total(), 0);
     }
 }
@@ -86,7 +85,7 @@ fn no_arrow_of_the_textbook_run_passes_through_an_event() {
 #[test]
 fn what_no_step_tells_is_one_named_column() {
     let (run, index) = run_builtin_with_index("queue", "join");
-    let scene = screen(&run, &index, SIZES[0]);
+    let scene = screen(&run, &index, LAPTOP_DIAGRAM_SIZES[0]);
     let texts = scene_texts(&scene);
     assert!(texts.contains(&"12 messages are produced"), "{texts:?}");
     assert!(
@@ -99,7 +98,7 @@ fn what_no_step_tells_is_one_named_column() {
 fn retries_are_counted() {
     for (lab, id) in [("raft-lock", "minority-leader"), ("zk-lock", "late-append")] {
         let (run, index) = run_builtin_with_index(lab, id);
-        let scene = screen(&run, &index, SIZES[1]);
+        let scene = screen(&run, &index, LAPTOP_DIAGRAM_SIZES[1]);
         let texts = scene_texts(&scene);
         assert!(
             texts.iter().any(|text| text.ends_with(" retries")),

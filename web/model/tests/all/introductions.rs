@@ -4,16 +4,14 @@ use crate::browser::Browser;
 use crate::tab::Tab;
 use lightcone_core::labs::LABS;
 use lightcone_diagram::Defects;
-
-/// The diagram's size in windows of 1366×650 and 1440×900.
-const SIZES: [(f64, f64); 2] = [(863.0, 282.0), (937.0, 387.0)];
+use lightcone_test_support::LAPTOP_DIAGRAM_SIZES;
 
 #[test]
 fn an_introduction_has_no_bar_and_no_defect_on_a_laptop() {
     for lab in LABS.iter().map(|lab| lab.spec().id) {
-        for size in SIZES {
+        for size in LAPTOP_DIAGRAM_SIZES {
             let browser = Browser::default();
-            browser.device.borrow_mut().canvas_size = size;
+            browser.device.borrow_mut().canvas_size = (size.0.into(), size.1.into());
             let mut tab = Tab::open_in(browser, &format!("#lab={lab}&scenario=intro"));
             tab.go_to_end();
             tab.next_frame(16.0);
@@ -23,7 +21,7 @@ fn an_introduction_has_no_bar_and_no_defect_on_a_laptop() {
             let defects = Defects::of(&scene, &[]);
             assert_eq!(defects.total(), 0, "{lab} at {size:?}: {defects:?}");
             // Only an overview has bars.
-            let view = tab.session().diagram_view(size.0 as f32, size.1 as f32);
+            let view = tab.session().diagram_view(size.0, size.1);
             assert!(!view.is_overview(), "{lab} at {size:?}");
 
             // It does not scroll.

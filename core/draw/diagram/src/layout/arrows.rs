@@ -410,9 +410,10 @@ impl Painter {
                 let cost = self
                     .placer
                     .cost_below(&rect, place_penalty + penalty, limit);
-                let Some(cost) = cost.filter(|_| self.placer.is_off_arrows(&rect)) else {
+                let Some(cost) = cost else { continue };
+                if !self.placer.is_off_arrows(&rect) {
                     continue;
-                };
+                }
                 // The slowest test comes last.
                 let cost = cost + self.ambiguity_penalty(rect, number);
                 if cost < limit {

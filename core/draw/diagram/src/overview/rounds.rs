@@ -171,9 +171,11 @@ impl<'a> Selection<'a> {
     fn place_of_bar(&self, round: &Round, effects: &Effects) -> Option<RecordId> {
         let receives = BTreeSet::from_iter(round.receives.iter().copied());
         let is_preliminary = receives.iter().all(|&id| self.is_preliminary(id));
-        let detail = self
-            .detail_at(round.last_receive)
-            .filter(|_| !is_preliminary);
+        let detail = if is_preliminary {
+            None
+        } else {
+            self.detail_at(round.last_receive)
+        };
         if receives.len() < messages_min(detail) {
             return None;
         }
@@ -237,9 +239,11 @@ impl<'a> Selection<'a> {
         let hint = self.index.hints.message(main);
         let preliminaries = &self.index.hints.summary.preliminaries;
         let is_preliminary = messages.iter().all(|id| preliminaries.contains_key(id));
-        let hue = episode
-            .and_then(|episode| episode.round)
-            .filter(|_| !is_preliminary);
+        let hue = if is_preliminary {
+            None
+        } else {
+            episode.and_then(|episode| episode.round)
+        };
         let hue = hue.or(hint.map(|hint| hint.hue));
         let start = self.trace.message(messages[0]).send;
         let follows = |episode: &Episode| (episode.first + 1..start).contains(&episode.deciding);

@@ -361,9 +361,10 @@ impl<'a> Selection<'a> {
         // A request that consists of plumbing goes with its result.
         self.events.retain(|&id| {
             let record = trace.record(id);
-            let request = record
-                .cause_id()
-                .filter(|_| record.kind == RecordKind::Reply);
+            if record.kind != RecordKind::Reply {
+                return true;
+            }
+            let request = record.cause_id();
             let first = request.and_then(|id| index.hints.summary.plumbing.by_request.get(&id));
             first.is_none_or(|&first| fold_of(first).is_none())
         });

@@ -144,7 +144,11 @@ fn forms_of(text: &str, font: Font) -> Vec<Form> {
         height: TAG_LINE_PX * lines.len() as f32 - 0.5,
         lines,
     };
-    let split = halves(&text).filter(|_| font.width(&text) > SPLIT_WIDTH_MIN);
+    let split = if font.width(&text) > SPLIT_WIDTH_MIN {
+        halves(&text)
+    } else {
+        None
+    };
     let split = split.map(|halves| form(SECOND_LINE, halves));
     Vec::from_iter(split.into_iter().chain([form(0.0, vec![text])]))
 }
@@ -248,7 +252,9 @@ impl Labeller<'_> {
                 self.placement.ys[position],
             );
             // The strip of a fold has its name inside.
-            if let Some(footprint) = footprint.filter(|_| !matches!(node.kind, NodeKind::Fold(_))) {
+            if let Some(footprint) = footprint
+                && !matches!(node.kind, NodeKind::Fold(_))
+            {
                 self.obstacles.insert(footprint, Obstacle::Node(position));
             }
         }

@@ -12,7 +12,9 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
+use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// The most crossings of arrows in a clear picture.
@@ -73,9 +75,29 @@ pub(super) struct DetailChooser<'a> {
     pub(super) index: &'a DiagramIndex,
     pub(super) story: &'a Arc<Story>,
     pub(super) request: &'a DetailRequest,
+    /// Every candidate for a figure asks for these, and most candidates have the same.
+    untold: RefCell<Option<(UntoldKey, Rc<[Stretch]>)>>,
 }
 
-impl DetailChooser<'_> {
+/// What a view's untold stretches depend on: its pinned records, and the processes that share a lane.
+type UntoldKey = (Vec<RecordId>, Vec<NodeId>);
+
+impl<'a> DetailChooser<'a> {
+    pub(super) fn new(
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        story: &'a Arc<Story>,
+        request: &'a DetailRequest,
+    ) -> DetailChooser<'a> {
+        DetailChooser {
+            run,
+            index,
+            story,
+            request,
+            untold: RefCell::default(),
+        }
+    }
+
     /// The requested level, unless the story leaves no choice.
     pub(super) fn level(&self, view: &DiagramView) -> DetailLevel {
         let hints = &self.index.hints;
@@ -155,29 +177,38 @@ impl DetailChooser<'_> {
     }
 
     /// The stretches that a view's author does not tell. Each event matters if it has a clock.
-    pub(super) fn untold(&self, view: &DiagramView) -> Vec<Stretch> {
-        if !view.excerpt.is_authored(self.run) || self.index.hints.run.features_clocks {
-            return Vec::new();
+    pub(super) fn untold(&self, view: &DiagramView) -> Rc<[Stretch]> {
+        let DetailChooser {
+            run, index, story, ..
+        } = *self;
+        if !view.excerpt.is_authored(run) || index.hints.run.features_clocks {
+            return Rc::new([]);
         }
-        let lanes = Lanes::of(self.run, self.index, view);
+        let lanes = Lanes::of(run, index, view);
         let is_grouped = |node| lanes.is_grouped(node);
-        untold_stretches(
-            self.run,
-            self.index,
-            self.story,
-            &pinned_by(view),
-            &is_grouped,
-        )
+        let nodes = 0..run.names().len() as NodeId;
+        let key = (
+            pinned_by(view),
+            Vec::from_iter(nodes.filter(|&node| is_grouped(node))),
+        );
+
+        let mut cached = self.untold.borrow_mut();
+        cached.take_if(|(known, _)| *known != key);
+        let (_, stretches) = cached.get_or_insert_with(|| {
+            let stretches = untold_stretches(run, index, story, &key.0, &is_grouped);
+            (key, stretches.into())
+        });
+        Rc::clone(stretches)
     }
 
     /// Whether most arrows of a summary belong to stretches that its author does not tell.
     pub(super) fn is_mostly_untold(&self, content: &Content) -> bool {
-        let mut untold = self.untold(content.view);
-        untold.retain(|stretch| {
+        let untold = self.untold(content.view);
+        let drawn = untold.iter().filter(|stretch| {
             let first = self.story.steps[stretch.steps.start].first;
             content.records.contains(&first)
         });
-        let arrows: usize = untold.iter().map(|stretch| stretch.arrows).sum();
+        let arrows: usize = drawn.map(|stretch| stretch.arrows).sum();
         !content.view.is_overview() && 2 * arrows > content.arrows.len()
     }
 
@@ -242,7 +273,6 @@ impl DetailChooser<'_> {
     pub(super) fn overview(&self, view: &DiagramView, compression: Compression) -> DiagramView {
         let detail = match compression {
             Compression::Folds => StepDetail::Arrows,
-
             _ => StepDetail::Outline,
         };
         self.with_plan(view, compression, &|_| detail)

@@ -274,12 +274,7 @@ pub fn fit_story_figure(
             .open
             .extend(view.excerpt.events.iter().map(|event| event.id));
     }
-    let chooser = DetailChooser {
-        run,
-        index,
-        story,
-        request: &detail,
-    };
+    let chooser = DetailChooser::new(run, index, story, &detail);
     let mut planner = Planner {
         run,
         index,

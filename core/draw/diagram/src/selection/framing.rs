@@ -72,12 +72,7 @@ impl Framing {
         story: &Arc<Story>,
         request: &DetailRequest,
     ) -> Framing {
-        let chooser = DetailChooser {
-            run,
-            index,
-            story,
-            request,
-        };
+        let chooser = DetailChooser::new(run, index, story, request);
         let lanes = LaneChoice::apply(&chooser, &mut view);
         let summary = match chooser.level(&view) {
             DetailLevel::Summary => Some(Candidate::new(&chooser, view.clone())),
@@ -100,12 +95,8 @@ impl Framing {
         mut view: DiagramView,
         story: &Arc<Story>,
     ) -> Result<Framing, LaneChoice> {
-        let chooser = DetailChooser {
-            run,
-            index,
-            story,
-            request: &DetailRequest::default(),
-        };
+        let request = DetailRequest::default();
+        let chooser = DetailChooser::new(run, index, story, &request);
         let lanes = LaneChoice::apply(&chooser, &mut view);
         if !lanes.has_few_marks || chooser.has_misleading_columns() {
             return Err(lanes);

@@ -191,5 +191,9 @@ impl HintTable {
 /// The value of all items, if they agree.
 fn common(mut items: impl Iterator<Item = Option<MessageId>>) -> Option<MessageId> {
     let first = items.next()?;
-    first.filter(|_| items.all(|item| item == first))
+    if items.all(|item| item == first) {
+        first
+    } else {
+        None
+    }
 }
