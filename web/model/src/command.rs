@@ -1,5 +1,11 @@
 //! The commands that components send to the page.
 
+mod policy;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use policy::{Effect, InterpreterNeed, Policy, ProgramBudget, Subject, SupersededBy};
+
 use crate::controllers::experiment::ExperimentCommand;
 use crate::export::{self, QuickExport};
 use crate::memory_trace::{self, FileId};

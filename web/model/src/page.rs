@@ -6,14 +6,14 @@
 
 mod animation_frame;
 mod canvases;
-mod commands;
-mod downloads;
+pub(crate) mod commands;
+pub(crate) mod downloads;
 mod frame_throttle;
 mod keys;
-mod messages;
+pub(crate) mod messages;
 mod notices;
 mod open_run;
-mod run_identity;
+pub(crate) mod run_identity;
 mod saved_files;
 mod saving;
 mod screen;

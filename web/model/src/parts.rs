@@ -34,7 +34,7 @@ impl Part {
     /// What a click on the lab screen opens, such as a section's long form.
     pub const DETAILS: Part = Part::Named("details");
     /// Guides, exercises and presentations.
-    const TEACHING: Part = Part::Named("teaching");
+    pub(crate) const TEACHING: Part = Part::Named("teaching");
     /// Runs and shows a program, but does not edit it.
     pub const PROGRAM: Part = Part::Named("program");
 }
@@ -217,30 +217,12 @@ pub(crate) fn for_command(
     session: &Session,
     platform: &dyn Platform,
 ) -> Vec<Part> {
-    let runs_python = match command {
-        Command::Program(ProgramCommand::Gallery { .. }) | Command::StartScreen => false,
-        Command::Program(_) => true,
-        Command::Report { open } => {
-            let reports = stored_items(platform, Some(Kind::Report));
-            *open && reports.iter().any(|report| report.has_program)
-        }
-        Command::OpenScript(text) | Command::Experiment(ExperimentCommand::Open(Some(text)))
-            if script::experiment::detach_program(text).1.is_some() =>
-        {
-            true
-        }
-        Command::Guide(GuideCommand::Loaded { text, .. }) if text.contains("```program") => true,
-        Command::Experiment(
-            ExperimentCommand::Open(Some(text)) | ExperimentCommand::Type(text),
-        ) if script::lab_id(text).is_some_and(|id| id.contains('/')) => true,
-        Command::WithWarnings(command, _) => {
-            for_command(command, session, platform).contains(&Part::Interpreter)
-        }
-        // An open program may only have played its recording so far. Any other command may make it
-        // run, which needs the interpreter.
-        _ => session.program().is_some(),
-    };
-
+    let is_report = matches!(command, Command::Report { open: true });
+    let has_reported_program = is_report
+        && stored_items(platform, Some(Kind::Report))
+            .iter()
+            .any(|report| report.has_program);
+    let runs_python = runs_python(command, session.program().is_some(), has_reported_program);
     let mut parts = Vec::new();
     if runs_python {
         parts.push(Part::Interpreter);
@@ -288,5 +270,32 @@ pub(crate) fn is_viewing(command: &Command) -> bool {
         CopyLink | CopyText(..) | DiagramOnly | DismissNotice | Layout(_) | Menu(None)
         | RetryDownload | ToggleTheme | View(_) => true,
         _ => false,
+    }
+}
+
+pub(crate) fn runs_python(
+    command: &Command,
+    has_program: bool,
+    has_reported_program: bool,
+) -> bool {
+    match command {
+        Command::Program(ProgramCommand::Gallery { .. }) | Command::StartScreen => false,
+        Command::Program(_) => true,
+        Command::Report { open } => *open && has_reported_program,
+        Command::OpenScript(text) | Command::Experiment(ExperimentCommand::Open(Some(text)))
+            if script::experiment::detach_program(text).1.is_some() =>
+        {
+            true
+        }
+        Command::Guide(GuideCommand::Loaded { text, .. }) if text.contains("```program") => true,
+        Command::Experiment(
+            ExperimentCommand::Open(Some(text)) | ExperimentCommand::Type(text),
+        ) if script::lab_id(text).is_some_and(|id| id.contains('/')) => true,
+        Command::WithWarnings(command, _) => {
+            runs_python(command, has_program, has_reported_program)
+        }
+        // An open program may only have played its recording so far. Any other command may make it
+        // run, which needs the interpreter.
+        _ => has_program,
     }
 }

@@ -251,7 +251,7 @@ impl Page {
 }
 
 /// Whether a command moves the cursor, which cancels a guide's animation.
-fn moves_cursor(command: SessionCommand) -> bool {
+pub(crate) fn moves_cursor(command: SessionCommand) -> bool {
     use SessionCommand::{GoToStep, Seek, SeekEdge, SeekEvent, SeekStep, Select, Skip, Step};
     matches!(
         command,
@@ -267,7 +267,7 @@ fn moves_cursor(command: SessionCommand) -> bool {
 }
 
 /// Whether a command changes the run's script, other than by an action.
-fn edits_script(command: &Command) -> bool {
+pub(crate) fn edits_script(command: &Command) -> bool {
     use SessionCommand::{KeepRunning, RestartTraffic, SendRequests, Settle};
     matches!(
         command,
@@ -286,7 +286,7 @@ fn edits_script(command: &Command) -> bool {
 
 /// Whether a command leaves the start screen open. Its handler may still close the screen by
 /// opening a run.
-fn keeps_start_screen(command: &Command) -> bool {
+pub(crate) fn keeps_start_screen(command: &Command) -> bool {
     use Command::{
         DismissNotice, Help, OpenFiles, OpenText, Program, RetryDownload, RunDialog, StartScreen,
         ToggleTheme, Work,
@@ -312,7 +312,7 @@ fn keeps_start_screen(command: &Command) -> bool {
 }
 
 /// Whether a command opens something that is hidden while only the diagram is shown.
-fn needs_panels(command: &Command) -> bool {
+pub(crate) fn needs_panels(command: &Command) -> bool {
     use Command::{Help, Layout, Menu, Screen, Script};
     matches!(
         command,

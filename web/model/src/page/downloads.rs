@@ -156,7 +156,7 @@ fn is_superseded(waiting: &Message, newer: &Message) -> bool {
 }
 
 /// Whether a command opens the user's file or link, which must not be lost.
-fn opens_content(command: &Command) -> bool {
+pub(crate) fn opens_content(command: &Command) -> bool {
     matches!(
         command,
         Command::OpenFiles(_)

@@ -231,7 +231,7 @@ impl Page {
 
 /// The time after which a program's run yields, or `None` if the result would be wrong without the
 /// whole run.
-fn program_budget_ms(message: &Message) -> Option<f64> {
+pub(crate) fn program_budget_ms(message: &Message) -> Option<f64> {
     use Command::{
         AddRunToReport, Branch, Challenge, Exercise, Explore, ExportDialog, Guide, History,
         Program, QuickExport,

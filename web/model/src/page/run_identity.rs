@@ -6,6 +6,7 @@
 
 use super::Page;
 use crate::branches::BranchCommand;
+use crate::command::Subject;
 use crate::command::{Command, MenuTarget, SessionCommand, ViewCommand};
 use crate::script::{NameTarget, ScriptCommand};
 use crate::session::RecordIdsCacheKey;
@@ -22,14 +23,6 @@ pub struct RunIdentity {
     /// The ids of the processes, and the user's names for them.
     processes: [Rc<[String]>; 2],
     records: RecordIdsCacheKey,
-}
-
-/// What a command is about. Each lasts at most as long as the one before it.
-enum Subject {
-    Page,
-    Run,
-    Process,
-    Record,
 }
 
 impl Page {
@@ -56,7 +49,7 @@ impl Page {
     }
 }
 
-fn subject_of(command: &Command) -> Subject {
+pub(crate) fn subject_of(command: &Command) -> Subject {
     use SessionCommand::{CompareWith, Hover, HoverMessage, SeekEvent, Select};
     let of_target = |target| match target {
         MenuTarget::Message(..) | MenuTarget::Name(NameTarget::Event(_)) => Subject::Record,
