@@ -1,8 +1,6 @@
 //! The commands that components send to the page.
 
 mod policy;
-#[cfg(test)]
-mod tests;
 
 pub(crate) use policy::{Effect, InterpreterNeed, Policy, ProgramBudget, Subject, SupersededBy};
 
@@ -162,22 +160,6 @@ impl Command {
             target,
             position_px,
         }))
-    }
-
-    /// Whether it only changes the view and may arrive many times per second.
-    pub(crate) fn is_frequent_view_change(&self) -> bool {
-        use SessionCommand::{Hover, HoverMessage, Pan, Seek, Zoom, ZoomAtCursor};
-        matches!(self, Command::Log(command) if command.is_frequent_view_change())
-            || matches!(
-                self,
-                Command::History(history_check::HistoryCommand::Pan(..))
-            )
-            || matches!(
-                self,
-                Command::Session(
-                    Hover(_) | HoverMessage(_) | Zoom { .. } | ZoomAtCursor(_) | Pan(_) | Seek(_)
-                )
-            )
     }
 }
 

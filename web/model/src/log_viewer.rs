@@ -105,20 +105,6 @@ impl LogCommand {
     pub const ZOOM_IN: LogCommand = LogCommand::Zoom(1.25, None);
     pub const ZOOM_OUT: LogCommand = LogCommand::Zoom(0.8, None);
 
-    /// Whether it only changes the view and may arrive many times per second.
-    pub(crate) fn is_frequent_view_change(&self) -> bool {
-        match self {
-            LogCommand::OnCompared(command) => command.is_frequent_view_change(),
-            command => matches!(
-                command,
-                LogCommand::Hover(_)
-                    | LogCommand::Zoom(..)
-                    | LogCommand::Pan(..)
-                    | LogCommand::MoveCut(..)
-            ),
-        }
-    }
-
     /// Whether it changes what is stored for a reload.
     pub(crate) fn changes_saved_state(&self) -> bool {
         match self {

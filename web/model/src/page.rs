@@ -6,14 +6,14 @@
 
 mod animation_frame;
 mod canvases;
-pub(crate) mod commands;
-pub(crate) mod downloads;
+mod commands;
+mod downloads;
 mod frame_throttle;
 mod keys;
-pub(crate) mod messages;
+mod messages;
 mod notices;
 mod open_run;
-pub(crate) mod run_identity;
+mod run_identity;
 mod saved_files;
 mod saving;
 mod screen;

@@ -3,16 +3,11 @@
 //! The *shell* is the code that the page downloads first. It can play a run and act on it. A *part*
 //! is code that follows later: each lab, each constant of [`Part`], and all other tools.
 
-use crate::branches::BranchCommand;
-use crate::command::{Command, SessionCommand};
-use crate::controllers::experiment::{self, ExperimentCommand};
+use crate::command::{InterpreterNeed, Policy};
+use crate::controllers::experiment;
 use crate::controllers::guide::{guide_from_hash, initial_lab};
-use crate::documents::ExerciseCommand;
-use crate::guide::GuideCommand;
 use crate::page::has_stored_session;
 use crate::platform::Platform;
-use crate::program::ProgramCommand;
-use crate::screen::{ScreenCommand, Sheet};
 use crate::session::Session;
 use crate::share_link::{Link, LinkTarget, lab_id_in_json};
 use crate::work::{Kind, stored_items};
@@ -135,94 +130,18 @@ fn lab_part(labs: Labs, id: Option<&str>) -> Part {
         .map_or(Part::All, Part::Named)
 }
 
-/// The part that has a command's handler, and the components that it opens.
-#[deny(
-    clippy::wildcard_enum_match_arm,
-    reason = "a new command has to say what it needs"
-)]
-pub(crate) fn of_handler(command: &Command) -> Option<Part> {
-    use BranchCommand::{Compare, CompareWithNew, ToggleCompareWithOriginal};
-    match command {
-        Command::OpenBuiltin(spec, _) if spec.program.is_none() => Some(Part::Named(spec.id)),
-        Command::OpenLab(lab) => Some(Part::Named(lab.id)),
-        Command::EditSteps(_)
-        | Command::SetSetupField(..)
-        | Command::Situation(_)
-        | Command::Session(SessionCommand::SendRequests(true) | SessionCommand::RestartTraffic) => {
-            Some(Part::DETAILS)
-        }
-        Command::Exercise(ExerciseCommand::Select(_) | ExerciseCommand::Close)
-        | Command::Guide(_) => Some(Part::TEACHING),
-        Command::Screen(
-            ScreenCommand::OpenTool(Some(_))
-            | ScreenCommand::ShowSheet(Sheet::Code | Sheet::Script),
-        )
-        | Command::Branch(Compare(Some(_)) | CompareWithNew(_) | ToggleCompareWithOriginal)
-        | Command::AddRunToReport
-        | Command::Challenge(_)
-        | Command::Draw(_)
-        | Command::Exercise(_)
-        | Command::Experiment(_)
-        | Command::Explore(_)
-        | Command::ExportDialog(_)
-        | Command::Help { .. }
-        | Command::History(_)
-        | Command::Imported(_)
-        | Command::GenerateLoad(_)
-        | Command::Log(_)
-        | Command::MemoryTrace(_)
-        | Command::OpenFiles(_)
-        | Command::OpenScript(_)
-        | Command::OpenText(_)
-        | Command::Program(_)
-        | Command::QuickExport(_)
-        | Command::Report { .. }
-        | Command::RunDialog(_)
-        | Command::Work(_)
-        | Command::Script(_)
-        | Command::WithWarnings(..) => Some(Part::All),
-        Command::Branch(_) => Some(Part::DETAILS),
-        Command::Action(_)
-        | Command::ActionJson(_)
-        | Command::CancelJob
-        | Command::Actions(..)
-        | Command::ChangeSentMessage(..)
-        | Command::CopyLink
-        | Command::CopyText(..)
-        | Command::DiagramOnly
-        | Command::DismissNotice
-        | Command::LaneRequest(..)
-        | Command::ReplayWithNetwork(..)
-        | Command::Layout(_)
-        | Command::Menu(_)
-        | Command::OpenBuiltin(..)
-        | Command::RequestFromArrow { .. }
-        | Command::Reset
-        | Command::RetryDownload
-        | Command::Screen(_)
-        | Command::SendAlongArrow(..)
-        | Command::Session(_)
-        | Command::SetNetwork(..)
-        | Command::StartScreen
-        | Command::ToggleCut
-        | Command::ToggleSwitch(_)
-        | Command::ToggleTheme
-        | Command::View(_) => None,
-    }
-}
-
 /// All the parts that a command needs in a session.
-pub(crate) fn for_command(
-    command: &Command,
-    session: &Session,
-    platform: &dyn Platform,
-) -> Vec<Part> {
-    let is_report = matches!(command, Command::Report { open: true });
-    let has_reported_program = is_report
-        && stored_items(platform, Some(Kind::Report))
-            .iter()
-            .any(|report| report.has_program);
-    let runs_python = runs_python(command, session.program().is_some(), has_reported_program);
+pub(crate) fn for_policy(policy: &Policy, session: &Session, platform: &dyn Platform) -> Vec<Part> {
+    let runs_python = match policy.interpreter {
+        InterpreterNeed::Never => false,
+        InterpreterNeed::ForOpenProgram => session.program().is_some(),
+        InterpreterNeed::ForReport => {
+            let reports = stored_items(platform, Some(Kind::Report));
+            reports.iter().any(|report| report.has_program)
+        }
+        InterpreterNeed::Always => true,
+    };
+
     let mut parts = Vec::new();
     if runs_python {
         parts.push(Part::Interpreter);
@@ -230,10 +149,8 @@ pub(crate) fn for_command(
     if session.is_holding() {
         parts.push(Part::SCRIPT);
     }
-    parts.extend(of_handler(command));
-    if let Command::Guide(GuideCommand::Loaded { text, .. }) = command {
-        parts.push(for_guide(platform.labs(), text));
-    }
+    parts.extend(policy.part);
+    parts.extend(policy.guide.map(|text| for_guide(platform.labs(), text)));
     parts
 }
 
@@ -250,52 +167,4 @@ fn for_guide(labs: Labs, text: &str) -> Part {
     }
     let lab = text.lines().find_map(|line| line.strip_prefix("lab: "));
     lab_part(labs, lab)
-}
-
-/// Whether a command only looks at the open run, so that it never has to wait.
-pub(crate) fn is_viewing(command: &Command) -> bool {
-    use Command::{
-        CopyLink, CopyText, DiagramOnly, DismissNotice, Layout, Menu, RetryDownload, Screen,
-        ToggleTheme, View,
-    };
-    match command {
-        Command::Session(command) => !matches!(
-            command,
-            SessionCommand::Settle
-                | SessionCommand::KeepRunning
-                | SessionCommand::SendRequests(_)
-                | SessionCommand::RestartTraffic
-        ),
-        Screen(_) => of_handler(command).is_none(),
-        CopyLink | CopyText(..) | DiagramOnly | DismissNotice | Layout(_) | Menu(None)
-        | RetryDownload | ToggleTheme | View(_) => true,
-        _ => false,
-    }
-}
-
-pub(crate) fn runs_python(
-    command: &Command,
-    has_program: bool,
-    has_reported_program: bool,
-) -> bool {
-    match command {
-        Command::Program(ProgramCommand::Gallery { .. }) | Command::StartScreen => false,
-        Command::Program(_) => true,
-        Command::Report { open } => *open && has_reported_program,
-        Command::OpenScript(text) | Command::Experiment(ExperimentCommand::Open(Some(text)))
-            if script::experiment::detach_program(text).1.is_some() =>
-        {
-            true
-        }
-        Command::Guide(GuideCommand::Loaded { text, .. }) if text.contains("```program") => true,
-        Command::Experiment(
-            ExperimentCommand::Open(Some(text)) | ExperimentCommand::Type(text),
-        ) if script::lab_id(text).is_some_and(|id| id.contains('/')) => true,
-        Command::WithWarnings(command, _) => {
-            runs_python(command, has_program, has_reported_program)
-        }
-        // An open program may only have played its recording so far. Any other command may make it
-        // run, which needs the interpreter.
-        _ => has_program,
-    }
 }

@@ -12,7 +12,7 @@ pub use speaker::SpeakerCue;
 pub(crate) use speaker::open_speaker_view;
 pub(crate) use stage::views_below_diagram;
 pub use stage::{Caption, card_font_min_px, magnification};
-pub(crate) use talk::{return_to_talk, set_bookmark};
+pub(crate) use talk::{before_command, return_to_talk};
 
 use crate::command::{Command, SessionCommand};
 use crate::controllers::guide::{self, user_allows_animation};

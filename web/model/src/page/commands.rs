@@ -1,43 +1,50 @@
 //! Routes commands and worker messages to the session or to the feature that handles them.
 
 use super::{Page, WorkerRole};
-use crate::branches::BranchCommand;
-use crate::command::{Command, LayoutCommand, MenuRequest, SessionCommand, ViewCommand};
+use crate::command::{Command, Effect, MenuRequest, Policy, SessionCommand, ViewCommand};
 use crate::controllers::{
     actions, branches, challenge, documents, experiment, explore, export, guide, history_check,
     imported, load, log_viewer, memory_trace, open_files, presentation, program, script, work,
 };
 use crate::cut_placement::toggle_cut_command;
-use crate::documents::ExerciseCommand;
-use crate::guide::{GuideCommand, SlideTarget};
 use crate::jobs::WorkerMessage;
 use crate::platform::Region;
 use crate::requests;
-use crate::screen::{ScreenCommand, Section, Sheet};
-use crate::script::ScriptCommand;
+use crate::screen::{Section, Sheet};
 use crate::session::{Session, StepEdit};
 use lightcone_split::split_point;
 
 impl Page {
     pub fn handle_command(&mut self, command: Command) {
-        if needs_panels(&command) {
+        let command = if self.is_presenting() {
+            presentation::before_command(self, command)
+        } else {
+            command
+        };
+        let Policy {
+            effect,
+            keeps_start_screen,
+            needs_panels,
+            moves_cursor,
+            ..
+        } = command.policy();
+        if needs_panels {
             self.diagram_only = false;
         }
-        let keeps_start = keeps_start_screen(&command);
 
         // Give the session a new version although it is unchanged. Panels render only for a new
         // version, and some of them show state that is kept outside the session.
         self.store.change(|_| ());
 
-        if self.is_presenting() {
-            presentation::set_bookmark(self, &command);
+        if moves_cursor {
+            self.guide.clear_animation_goal();
         }
-        let is_refused = edits_script(&command) && script::refuse_if_draft_has_error(self);
+        let is_refused = effect == Effect::EditsScript && script::refuse_if_draft_has_error(self);
         if !is_refused {
             self.route(command);
         }
 
-        if !keeps_start {
+        if !keeps_start_screen {
             self.on_start_screen = false;
         }
     }
@@ -48,15 +55,6 @@ impl Page {
     )]
     fn route(&mut self, command: Command) {
         match command {
-            // The playback bar's buttons do what a presentation's keys do.
-            Command::Session(SessionCommand::SeekStep { forward }) if self.is_presenting() => {
-                let target = if forward {
-                    SlideTarget::Next
-                } else {
-                    SlideTarget::Previous
-                };
-                guide::handle(self, GuideCommand::Slide(target))
-            }
             Command::Session(command) => self.handle_session_command(command),
             Command::View(command) => self.handle_view_command(command),
             Command::Layout(command) => self.handle_layout_command(command),
@@ -144,9 +142,6 @@ impl Page {
         };
         if matches!(command, TogglePlay | KeepRunning) {
             self.throttle.restart_clock();
-        }
-        if moves_cursor(command) {
-            self.guide.clear_animation_goal();
         }
         if matches!(command, Settle | KeepRunning) {
             // Dismiss the notice, because its undo button would now undo the wrong step.
@@ -248,78 +243,4 @@ impl Page {
         }
         true
     }
-}
-
-/// Whether a command moves the cursor, which cancels a guide's animation.
-pub(crate) fn moves_cursor(command: SessionCommand) -> bool {
-    use SessionCommand::{GoToStep, Seek, SeekEdge, SeekEvent, SeekStep, Select, Skip, Step};
-    matches!(
-        command,
-        Step { .. }
-            | SeekStep { .. }
-            | GoToStep(_)
-            | Select(Some(_))
-            | SeekEdge { .. }
-            | Seek(_)
-            | Skip(_)
-            | SeekEvent(_)
-    )
-}
-
-/// Whether a command changes the run's script, other than by an action.
-pub(crate) fn edits_script(command: &Command) -> bool {
-    use SessionCommand::{KeepRunning, RestartTraffic, SendRequests, Settle};
-    matches!(
-        command,
-        Command::Branch(BranchCommand::SetSeed(_))
-            | Command::Draw(_)
-            | Command::EditSteps(_)
-            | Command::GenerateLoad(_)
-            | Command::ReplayWithNetwork(..)
-            | Command::Script(ScriptCommand::Rename(..))
-            | Command::Session(Settle | KeepRunning | SendRequests(true) | RestartTraffic)
-            | Command::SetNetwork(..)
-            | Command::SetSetupField(..)
-            | Command::ToggleSwitch(_)
-    )
-}
-
-/// Whether a command leaves the start screen open. Its handler may still close the screen by
-/// opening a run.
-pub(crate) fn keeps_start_screen(command: &Command) -> bool {
-    use Command::{
-        DismissNotice, Help, OpenFiles, OpenText, Program, RetryDownload, RunDialog, StartScreen,
-        ToggleTheme, Work,
-    };
-    if let Command::WithWarnings(inner, _) = command {
-        return matches!(**inner, Work(_));
-    }
-    matches!(
-        command,
-        ToggleTheme
-            | DismissNotice
-            | OpenFiles(_)
-            | OpenText(_)
-            | Program(_)
-            | RunDialog(_)
-            | StartScreen
-            | Work(_)
-            | Command::Report { .. }
-            | Command::Exercise(ExerciseCommand::ClassSheets { .. })
-            | Help { .. }
-            | RetryDownload
-    )
-}
-
-/// Whether a command opens something that is hidden while only the diagram is shown.
-pub(crate) fn needs_panels(command: &Command) -> bool {
-    use Command::{Help, Layout, Menu, Screen, Script};
-    matches!(
-        command,
-        Layout(LayoutCommand::SetMainArea(_))
-            | Help { open: true }
-            | Script(ScriptCommand::Show { open: true })
-            | Menu(Some(_))
-            | Screen(ScreenCommand::Search { open: true })
-    )
 }

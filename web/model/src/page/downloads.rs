@@ -1,11 +1,9 @@
 //! Holds messages back until the code that handles them has been downloaded.
 
 use super::{Message, Page};
-use crate::command::Command;
-use crate::guide::GuideCommand;
+use crate::command::{Command, Effect, SupersededBy};
 use crate::parts::{self, Part};
 use crate::program::ProgramCommand;
-use crate::script::ScriptCommand;
 
 const RETRY_BUTTON: (&str, Command) = ("Try again", Command::RetryDownload);
 
@@ -56,8 +54,8 @@ impl Page {
     /// Returns the message if it can be handled now.
     pub(super) fn hold_back_until_downloaded(&mut self, message: Message) -> Option<Message> {
         let needed = match &message {
-            Message::Command(command) if !parts::is_viewing(command) => {
-                parts::for_command(command, &self.store.read(), &*self.platform)
+            Message::Command(command) if command.policy().effect != Effect::Views => {
+                parts::for_policy(&command.policy(), &self.store.read(), &*self.platform)
             }
             Message::Navigated => parts::for_address(&*self.platform),
             Message::Pasted(_) => vec![Part::All],
@@ -70,7 +68,7 @@ impl Page {
         else {
             return Some(message);
         };
-        if matches!(&message, Message::Command(command) if parts::of_handler(command).is_none()) {
+        if matches!(&message, Message::Command(command) if command.policy().part.is_none()) {
             // It must happen at the time that the user has chosen.
             self.store.change(|s| s.playback.pause());
         }
@@ -138,29 +136,21 @@ impl Page {
     }
 }
 
-/// A user who gets no reaction tries again, or tries something else. Then only the latest click
-/// counts: an earlier one may name processes that are gone, or replace the run that the later one
-/// is about.
+/// Whether a message that waits for a download no longer counts.
 fn is_superseded(waiting: &Message, newer: &Message) -> bool {
-    let is_edit = |command: &Command| matches!(command, Command::Script(ScriptCommand::Edit(_)));
     match (waiting, newer) {
         (_, Message::Navigated) => true,
         // A timer sends this.
         (_, Message::Command(Command::Program(ProgramCommand::Resume))) => false,
-        (Message::FromControl(command, _), _) if is_edit(command) => {
-            matches!(newer, Message::Command(newer) if is_edit(newer))
-        }
-        (Message::FromControl(command, _), _) => !opens_content(command),
+        (Message::FromControl(command, _), _) => match command.policy().superseded_by {
+            SupersededBy::Any => true,
+            SupersededBy::NewerText => {
+                let has_text =
+                    |newer: &Command| newer.policy().superseded_by == SupersededBy::NewerText;
+                matches!(newer, Message::Command(newer) if has_text(newer))
+            }
+            SupersededBy::None => false,
+        },
         _ => false,
     }
-}
-
-/// Whether a command opens the user's file or link, which must not be lost.
-pub(crate) fn opens_content(command: &Command) -> bool {
-    matches!(
-        command,
-        Command::OpenFiles(_)
-            | Command::WithWarnings(..)
-            | Command::Guide(GuideCommand::LoadLinked | GuideCommand::Loaded { .. })
-    )
 }

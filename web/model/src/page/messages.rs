@@ -2,12 +2,11 @@
 
 use super::canvases::DiagramSizeKey;
 use super::{KeyPress, Page, PageMode, RunIdentity, WorkerRole};
-use crate::branches::BranchCommand;
-use crate::command::Command;
+use crate::command::{Command, Effect, ProgramBudget};
 use crate::controllers::open_files::message_for_paste;
 use crate::controllers::{guide, script};
 use crate::jobs::WorkerMessage;
-use crate::parts::{self, Part};
+use crate::parts::Part;
 use crate::program::ProgramCommand;
 use crate::session::Session;
 use lightcone_guides::glossary::Glossary;
@@ -75,6 +74,24 @@ impl Message {
             is_error: true,
         }
     }
+
+    /// The time after which a program's run yields, or `None` if it must not.
+    fn program_budget_ms(&self) -> Option<f64> {
+        let budget = match self {
+            Message::Command(command) => command.policy().budget,
+            Message::Frame(_) | Message::HiddenTabTick => ProgramBudget::Frame,
+            // The messages that these stand for have their own budgets.
+            Message::FromControl(..) | Message::Pasted(_) | Message::Downloaded { .. } => {
+                ProgramBudget::Unlimited
+            }
+            _ => ProgramBudget::Command,
+        };
+        match budget {
+            ProgramBudget::Frame => Some(PROGRAM_FRAME_BUDGET_MS),
+            ProgramBudget::Command => Some(PROGRAM_COMMAND_BUDGET_MS),
+            ProgramBudget::Unlimited => None,
+        }
+    }
 }
 
 impl Page {
@@ -85,7 +102,8 @@ impl Page {
         };
 
         // The limit lasts until this guard is dropped at the end of the function.
-        let _time_limit = program_budget_ms(&message)
+        let _time_limit = message
+            .program_budget_ms()
             .map(|budget_ms| self.platform.limit_program_time(budget_ms));
 
         match message {
@@ -138,7 +156,7 @@ impl Page {
                 guide::save_results(self);
                 return self.report_unsaved_work();
             }
-            Message::Command(command) if command.is_frequent_view_change() => {
+            Message::Command(command) if command.policy().is_frequent => {
                 // The diagram updates immediately; the panels are throttled.
                 self.handle_command(command);
                 guide::check_progress(self);
@@ -148,7 +166,9 @@ impl Page {
             }
             Message::Command(command) => self.handle_command(command),
             Message::Key(press) => match self.command_for_key(&press) {
-                Some(command) if parts::is_viewing(&command) => self.handle_command(command),
+                Some(command) if command.policy().effect == Effect::Views => {
+                    self.handle_command(command)
+                }
                 Some(command) => return self.update(Message::Command(command)),
                 None => return false,
             },
@@ -226,32 +246,5 @@ impl Page {
             self.store.change(|s| s.set_diagram_length(width));
             self.platform.request_frame();
         }
-    }
-}
-
-/// The time after which a program's run yields, or `None` if the result would be wrong without the
-/// whole run.
-pub(crate) fn program_budget_ms(message: &Message) -> Option<f64> {
-    use Command::{
-        AddRunToReport, Branch, Challenge, Exercise, Explore, ExportDialog, Guide, History,
-        Program, QuickExport,
-    };
-    match message {
-        Message::Frame(_)
-        | Message::HiddenTabTick
-        | Message::Command(Program(ProgramCommand::Resume)) => Some(PROGRAM_FRAME_BUDGET_MS),
-        Message::Command(Program(ProgramCommand::GoToLine(_) | ProgramCommand::OpenFailure(_))) => {
-            None
-        }
-        Message::Command(QuickExport(_) | ExportDialog(_) | Exercise(_) | AddRunToReport) => None,
-        Message::Command(Branch(
-            BranchCommand::CompareWithNew(_)
-            | BranchCommand::Compare(_)
-            | BranchCommand::ToggleCompareWithOriginal,
-        )) => None,
-        // The messages that these stand for have their own budgets.
-        Message::FromControl(..) | Message::Pasted(_) | Message::Downloaded { .. } => None,
-        Message::Command(Guide(_) | Challenge(_) | Explore(_) | History(_)) => None,
-        _ => Some(PROGRAM_COMMAND_BUDGET_MS),
     }
 }

@@ -1,10 +1,9 @@
 //! Moves from step to step of a presented run, and back to the talk after a detour.
 
-use crate::command::Command;
+use crate::command::{Command, Effect, SessionCommand};
 use crate::controllers::guide::user_allows_animation;
 use crate::guide::{GuideCommand, PlaybackTarget, SlideTarget};
 use crate::page::Page;
-use crate::parts::is_viewing;
 use crate::session::{ScenarioCacheKey, Session, completed_run};
 use lightcone_engine::story::Story;
 use lightcone_figures::ViewSource;
@@ -150,12 +149,23 @@ fn find_goal(page: &Page, target: SlideTarget) -> PlaybackTarget {
     }
 }
 
-/// Call this before each command on the stage, because it may begin a detour.
-pub(crate) fn set_bookmark(page: &mut Page, command: &Command) {
-    let is_move = matches!(command, Command::Guide(GuideCommand::Slide(_)));
-    if !is_move && !is_viewing(command) {
-        page.store.change(Session::move_bookmark);
+/// Call this before each command on the stage, because it may begin a detour. Returns what the
+/// command means there: the playback bar's buttons for steps do what the presentation's keys do.
+pub(crate) fn before_command(page: &mut Page, command: Command) -> Command {
+    match command {
+        Command::Session(SessionCommand::SeekStep { forward }) => {
+            let target = if forward {
+                SlideTarget::Next
+            } else {
+                SlideTarget::Previous
+            };
+            return GuideCommand::Slide(target).into();
+        }
+        Command::Guide(GuideCommand::Slide(_)) => {}
+        _ if command.policy().effect == Effect::Views => {}
+        _ => page.store.change(Session::move_bookmark),
     }
+    command
 }
 
 pub(crate) fn return_to_talk(page: &mut Page) {
